@@ -42,6 +42,9 @@ final class NodeMain {
   private static final int OUTSTANDING_MAX = 256;
   private static final Duration FIRST_TTL = Duration.ofSeconds(10);
 
+  /** A slow start is to be measured, not given up. */
+  private static final Duration CALL_LIMIT = Duration.ofMinutes(1);
+
   private final RaftLeases leases;
   private final String id;
   private final long startNanos;
@@ -66,7 +69,7 @@ final class NodeMain {
     String id = args[0];
     NodeLog.toFile(plan.folder().resolve(id + ".log"), "INFO");
     long startNanos = System.nanoTime();
-    try (RaftLeases leases = RaftLeases.start(plan.configOf(id))) {
+    try (RaftLeases leases = RaftLeases.start(plan.configOf(id).withRequestTimeout(CALL_LIMIT))) {
       new NodeMain(leases, id, startNanos).serve();
     }
   }
@@ -102,7 +105,9 @@ final class NodeMain {
     if (!lease.acquire().toCompletableFuture().join()) {
       throw new IllegalStateException("the first lease of " + id + " is held by another");
     }
-    return System.nanoTime() - startNanos;
+    long took = System.nanoTime() - startNanos;
+    lease.release().toCompletableFuture().join();
+    return took;
   }
 
   private String hold(String prefix, int count, Duration ttl) throws InterruptedException {

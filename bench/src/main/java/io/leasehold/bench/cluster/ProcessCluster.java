@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Three nodes in three processes: two children, and one inside this process, which the callers use.
@@ -16,42 +15,33 @@ import org.jspecify.annotations.Nullable;
 public final class ProcessCluster implements ThreeNodes {
 
   private static final String OWN = "n3";
+  private static final List<String> CHILDREN = List.of("n1", "n2");
   private static final Duration ELECTION_LIMIT = Duration.ofSeconds(60);
-  private static final int MOVES_MAX = 20;
 
   private final ClusterPlan plan;
   private final List<String> jvmOptions;
   private final List<ChildNode> children = new ArrayList<>();
-  private @Nullable RaftLeases own;
+  private final RaftLeases own;
 
-  private ProcessCluster(ClusterPlan plan, List<String> jvmOptions) {
+  private ProcessCluster(ClusterPlan plan, List<String> jvmOptions, RaftLeases own) {
     this.plan = plan;
     this.jvmOptions = jvmOptions;
+    this.own = own;
   }
 
   /**
-   * Starts the nodes, in the order that makes it likely that the leader is in the right place.
+   * Starts the nodes.
    *
    * @param folder where they keep their state
    * @param jvmOptions options of the children's JVMs
-   * @param place where this process's node should be
    */
-  public static ProcessCluster start(Path folder, List<String> jvmOptions, Place place) {
-    ProcessCluster cluster = new ProcessCluster(ClusterPlan.ofThree(folder), jvmOptions);
+  public static ProcessCluster start(Path folder, List<String> jvmOptions) {
+    ClusterPlan plan = ClusterPlan.ofThree(folder);
+    ProcessCluster cluster =
+        new ProcessCluster(plan, jvmOptions, RaftLeases.start(plan.configOf(OWN)));
     try {
-      switch (place) {
-        case LEADER -> {
-          // A node that waits for the others stands for election before they do.
-          cluster.startOwn();
-          cluster.startChild("n1").awaitQuorum();
-          cluster.startChild("n2");
-        }
-        case FOLLOWER -> {
-          cluster.startChild("n1");
-          cluster.startChild("n2").awaitQuorum();
-          cluster.startOwn();
-        }
-      }
+      CHILDREN.forEach(id -> cluster.children.add(ChildNode.start(plan, id, jvmOptions)));
+      cluster.children.forEach(ChildNode::awaitQuorum);
       return cluster;
     } catch (RuntimeException e) {
       cluster.close();
@@ -59,57 +49,39 @@ public final class ProcessCluster implements ThreeNodes {
     }
   }
 
-  private void startOwn() {
-    own = RaftLeases.start(plan.configOf(OWN));
-  }
-
-  private ChildNode startChild(String id) {
-    ChildNode child = ChildNode.start(plan, id, jvmOptions);
-    children.add(child);
-    return child;
-  }
-
-  /**
-   * Returns the node of this process, once it leads, or does not. A leader in the wrong place is
-   * closed, which hands the leadership over, and started again.
-   */
+  /** Returns the node of this process, once it leads, or does not. */
   @Override
   public RaftLeases nodeAt(Place place) {
-    for (int moves = 0; moves < MOVES_MAX; moves++) {
-      String leader =
-          Patience.until("an election", ELECTION_LIMIT, () -> running().status().leader());
-      if (leader.equals(OWN) == (place == Place.LEADER)) {
-        return Quorum.await(running());
-      }
-      restart(leader);
-    }
-    throw new IllegalStateException("the leadership does not go to a " + place);
+    return Quorum.await(Patience.until("becoming a " + place, ELECTION_LIMIT, () -> moveTo(place)));
   }
 
-  private RaftLeases running() {
-    if (own == null) {
-      throw new IllegalStateException("this cluster is closed");
+  /** Returns the node of this process if it is there; otherwise has the leadership transferred. */
+  private Optional<RaftLeases> moveTo(Place place) {
+    if (leader().equals(OWN) == (place == Place.LEADER)) {
+      return Optional.of(own);
     }
-    return own;
+    own.transferLeadership(place == Place.LEADER ? OWN : CHILDREN.get(0))
+        .exceptionally(notNow -> false)
+        .toCompletableFuture()
+        .join();
+    return Optional.empty();
+  }
+
+  private String leader() {
+    return Patience.until("an election", ELECTION_LIMIT, () -> own.status().leader());
   }
 
   /** Returns a node in a process of its own that leads, or one that does not. */
   public ChildNode childAt(Place place) {
-    String leader =
-        Patience.until("an election", ELECTION_LIMIT, () -> running().status().leader());
+    String leader = leader();
     return children.stream()
         .filter(child -> child.id().equals(leader) == (place == Place.LEADER))
         .findFirst()
         .orElseThrow(() -> new IllegalStateException("no child is a " + place + " of " + leader));
   }
 
-  /** Starts a node again on its old folder, whether or not its process has ended yet. */
+  /** Starts a child again on its old folder, whether or not its process has ended yet. */
   public void restart(String id) {
-    if (id.equals(OWN)) {
-      running().close();
-      startOwn();
-      return;
-    }
     for (int i = 0; i < children.size(); i++) {
       if (children.get(i).id().equals(id)) {
         children.get(i).close();
@@ -120,7 +92,7 @@ public final class ProcessCluster implements ThreeNodes {
 
   /** Waits until a child has applied what this process's node had applied by now. */
   public void awaitCaughtUp(String id) {
-    long index = running().status().appliedIndex();
+    long index = own.status().appliedIndex();
     boolean unused =
         Patience.until(
             "catching up",
@@ -142,10 +114,7 @@ public final class ProcessCluster implements ThreeNodes {
 
   @Override
   public void close() {
-    if (own != null) {
-      own.close();
-      own = null;
-    }
+    own.close();
     children.parallelStream().forEach(ChildNode::close);
     children.clear();
   }

@@ -63,7 +63,7 @@ final class HolderKills {
     Histogram late = Latencies.histogram();
     int early = 0;
     try (WorkFolder folder = folders.get();
-        ProcessCluster cluster = ProcessCluster.start(folder.path(), jvmOptions, place)) {
+        ProcessCluster cluster = ProcessCluster.start(folder.path(), jvmOptions)) {
       for (int i = 1; i <= kills; i++) {
         Report.progress("holder killed, waiter on the " + place + ": " + i + " of " + kills);
         long nanos = killOnce(cluster, place, "killed" + i + "-");

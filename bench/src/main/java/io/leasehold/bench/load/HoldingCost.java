@@ -1,14 +1,12 @@
 package io.leasehold.bench.load;
 
+import io.leasehold.bench.cluster.ChildCluster;
 import io.leasehold.bench.cluster.ChildNode;
-import io.leasehold.bench.cluster.ClusterPlan;
-import io.leasehold.store.Member;
+import io.leasehold.harness.process.Patience;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /**
  * What it costs three idle processes to hold leases, and to renew them.
@@ -45,23 +43,17 @@ record HoldingCost(
       int holders,
       Duration settle,
       Duration duration) {
-    ClusterPlan plan = ClusterPlan.ofThree(folder);
-    List<ChildNode> nodes = new ArrayList<>();
-    try {
-      for (Member member : plan.members()) {
-        nodes.add(ChildNode.start(plan, member.id(), jvmOptions));
-      }
-      nodes.get(0).awaitQuorum();
+    try (ChildCluster cluster = new ChildCluster(folder, jvmOptions)) {
+      cluster.startAll();
+      List<ChildNode> nodes = cluster.nodes();
       long start = System.nanoTime();
       for (int i = 0; i < holders; i++) {
         int share = leases / holders + (i < leases % holders ? 1 : 0);
         nodes.get(i).hold("held" + i + "-", share, TTL);
       }
       double acquireSeconds = (System.nanoTime() - start) / 1e9;
-      pass(settle);
+      Patience.rest(settle);
       return watch(nodes, leases, holders, acquireSeconds, duration);
-    } finally {
-      nodes.parallelStream().forEach(ChildNode::close);
     }
   }
 
@@ -70,7 +62,7 @@ record HoldingCost(
     long indexBefore = nodes.get(0).appliedIndex();
     List<Counters> before = nodes.stream().map(Counters::of).toList();
     long start = System.nanoTime();
-    pass(duration);
+    Patience.rest(duration);
     double seconds = (System.nanoTime() - start) / 1e9;
     List<Counters> after = nodes.stream().map(Counters::of).toList();
     double entries = (nodes.get(0).appliedIndex() - indexBefore) / seconds;
@@ -88,15 +80,6 @@ record HoldingCost(
               process.threads()));
     }
     return new HoldingCost(leases, holders, acquireSeconds, entries, costs);
-  }
-
-  private static void pass(Duration time) {
-    try {
-      boolean unused = new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while measuring", e);
-    }
   }
 
   /**

@@ -51,7 +51,7 @@ final class LeaderKills {
   /** Measures on a cluster of three processes, and returns the result. */
   ResultTable measure(Supplier<WorkFolder> folders) {
     try (WorkFolder folder = folders.get();
-        ProcessCluster cluster = ProcessCluster.start(folder.path(), jvmOptions, Place.FOLLOWER)) {
+        ProcessCluster cluster = ProcessCluster.start(folder.path(), jvmOptions)) {
       for (int i = 1; i <= kills; i++) {
         Report.progress("leader killed: " + i + " of " + kills);
         killOnce(cluster, "held" + i + "-");

@@ -31,9 +31,7 @@ record OwnStore(String name, Place place, Function<Path, ThreeNodes> starting)
    */
   static Competitor ofThreeProcesses(Place place, List<String> jvmOptions) {
     return new OwnStore(
-        "leasehold, on the " + place,
-        place,
-        folder -> ProcessCluster.start(folder, jvmOptions, place));
+        "leasehold, on the " + place, place, folder -> ProcessCluster.start(folder, jvmOptions));
   }
 
   /** Three nodes in this process. */

@@ -20,8 +20,8 @@ final class LoadCommandIT {
     BenchLog.quiet();
   }
 
+  /** In every build, for it is what the command does by default. */
   @Test
-  @Tag("processes")
   void threeProcessesCanBeMeasured() {
     Run run =
         Run.of(
@@ -59,7 +59,7 @@ final class LoadCommandIT {
     Run run = Run.of("--no-cycles --starts=1 --idle=0 --json");
 
     assertThat(run.errors()).isEmpty();
-    assertThat(run.workloads()).containsExactly("environment", "starts", "starts", "starts");
+    assertThat(run.workloads()).containsExactly("environment", "starts", "starts");
   }
 
   @Test
