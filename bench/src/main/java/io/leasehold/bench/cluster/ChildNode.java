@@ -20,13 +20,15 @@ public final class ChildNode implements AutoCloseable {
   private static final long CLOSE_SECONDS_MAX = 15;
 
   private final String id;
+  private final Path folder;
   private final Path errors;
   private final Process process;
   private final Writer commands;
   private final BufferedReader answers;
 
-  private ChildNode(String id, Path errors, Process process) {
+  private ChildNode(String id, Path folder, Path errors, Process process) {
     this.id = id;
+    this.folder = folder;
     this.errors = errors;
     this.process = process;
     this.commands = new OutputStreamWriter(process.getOutputStream(), StandardCharsets.US_ASCII);
@@ -46,7 +48,7 @@ public final class ChildNode implements AutoCloseable {
     Path errors = plan.folder().resolve(id + ".err");
     try {
       Process process = ChildJvm.start(NodeMain.class, jvmOptions, arguments, errors);
-      ChildNode node = new ChildNode(id, errors, process);
+      ChildNode node = new ChildNode(id, plan.folderOf(id), errors, process);
       long unused = node.read();
       return node;
     } catch (IOException e) {
@@ -56,6 +58,11 @@ public final class ChildNode implements AutoCloseable {
 
   public String id() {
     return id;
+  }
+
+  /** Where it keeps its state. */
+  public Path folder() {
+    return folder;
   }
 
   public long pid() {
@@ -83,6 +90,21 @@ public final class ChildNode implements AutoCloseable {
   /** How many of the leases that it was told to hold it still has. */
   public int alive() {
     return (int) ask("alive");
+  }
+
+  /** Whether anybody holds a lease, by this node's replica. */
+  public boolean isHeld(String lease) {
+    return ask("holders " + lease) > 0;
+  }
+
+  /** Takes another node in anew, which has lost its folder. */
+  public void addMember(String other) {
+    long unused = ask("add " + other);
+  }
+
+  /** Takes a snapshot. */
+  public void snapshot() {
+    long unused = ask("snapshot");
   }
 
   /** The bytes of heap that this node uses after a collection. */

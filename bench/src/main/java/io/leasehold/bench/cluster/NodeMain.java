@@ -29,6 +29,9 @@ import org.apache.ratis.thirdparty.io.netty.util.internal.PlatformDependent;
  *   <li>{@code first}: acquires a lease, and the nanoseconds from this node's start until it has it
  *   <li>{@code hold PREFIX COUNT TTL_MILLIS}: acquires that many leases and keeps them
  *   <li>{@code alive}: how many of them it still has
+ *   <li>{@code holders NAME}: how many hold that lease
+ *   <li>{@code add ID}: takes that member in anew
+ *   <li>{@code snapshot}: takes one
  *   <li>{@code heap}: bytes of heap in use after a collection
  *   <li>{@code direct}: bytes of direct memory in use
  *   <li>{@code applied}: the log index that it has applied
@@ -93,6 +96,10 @@ final class NodeMain {
               Integer.parseInt(words.get(2)),
               Duration.ofMillis(Long.parseLong(words.get(3))));
       case "alive" -> Long.toString(kept.stream().filter(Lease::checkAlive).count());
+      case "holders" ->
+          leases.inspector().find(words.get(1)).toCompletableFuture().join().isEmpty() ? "0" : "1";
+      case "add" -> add(words.get(1));
+      case "snapshot" -> leases.snapshot().toCompletableFuture().join().toString();
       case "heap" -> Long.toString(heapAfterCollection());
       case "direct" -> Long.toString(directMemory());
       case "applied" -> Long.toString(leases.status().appliedIndex());
@@ -108,6 +115,16 @@ final class NodeMain {
     long took = System.nanoTime() - startNanos;
     lease.release().toCompletableFuture().join();
     return took;
+  }
+
+  private String add(String other) {
+    Member member =
+        leases.status().members().stream()
+            .filter(each -> each.id().equals(other))
+            .findFirst()
+            .orElseThrow();
+    leases.addMember(member).toCompletableFuture().join();
+    return "0";
   }
 
   private String hold(String prefix, int count, Duration ttl) throws InterruptedException {

@@ -100,6 +100,12 @@ public final class ProcessCluster implements ThreeNodes {
             () -> Optional.of(child(id).appliedIndex() >= index).filter(reached -> reached));
   }
 
+  /** Has each node take a snapshot, one after the other. */
+  public void snapshotAll() {
+    own.snapshot().toCompletableFuture().join();
+    children.forEach(ChildNode::snapshot);
+  }
+
   private ChildNode child(String id) {
     return children.stream().filter(child -> child.id().equals(id)).findFirst().orElseThrow();
   }

@@ -20,7 +20,7 @@ final class Quorum {
 
   private static Optional<RaftLeases> answered(RaftLeases node) {
     try {
-      node.inspector().list().toCompletableFuture().join();
+      node.inspector().find("any").toCompletableFuture().join();
       return Optional.of(node);
     } catch (CompletionException notYet) {
       return Optional.empty();

@@ -2,6 +2,7 @@ package io.leasehold.bench.load;
 
 import static io.leasehold.bench.load.ResultTable.Column.number;
 import static io.leasehold.bench.load.ResultTable.Column.text;
+import static io.leasehold.bench.load.ResultTable.MEGABYTE;
 
 import io.leasehold.bench.load.HoldingCost.NodeCost;
 import io.leasehold.harness.process.WorkFolder;
@@ -15,7 +16,6 @@ import java.util.stream.Collectors;
 /** Measures what three processes cost that do nothing but hold leases. */
 final class IdleWatch {
 
-  private static final double MEGABYTE = 1024 * 1024;
   private static final double KILOBYTE = 1024;
 
   private final List<String> jvmOptions;

@@ -170,6 +170,28 @@ final class LoadCommand implements Callable<Integer> {
   private int starts;
 
   @Option(
+      names = "--recoveries",
+      split = ",",
+      paramLabel = "N",
+      description = "also: how soon killed and wiped nodes serve again, with N leases held")
+  private List<Integer> recoveries = new ArrayList<>();
+
+  @Option(
+      names = "--snapshots",
+      split = ",",
+      paramLabel = "N",
+      description = "also: what callers notice of snapshots, with N leases held")
+  private List<Integer> snapshots = new ArrayList<>();
+
+  @Option(
+      names = "--soak",
+      paramLabel = "TIME",
+      converter = DurationOption.class,
+      description =
+          "also: disk and heap under so long a load of ever new names, and after --settle")
+  private @Nullable Duration soak;
+
+  @Option(
       names = "--peers",
       split = ",",
       paramLabel = "NAME",
@@ -246,6 +268,7 @@ final class LoadCommand implements Callable<Integer> {
     if (starts > 0) {
       report.print(new StartTimes(nodeOptions, starts).measure(this::newFolder));
     }
+    measureLongLife(report);
     IdleWatch watch = new IdleWatch(nodeOptions, settle, idleDuration);
     if (idle > 0) {
       watch.add(idle, 3, this::newFolder);
@@ -253,6 +276,19 @@ final class LoadCommand implements Callable<Integer> {
     renewals.forEach(leases -> watch.add(leases, 1, this::newFolder));
     report.print(watch.table());
     return 0;
+  }
+
+  private void measureLongLife(Report report) {
+    for (int leases : recoveries) {
+      report.print(new Recoveries(nodeOptions, leases).measure(this::newFolder));
+    }
+    for (int leases : snapshots) {
+      SnapshotPause pause = new SnapshotPause(nodeOptions, leases, warmUp, duration);
+      report.print(pause.measure(rounds, this::newFolder));
+    }
+    if (soak != null) {
+      report.print(new Soak(nodeOptions).measure(soak, settle, this::newFolder));
+    }
   }
 
   private List<Competitor> competitors() {

@@ -11,6 +11,9 @@ import java.util.Map;
 /** Results of one kind: for people as a table, for programs as lines of JSON. */
 final class ResultTable {
 
+  /** What MB means in all tables. */
+  static final double MEGABYTE = 1024 * 1024;
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final String workload;

@@ -63,6 +63,21 @@ final class LoadCommandIT {
   }
 
   @Test
+  @Tag("processes")
+  void aLongLifeCanBeMeasured() {
+    Run run =
+        Run.of(
+            "--no-cycles --recoveries=100 --snapshots=100 --soak=600ms --settle=100ms"
+                + " --duration=200ms --warm-up=100ms --idle=0 --json");
+
+    assertThat(run.errors()).isEmpty();
+    assertThat(run.timesOf("recoveries")).isEqualTo(3);
+    assertThat(run.timesOf("snapshots")).isEqualTo(2);
+    assertThat(run.timesOf("soak")).isEqualTo(7);
+    assertThat(run.output()).doesNotContain("\"logMegabytes\":0.0,", "\"tableMegabytes\":0.0,");
+  }
+
+  @Test
   void threeNodesInOneJvmCanBeMeasuredInBothPlacesAndBesideTheFloor(@TempDir Path folder) {
     Path chart = folder.resolve("cycles.png");
     Run run =
