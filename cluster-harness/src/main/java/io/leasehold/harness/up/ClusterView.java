@@ -1,7 +1,6 @@
 package io.leasehold.harness.up;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.leasehold.harness.wire.LeaseRow;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,7 @@ record ClusterView(
     @Nullable String leader,
     long term,
     List<NodeView> nodes,
-    @Nullable List<LeaseRow> leases,
+    @Nullable ShownLeases leases,
     long leasesAgeMillis,
     @Nullable String leasesNote,
     List<Claim> waiting,

@@ -47,7 +47,7 @@ final class Overview {
   private long ticks;
   private long sampleCount;
   private @Nullable Measure before;
-  private @Nullable List<LeaseRow> leases;
+  private @Nullable ShownLeases leases;
   private long leasesAtNanos = System.nanoTime();
   private @Nullable String leasesNote;
   private @Nullable CompletableFuture<?> leasesAsked;
@@ -141,7 +141,7 @@ final class Overview {
 
   private void heardLeases(@Nullable List<LeaseRow> now, @Nullable Throwable failure) {
     if (now != null) {
-      leases = now;
+      leases = ShownLeases.of(now);
       leasesAtNanos = System.nanoTime();
       leasesNote = null;
     } else {

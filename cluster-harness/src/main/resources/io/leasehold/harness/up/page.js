@@ -237,7 +237,7 @@
   }
 
   function showLeases() {
-    const leases = state.leases || [];
+    const { rows: leases, held } = state.leases || { rows: [], held: 0 };
     const names = new Set(leases.map((lease) => lease.name));
     for (const [name, row] of rows) {
       if (names.has(name)) continue;
@@ -249,6 +249,8 @@
     for (const lease of leases) if (lease.holder) before = showLease(lease, before);
     byId("no-leases").hidden = rows.size > 0 || !state.leases;
     byId("leases").parentElement.hidden = rows.size === 0;
+    byId("more-leases").hidden = held === leases.length;
+    say(byId("more-leases"), `These are the ${leases.length} granted last, of ${held}. The command "leases" lists all.`);
     byId("leases-note").hidden = !state.leasesNote;
     say(byId("leases-note"), state.leases ? state.leasesNote || "" : "Who holds what is not known now.");
     countDown();

@@ -37,9 +37,7 @@ final class UpIT {
       token = granted(up, acquire("n1"));
       assertThat(post(up, "nodes/n1/cut", "{}").body()).contains("n1 is cut off");
       awaitState(
-          up,
-          state -> state.path("leases").isArray() && state.path("leases").isEmpty(),
-          "the expiry of what n1 held");
+          up, state -> state.at("/leases/held").asInt(-1) == 0, "the expiry of what n1 held");
       assertThat(granted(up, acquire("n2"))).isGreaterThan(token);
       assertThat(post(up, "nodes/n1/heal", "{}").statusCode()).isEqualTo(200);
       awaitState(

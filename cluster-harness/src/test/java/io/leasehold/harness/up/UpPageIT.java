@@ -12,6 +12,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -205,6 +206,22 @@ final class UpPageIT {
     browser.button("Revoke " + hostile).click();
     awaitText("#events", "revoked from <b>eve</b>");
     awaitText("#no-leases", "Nobody holds a lease");
+  }
+
+  @Test
+  void ofManyLeasesThoseGrantedLastAreListed() {
+    NodeClient node = NodeClient.of(nodeAddress());
+    List<String> names =
+        IntStream.rangeClosed(0, ShownLeases.ROWS_MAX).mapToObj(i -> "job-" + i).toList();
+    names.forEach(
+        name -> NodeClient.await(node.acquire(name, "a", Duration.ofSeconds(20), Duration.ZERO)));
+
+    awaitText("#more-leases", "the 100 granted last, of 101");
+    assertThat(browser.text("#leases")).contains("job-100").doesNotContain("job-0");
+
+    names.forEach(name -> NodeClient.await(node.release(name, "a")));
+    awaitText("#no-leases", "Nobody holds a lease");
+    assertThat(browser.find("#more-leases").isDisplayed()).isFalse();
   }
 
   @Test

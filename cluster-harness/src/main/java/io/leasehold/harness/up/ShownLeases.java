@@ -1,0 +1,33 @@
+package io.leasehold.harness.up;
+
+import static java.util.Comparator.comparing;
+import static java.util.Objects.requireNonNullElse;
+
+import io.leasehold.harness.wire.LeaseRow;
+import java.util.List;
+
+/**
+ * The leases that the page lists: those granted last, so that whoever acquires one sees it. They
+ * are few, for a page gets them several times a second, and what it does not read stays in memory.
+ *
+ * @param rows by name
+ * @param held how many there are in all
+ */
+record ShownLeases(List<LeaseRow> rows, int held) {
+
+  static final int ROWS_MAX = 100;
+
+  static ShownLeases of(List<LeaseRow> all) {
+    return new ShownLeases(
+        all.stream()
+            .sorted(comparing(ShownLeases::token).reversed())
+            .limit(ROWS_MAX)
+            .sorted(comparing(LeaseRow::name))
+            .toList(),
+        all.size());
+  }
+
+  private static long token(LeaseRow row) {
+    return requireNonNullElse(row.fencingToken(), 0L);
+  }
+}
