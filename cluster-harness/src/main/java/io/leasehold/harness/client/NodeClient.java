@@ -350,7 +350,9 @@ public final class NodeClient {
             ? "no node answers at " + at + "; is it running, and is this its --http address?"
             : cause instanceof HttpTimeoutException
                 ? at + " did not answer in time"
-                : "the connection to " + at + " broke off; is this its --http address?";
+                : "the connection to "
+                    + at
+                    + " broke off: its node has ended, or this is not its --http address";
     return NodeCallException.unreachable(what, cause);
   }
 

@@ -167,7 +167,8 @@ final class CommandLineTest {
 
       assertThat(speaksAnotherProtocol).succeedsWithin(Duration.ofSeconds(10));
       assertThat(run.code()).isEqualTo(1);
-      assertThat(run.err()).contains("broke off; is this its --http address?");
+      assertThat(run.err())
+          .contains("broke off: its node has ended, or this is not its --http address");
     }
   }
 
