@@ -98,6 +98,8 @@
     <!-- Options of the JVM that runs the tests; JaCoCo puts its agent into argLine. Tests are over before C2 has paid. -->
     <argLine></argLine>
     <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.options>
+    <!-- Two in the modules whose unit tests keep only one core busy. -->
+    <unit.test.jvms>1</unit.test.jvms>
 
     <!-- Its pages are for a release; what is wrong in them every compilation says. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -658,6 +660,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire-plugins.version}</version>
           <configuration>
+            <forkCount>${unit.test.jvms}</forkCount>
             <argLine>@{argLine} ${test.jvm.options}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>

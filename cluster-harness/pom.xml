@@ -20,6 +20,7 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <module.name>io.leasehold.harness</module.name>
+    <unit.test.jvms>2</unit.test.jvms>
   </properties>
 
   <dependencies>

@@ -15,6 +15,7 @@
 
   <properties>
     <module.name>io.leasehold.store</module.name>
+    <unit.test.jvms>2</unit.test.jvms>
   </properties>
 
   <dependencies>

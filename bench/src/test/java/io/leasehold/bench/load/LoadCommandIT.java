@@ -11,6 +11,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import picocli.CommandLine;
 
 final class LoadCommandIT {
@@ -22,6 +24,7 @@ final class LoadCommandIT {
 
   /** In every build, for it is what the command does by default. */
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void threeProcessesCanBeMeasured() {
     Run run =
         Run.of(
@@ -78,6 +81,7 @@ final class LoadCommandIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void threeNodesInOneJvmCanBeMeasuredInBothPlacesAndBesideTheFloor(@TempDir Path folder) {
     Path chart = folder.resolve("cycles.png");
     Run run =
