@@ -79,6 +79,7 @@ public final class BackupFile {
       if (at.index() == 0) {
         throw new IOException("this node has nothing of any cluster yet");
       }
+      requireSound(scratch);
       try (OutputStream out =
               Files.newOutputStream(
                   unfinished, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
@@ -100,6 +101,18 @@ public final class BackupFile {
     } finally {
       Files.deleteIfExists(unfinished);
       DurableFiles.deleteTree(scratch);
+    }
+  }
+
+  /** Whoever restores would find out too late: the old cluster is stopped by then. */
+  private static void requireSound(Path copy) throws IOException {
+    try {
+      RocksLeaseTable.verifyCopy(copy);
+    } catch (TableException e) {
+      throw new IOException(
+          "the table of this node cannot be read (%s): save the backup on another node, and see to this one's disk"
+              .formatted(e.getMessage()),
+          e);
     }
   }
 

@@ -83,6 +83,23 @@ final class BackupFileTest {
   }
 
   @Test
+  void damagedTableIsNotSaved() throws IOException {
+    table.flush();
+    try (Stream<Path> files = Files.list(root.resolve("table"))) {
+      Path rows = files.filter(each -> each.toString().endsWith(".sst")).findAny().orElseThrow();
+      byte[] bytes = Files.readAllBytes(rows);
+      bytes[3] ^= 1;
+      Files.write(rows, bytes);
+    }
+    // So that the index of the copy is read without the damaged file.
+    table.write(List.of(), 3, 13);
+    Path file = root.resolve("leases.zip");
+
+    assertThatThrownBy(() -> write(file)).hasMessageContaining("save the backup on another node");
+    assertThat(file).doesNotExist();
+  }
+
+  @Test
   void backupFromTheFutureIsRefused() throws IOException {
     Path file = root.resolve("leases.zip");
     write(file);
