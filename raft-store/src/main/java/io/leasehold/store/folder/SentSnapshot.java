@@ -28,7 +28,8 @@ final class SentSnapshot implements SnapshotInfo {
 
   private static final Logger LOG = LoggerFactory.getLogger(SentSnapshot.class);
 
-  private static final Duration IDLE_MAX = Duration.ofMinutes(1);
+  /** More than lies between two pieces, less than between two attempts to add a member. */
+  private static final Duration IDLE_MAX = Duration.ofSeconds(3);
 
   /**
    * Reading a large one takes longer, and the member that needs it hears nothing of the leader
