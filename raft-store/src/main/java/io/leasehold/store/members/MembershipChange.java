@@ -345,13 +345,14 @@ public final class MembershipChange {
    */
   private static boolean isRefused(Throwable cause) {
     return (cause instanceof ProposeException known && known.certainlyNotApplied())
+        || cause instanceof ReconfigurationTimeoutException
         || cause instanceof LeaderNotReadyException
         || cause instanceof LeaderSteppingDownException
         || cause instanceof ReconfigurationInProgressException;
   }
 
   private static ProposeException notChanged(Throwable cause, boolean mayStill) {
-    if (cause instanceof ReconfigurationTimeoutException) {
+    if (cause instanceof ReconfigurationTimeoutException && !mayStill) {
       return refused(
           "the leader does not reach the new member, which has to run and be reached at the address"
               + " given: nothing has changed");
