@@ -2,25 +2,12 @@ package io.leasehold.harness.http;
 
 import io.leasehold.LeaseLost;
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Locale;
 
-/**
- * The meters of the HTTP interface.
- *
- * <table>
- *   <caption>All of them</caption>
- *   <tr><th>name</th><th>tags</th><th>counts</th></tr>
- *   <tr><td>{@code leasehold.http.acquires}</td><td>{@code outcome}: granted, refused, failed,
- *     cancelled</td><td>acquires that ended</td></tr>
- *   <tr><td>{@code leasehold.http.losses}</td><td>{@code reason} of {@link
- *     LeaseLost.Reason}</td><td>losses that owners here were told of</td></tr>
- *   <tr><td>{@code leasehold.http.held}</td><td></td><td>leases that owners here hold now</td></tr>
- *   <tr><td>{@code leasehold.http.handles}</td><td></td><td>handles that are kept</td></tr>
- *   <tr><td>{@code leasehold.http.streams}</td><td></td><td>readers of the event stream</td></tr>
- * </table>
- */
+/** The meters of the HTTP interface; lease-raft/docs/METERS.md lists them. */
 final class HttpMeters {
 
   private final MeterRegistry registry;
@@ -44,7 +31,10 @@ final class HttpMeters {
   }
 
   /** Watches what is there now; the registry is read on the loop. */
-  void watch(Handles handles, EventFeed feed) {
+  void watch(Handles handles, EventFeed feed, UnreadableRequests unreadable) {
+    FunctionCounter.builder("leasehold.http.unreadable", unreadable, UnreadableRequests::count)
+        .description("Connections that were closed because what they sent was no request")
+        .register(registry);
     Gauge.builder("leasehold.http.held", handles, Handles::held)
         .description("Leases that owners on this node hold now")
         .register(registry);

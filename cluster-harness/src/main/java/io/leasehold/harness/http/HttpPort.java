@@ -71,6 +71,7 @@ public final class HttpPort implements Executor, AutoCloseable {
   private final HttpServer server = vertx.createHttpServer(OPTIONS);
   private final Connections<HttpConnection> connections =
       new Connections<>(this::later, HttpPort::breakOff);
+  private final UnreadableRequests unreadable = new UnreadableRequests(this::later);
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** What is served. All is called on the loop; a refusal that is thrown is the answer. */
@@ -99,7 +100,11 @@ public final class HttpPort implements Executor, AutoCloseable {
           () -> {
             server.connectionHandler(this::opened);
             server.requestHandler(request -> receive(request, service));
-            server.invalidRequestHandler(HttpPort::refuseUnreadable);
+            server.invalidRequestHandler(
+                request -> {
+                  unreadable.refused(String.valueOf(request.remoteAddress()));
+                  refuseUnreadable(request);
+                });
             var unused =
                 server
                     .listen(address)
@@ -150,6 +155,10 @@ public final class HttpPort implements Executor, AutoCloseable {
   /** The port it listens on. */
   public int port() {
     return server.actualPort();
+  }
+
+  UnreadableRequests unreadable() {
+    return unreadable;
   }
 
   /** Runs a task on the loop; after the end, never. */

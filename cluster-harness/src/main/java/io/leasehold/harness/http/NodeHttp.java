@@ -29,7 +29,7 @@ public final class NodeHttp implements AutoCloseable {
               meters.lost(lost.reason());
               events.lost(lost, node);
             });
-    meters.watch(handles, events);
+    meters.watch(handles, events, port.unreadable());
     this.routes =
         new Routes(
             new LeaseRoutes(node, handles, leases.inspector(), meters),

@@ -175,6 +175,21 @@ final class RefusedRequestsTest {
     assertThat(raw(request)).contains("\"name\":\"größe\"");
   }
 
+  @Test
+  void whatIsNoRequestIsCounted() throws IOException {
+    double before = unreadable();
+
+    assertThat(raw("nonsense\r\n\r\n")).contains("400");
+
+    assertThat(unreadable()).isEqualTo(before + 1);
+  }
+
+  private static double unreadable() {
+    String metrics = NODES.send("n1", "GET", "/metrics", "").body();
+    return Double.parseDouble(
+        metrics.replaceFirst("(?s).*\nleasehold_http_unreadable_total (\\S+).*", "$1"));
+  }
+
   private static String raw(String request) throws IOException {
     HostPort at = NODES.address("n1");
     try (Socket socket = new Socket(at.host(), at.port())) {

@@ -1,0 +1,38 @@
+package io.leasehold.harness.http;
+
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts what came to a port and was no request, and logs it once a minute. Confined to the loop.
+ */
+final class UnreadableRequests {
+
+  private static final Logger LOG = LoggerFactory.getLogger(UnreadableRequests.class);
+  private static final Duration QUIET = Duration.ofMinutes(1);
+
+  private final Timer timer;
+  private long count;
+  private boolean isQuiet;
+
+  UnreadableRequests(Timer timer) {
+    this.timer = timer;
+  }
+
+  void refused(String from) {
+    count++;
+    if (!isQuiet) {
+      isQuiet = true;
+      var unused = timer.schedule(QUIET, () -> isQuiet = false);
+      LOG.warn(
+          "the HTTP port refuses {}: what it sends is no request: find out who that is; more of the kind is only counted for a minute",
+          from);
+    }
+  }
+
+  long count() {
+    return count;
+  }
+}
