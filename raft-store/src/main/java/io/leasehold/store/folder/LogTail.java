@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -28,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * filled with zeros before, so a sector that was not written is all zeros. Only that is cut off: an
  * entry whose every sector is there, with whole entries behind it or made whole by turning one bit
  * of its length, has been damaged since. A log that is broken in such a way is left as it is, and
- * refused.
+ * refused. A sector that the disk has lost since is all zeros, too: {@link AppliedNote} tells of
+ * that.
  *
  * <p>The file: eight bytes of header, then for each entry its length as a varint, its bytes, and
  * the CRC32C of both; zeros to the end.
@@ -76,6 +78,20 @@ final class LogTail {
         }
         tail.writeAgain(segment.file());
         DurableFiles.force(segment.file().resolveSibling("."));
+      }
+    }
+  }
+
+  /** Throws if a closed segment does not have all the entries that its name says. */
+  static void verifyClosed(Path groupFolder) throws IOException {
+    for (Segment segment : segments(groupFolder)) {
+      try {
+        if (!segment.isOpen()
+            && read(segment.file()).lastIndex(segment.first()) != segment.last().getAsLong()) {
+          throw new IOException(segment.file() + " is damaged");
+        }
+      } catch (NoSuchFileException e) {
+        LOG.debug("{} has been purged meanwhile", segment.file(), e);
       }
     }
   }
@@ -193,7 +209,7 @@ final class LogTail {
 
   private static void cut(Path file, long length) throws IOException {
     LOG.warn(
-        "the end of {} was being written when the machine stopped, and had not been acknowledged:"
+        "the end of {} is torn, as when the machine stops while it is written:"
             + " it is cut off at byte {}",
         file,
         length);

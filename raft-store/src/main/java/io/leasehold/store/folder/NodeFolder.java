@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * node.properties   whose folder this is, its format, and whether it has ever been in the group
  * node.term         the term it was in when its vote on disk was empty or old
+ * node.applied      an entry that its log has had on disk
  * node.lock         locked while a process uses the folder
  * raft/             Ratis' log, votes and snapshots
  * table/            the leases
@@ -50,6 +51,7 @@ public final class NodeFolder implements AutoCloseable {
   private @Nullable FolderLock lock;
   private @Nullable NodeIdentity identity;
   private @Nullable VoteFile vote;
+  private @Nullable AppliedNote applied;
 
   private NodeFolder(Path root, StoreConfig config) {
     this.root = root;
@@ -216,6 +218,7 @@ public final class NodeFolder implements AutoCloseable {
     } else {
       identity = NodeIdentity.create(root, config);
     }
+    applied = AppliedNote.open(root, config.nodeId());
     DurableFiles.deleteTree(backups());
     Files.createDirectories(raft());
     if (!identity().hasGroup()) {
@@ -317,8 +320,22 @@ public final class NodeFolder implements AutoCloseable {
     }
   }
 
+  /** Has it noted that an entry is applied, and on disk in the log. For any thread; never waits. */
+  public void noteApplied(long index) {
+    opened(applied).advanceTo(index);
+  }
+
   /**
-   * Refuses a folder whose log ends before what the table has: it has voted for what it lost, and
+   * Reads the segments of the log that are not written any more. For any thread.
+   *
+   * @throws IOException if one of them is not as it was written
+   */
+  public void verifyLog() throws IOException {
+    LogTail.verifyClosed(raftGroup());
+  }
+
+  /**
+   * Refuses a folder whose log ends before what it has applied: it has voted for what it lost, and
    * would help to elect a leader that lacks it. An entry is applied only when it is in the log.
    *
    * @param tableIndex the last entry that the table has on disk
@@ -327,14 +344,12 @@ public final class NodeFolder implements AutoCloseable {
    */
   void requireLogUpTo(long tableIndex, long snapshotIndex) throws IOException {
     long last = Math.max(snapshotIndex, LogTail.lastIndex(raftGroup()).orElse(-1));
-    if (tableIndex > Math.max(0, last)) {
+    long had = Math.max(tableIndex, opened(applied).index());
+    if (had > Math.max(0, last)) {
       throw new StoreStartException(
           "folder %s has lost the end of its log, which had entry %d and %s: %s"
               .formatted(
-                  root,
-                  tableIndex,
-                  last < 0 ? "is not there" : "ends at " + last,
-                  StartFailures.LOST),
+                  root, had, last < 0 ? "is not there" : "ends at " + last, StartFailures.LOST),
           null);
     }
   }
@@ -381,6 +396,9 @@ public final class NodeFolder implements AutoCloseable {
   /** Lets another process use the folder; idempotent. */
   @Override
   public void close() {
+    if (applied != null) {
+      applied.close();
+    }
     if (lock != null) {
       lock.close();
     }

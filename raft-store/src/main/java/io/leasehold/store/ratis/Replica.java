@@ -93,7 +93,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private final Membership membership;
   private final WatchHub watchers = new WatchHub();
   private final ReplicaReads reads;
-  private final CommitNews commitNews = new CommitNews();
+  private final LogAppenders appenders = new LogAppenders(this::verifyLog);
   private final LeaseStateMachine stateMachine;
   private final ExpiryProposer expiry;
   private final ExpiryLog expiryLog;
@@ -237,7 +237,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
             callers,
             new Entrance(config.nodeId(), tls, refusals, ticker),
             tls);
-    commitNews.addTo(properties, parameters);
+    appenders.addTo(properties, parameters);
     RaftServer.Builder builder =
         RaftServer.newBuilder()
             .setServerId(identity.peer())
@@ -360,7 +360,18 @@ public final class Replica implements LeaseStore, AutoCloseable {
     }
   }
 
+  /** A leader with a damaged log would keep out whoever lacks that part; the others have it. */
+  private void verifyLog() {
+    try {
+      folder.verifyLog();
+    } catch (IOException e) {
+      stateMachine.departure().fail("this member cannot read its log", e);
+    }
+  }
+
   private void lookAfterFolder() {
+    // A leader may apply what the others have on disk and it does not.
+    folder.noteApplied(Math.min(stateMachine.appliedIndex(), local.flushedIndex()));
     try {
       if (folder.isVoteLost(local::term)) {
         throw new IOException("its file was left empty, as on a full disk");
@@ -493,7 +504,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
       watchers.applied(index, outcome.events());
       reads.applied(index);
       if (outcome.concernsOthers()) {
-        commitNews.tell();
+        appenders.tellCommit();
       }
     }
 

@@ -1,5 +1,6 @@
 package io.leasehold.store.ratis;
 
+import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,29 +15,42 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Tells followers at once how far the log is committed. Safe for many threads.
+ * What sends a leader's log to its followers: Ratis' appenders, with what they lack. Safe for many
+ * threads.
  *
- * <p>Ratis tells them with the next entries or the next heartbeat. In an idle cluster that is half
- * an election timeout later, and for so long a waiter there would not hear that its turn has come,
- * nor a holder that its hold has ended. Here the leader sends a heartbeat when it is asked to.
+ * <p>Ratis tells how far the log is committed with the next entries or the next heartbeat. In an
+ * idle cluster that is half an election timeout later, and for so long a waiter there would not
+ * hear that its turn has come, nor a holder that its hold has ended. Here the leader sends a
+ * heartbeat when it is asked to.
+ *
+ * <p>An appender that cannot read the log Ratis starts again for ever, and tells nobody.
  */
-final class CommitNews {
+final class LogAppenders {
 
-  private static final String KEY = CommitNews.class.getName();
+  private static final String KEY = LogAppenders.class.getName();
 
   private final Set<Appender> appenders = ConcurrentHashMap.newKeySet();
+  private final Runnable onUnreadableLog;
+
+  /**
+   * @param onUnreadableLog run on the appender's thread; also where the entry has just been purged
+   */
+  LogAppenders(Runnable onUnreadableLog) {
+    this.onUnreadableLog = onUnreadableLog;
+  }
 
   /** Has a server with these made so that it can be asked. */
   void addTo(RaftProperties properties, Parameters parameters) {
     RaftConfigKeys.Rpc.setType(properties, new Rpc());
-    parameters.put(KEY, this, CommitNews.class);
+    parameters.put(KEY, this, LogAppenders.class);
   }
 
-  /** Tells all followers; without effect where this server does not lead. */
-  void tell() {
+  /** Tells all followers what is committed; without effect where this server does not lead. */
+  void tellCommit() {
     appenders.forEach(Appender::tell);
   }
 
@@ -50,13 +64,13 @@ final class CommitNews {
 
     @Override
     public RpcFactory newFactory(Parameters parameters) {
-      CommitNews news = parameters.getNonNull(KEY, CommitNews.class);
+      LogAppenders all = parameters.getNonNull(KEY, LogAppenders.class);
       return new GrpcFactory(parameters) {
         @Override
         public LogAppender newLogAppender(
             RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-          Appender appender = news.new Appender(server, state, follower);
-          news.appenders.add(appender);
+          Appender appender = all.new Appender(server, state, follower);
+          all.appenders.add(appender);
           return appender;
         }
       };
@@ -69,6 +83,18 @@ final class CommitNews {
 
     Appender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
       super(server, state, follower);
+    }
+
+    @Override
+    public void run() throws IOException {
+      try {
+        super.run();
+      } catch (RaftLogIOException e) {
+        if (isRunning()) {
+          onUnreadableLog.run();
+        }
+        throw e;
+      }
     }
 
     void tell() {
