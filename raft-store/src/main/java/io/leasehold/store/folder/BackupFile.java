@@ -110,7 +110,7 @@ public final class BackupFile {
       RocksLeaseTable.verifyCopy(copy);
     } catch (TableException e) {
       throw new IOException(
-          "the table of this node cannot be read (%s): save the backup on another node, and see to this one's disk"
+          "the table cannot be read: save the backup on another node, and see to this one's disk (%s)"
               .formatted(e.getMessage()),
           e);
     }
