@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -78,20 +77,6 @@ final class LogTail {
         }
         tail.writeAgain(segment.file());
         DurableFiles.force(segment.file().resolveSibling("."));
-      }
-    }
-  }
-
-  /** Throws if a closed segment does not have all the entries that its name says. */
-  static void verifyClosed(Path groupFolder) throws IOException {
-    for (Segment segment : segments(groupFolder)) {
-      try {
-        if (!segment.isOpen()
-            && read(segment.file()).lastIndex(segment.first()) != segment.last().getAsLong()) {
-          throw new IOException(segment.file() + " is damaged");
-        }
-      } catch (NoSuchFileException e) {
-        LOG.debug("{} has been purged meanwhile", segment.file(), e);
       }
     }
   }

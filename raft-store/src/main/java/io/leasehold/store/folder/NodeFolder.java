@@ -326,15 +326,6 @@ public final class NodeFolder implements AutoCloseable {
   }
 
   /**
-   * Reads the segments of the log that are not written any more. For any thread.
-   *
-   * @throws IOException if one of them is not as it was written
-   */
-  public void verifyLog() throws IOException {
-    LogTail.verifyClosed(raftGroup());
-  }
-
-  /**
    * Refuses a folder whose log ends before what it has applied: it has voted for what it lost, and
    * would help to elect a leader that lacks it. An entry is applied only when it is in the log.
    *

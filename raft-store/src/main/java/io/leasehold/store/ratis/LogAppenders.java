@@ -34,13 +34,10 @@ final class LogAppenders {
   private static final String KEY = LogAppenders.class.getName();
 
   private final Set<Appender> appenders = ConcurrentHashMap.newKeySet();
-  private final Runnable onUnreadableLog;
+  private final UnreadableLog unreadable;
 
-  /**
-   * @param onUnreadableLog run on the appender's thread; also where the entry has just been purged
-   */
-  LogAppenders(Runnable onUnreadableLog) {
-    this.onUnreadableLog = onUnreadableLog;
+  LogAppenders(UnreadableLog unreadable) {
+    this.unreadable = unreadable;
   }
 
   /** Has a server with these made so that it can be asked. */
@@ -90,8 +87,8 @@ final class LogAppenders {
       try {
         super.run();
       } catch (RaftLogIOException e) {
-        if (isRunning()) {
-          onUnreadableLog.run();
+        if (e.getCause() != null) { // without one no file was read: the entry is purged
+          unreadable.readFailed(e);
         }
         throw e;
       }

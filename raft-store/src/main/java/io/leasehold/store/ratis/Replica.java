@@ -93,7 +93,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private final Membership membership;
   private final WatchHub watchers = new WatchHub();
   private final ReplicaReads reads;
-  private final LogAppenders appenders = new LogAppenders(this::verifyLog);
+  private final LogAppenders appenders;
   private final LeaseStateMachine stateMachine;
   private final ExpiryProposer expiry;
   private final ExpiryLog expiryLog;
@@ -190,6 +190,11 @@ public final class Replica implements LeaseStore, AutoCloseable {
     this.expiryLog = new ExpiryLog(config.nodeId());
     this.expiry =
         new ExpiryProposer(stateMachine.clock(), this::look, proposer::proposeHere, timer);
+    // A leader with a damaged log would keep out whoever lacks that part; the others have it.
+    this.appenders =
+        new LogAppenders(
+            new UnreadableLog(
+                ticker, e -> stateMachine.departure().fail("this member cannot read its log", e)));
     this.server =
         server(
             new CallerGuard(
@@ -357,15 +362,6 @@ public final class Replica implements LeaseStore, AutoCloseable {
         stateMachine.departure().dismissed();
       }
       stateMachine.departure().stopped(); // unless it is known why by now
-    }
-  }
-
-  /** A leader with a damaged log would keep out whoever lacks that part; the others have it. */
-  private void verifyLog() {
-    try {
-      folder.verifyLog();
-    } catch (IOException e) {
-      stateMachine.departure().fail("this member cannot read its log", e);
     }
   }
 

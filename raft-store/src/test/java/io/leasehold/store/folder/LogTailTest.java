@@ -1,7 +1,6 @@
 package io.leasehold.store.folder;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -181,20 +180,6 @@ final class LogTailTest {
     LogTail.repair(group);
 
     assertThat(closed).hasBinaryContent(torn);
-  }
-
-  @Test
-  void aClosedSegmentHasToHaveAllItsEntries() throws IOException {
-    Path closed = segment.resolveSibling("log_3-4");
-    byte[] bytes = concat(header(), entry(70), entry(70));
-    Files.write(closed, bytes);
-    LogTail.verifyClosed(group);
-
-    bytes[100] ^= 1;
-    for (byte[] damaged : new byte[][] {bytes, concat(header(), entry(70))}) {
-      Files.write(closed, damaged);
-      assertThatThrownBy(() -> LogTail.verifyClosed(group)).hasMessage(closed + " is damaged");
-    }
   }
 
   private void assertKept(byte[] bytes) throws IOException {
