@@ -1,7 +1,9 @@
 package io.leasehold.harness.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.leasehold.harness.Main;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.http.HttpNodes;
@@ -13,33 +15,36 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 /** The command line as people and programs run it: each command from the jar. */
 final class CommandLineIT {
 
   @Test
   void everyCommandOfTheJarHasHelp() {
-    List<String> commands = List.copyOf(LeaseholdCommand.commandLine().getSubcommands().keySet());
+    List<String> commands = commands("", LeaseholdCommand.commandLine()).toList();
 
     commands.parallelStream()
-        .map(command -> run(command, "--help"))
+        .map(command -> run((command + "--help").split(" ")))
         .forEach(
             run -> {
               assertThat(run.code()).as(run.command()).isZero();
               assertThat(run.err()).as(run.command()).isEmpty();
-              assertThat(run.out()).contains("Usage: leasehold " + run.command().split(" ")[0]);
+              assertThat(run.out())
+                  .contains("Usage: leasehold " + run.command().replace("--help", ""));
             });
-    assertThat(commands).contains("up", "status", "chaos").hasSizeGreaterThanOrEqualTo(14);
+    assertThat(commands).contains("", "up ", "members add ").hasSizeGreaterThanOrEqualTo(19);
   }
 
   @Test
   void everyCommandOfTheJarTellsAnErrorInOneLine() {
-    List<String> commands = List.copyOf(LeaseholdCommand.commandLine().getSubcommands().keySet());
+    List<String> commands = commands("", LeaseholdCommand.commandLine()).toList();
 
     commands.parallelStream()
-        .map(command -> run(command, "--no-such-option"))
+        .map(command -> run((command + "--no-such-option").split(" ")))
         .forEach(
             run -> {
               assertThat(run.code()).as(run.command()).isEqualTo(2);
@@ -57,8 +62,11 @@ final class CommandLineIT {
       String http = "--http=" + nodes.address("n1");
       NodeClient.await(
           nodes.client("n1").acquire("größe", "a", Duration.ofSeconds(3), Duration.ZERO));
+      NodeClient.await(
+          nodes.client("n1").acquire("unwanted", "a", Duration.ofSeconds(3), Duration.ZERO));
 
       Stream.of(
+              List.of("revoke", "unwanted", http),
               List.of("status", http),
               List.of("leases", http),
               List.of("members", http),
@@ -76,18 +84,42 @@ final class CommandLineIT {
                 assertThat(run.err()).as(run.command()).isEmpty();
                 assertThat(run.out().lines().toList())
                     .isNotEmpty()
-                    .allMatch(
-                        line ->
-                            Wire.read(line, com.fasterxml.jackson.databind.JsonNode.class)
-                                .isObject());
+                    .allMatch(line -> Wire.read(line, JsonNode.class).isObject());
               });
       assertThat(run("leases", http, "--json").out()).contains("größe");
     }
   }
 
+  @Test
+  void watchOfTheJarPrintsJsonAsItComes() throws IOException {
+    try (HttpNodes nodes = new HttpNodes()) {
+      NodeClient.await(
+          nodes.client("n1").acquire("printer", "a", Duration.ofSeconds(3), Duration.ZERO));
+      Process watch = start("watch", "--json", "--http=" + nodes.address("n1"));
+      try {
+        String first =
+            await("a line")
+                .atMost(Duration.ofSeconds(30))
+                .until(watch.inputReader(StandardCharsets.UTF_8)::readLine, Objects::nonNull);
+
+        assertThat(Wire.read(first, JsonNode.class).has("event")).as(first).isTrue();
+      } finally {
+        watch.destroyForcibly();
+      }
+    }
+  }
+
+  /** A command and all below it, each by its words with a blank behind each. */
+  private static Stream<String> commands(String words, CommandLine command) {
+    return Stream.concat(
+        Stream.of(words),
+        command.getSubcommands().entrySet().stream()
+            .flatMap(each -> commands(words + each.getKey() + " ", each.getValue())));
+  }
+
   private record JarRun(String command, int code, String out, String err) {}
 
-  private static JarRun run(String... args) {
+  private static Process start(String... args) throws IOException {
     List<String> command =
         Program.command(
             List.of(
@@ -97,8 +129,12 @@ final class CommandLineIT {
                 "-Dsun.stdout.encoding=UTF-8"),
             Main.class);
     command.addAll(Arrays.asList(args));
+    return new ProcessBuilder(command).start();
+  }
+
+  private static JarRun run(String... args) {
     try {
-      Process process = new ProcessBuilder(command).start();
+      Process process = start(args);
       process.getOutputStream().close();
       String err = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
       String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
