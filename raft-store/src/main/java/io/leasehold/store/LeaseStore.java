@@ -78,8 +78,9 @@ public interface LeaseStore {
    * counts from then on, unless it was started as a listener. Without effect for a member.
    *
    * @param member its name, and where the others reach it
-   * @return completes when it is a member, here too; fails with {@link ProposeException}, whose
-   *     message says what to do, and then nothing has changed unless it says so
+   * @return completes when it is a member, here too unless this node lags by seconds; fails with
+   *     {@link ProposeException}, whose message says what to do, and then nothing has changed
+   *     unless it says so
    */
   CompletionStage<Void> addMember(Member member);
 
@@ -87,8 +88,8 @@ public interface LeaseStore {
    * Takes a member out of the group; if it leads, another one does first. Its node serves nobody
    * any more, and its leases expire.
    *
-   * @return completes when it is none any more; fails with {@link ProposeException}, also when the
-   *     others could not decide anything without it
+   * @return completes when it is none any more, here too unless this node lags by seconds; fails
+   *     with {@link ProposeException}, also when the others could not decide anything without it
    * @throws io.leasehold.InvalidLeaseArgumentException if it is none, or the last one that votes
    */
   CompletionStage<Void> removeMember(String id);

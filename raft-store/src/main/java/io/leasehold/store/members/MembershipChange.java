@@ -8,7 +8,6 @@ import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -89,46 +87,6 @@ public final class MembershipChange {
     CompletableFuture<Boolean> transferLeadership(String to);
   }
 
-  /** Who is to be in the group. */
-  private record Members(List<RaftPeer> voters, List<RaftPeer> listeners) {
-
-    static Members of(RaftConfiguration group) {
-      return new Members(
-          List.copyOf(group.getCurrentPeers(RaftPeerRole.FOLLOWER)),
-          List.copyOf(group.getCurrentPeers(RaftPeerRole.LISTENER)));
-    }
-
-    boolean has(RaftPeerId peer, boolean votes) {
-      return (votes ? voters : listeners).stream().anyMatch(each -> each.getId().equals(peer));
-    }
-
-    boolean has(String name) {
-      return Stream.concat(voters.stream(), listeners.stream()).anyMatch(each -> is(each, name));
-    }
-
-    Members without(String name) {
-      return new Members(
-          voters.stream().filter(each -> !is(each, name)).toList(),
-          listeners.stream().filter(each -> !is(each, name)).toList());
-    }
-
-    Members with(RaftPeer peer, boolean votes) {
-      return votes
-          ? new Members(with(voters, peer), listeners)
-          : new Members(voters, with(listeners, peer));
-    }
-
-    private static List<RaftPeer> with(List<RaftPeer> peers, RaftPeer peer) {
-      List<RaftPeer> more = new ArrayList<>(peers);
-      more.add(peer);
-      return List.copyOf(more);
-    }
-
-    private static boolean is(RaftPeer peer, String name) {
-      return PeerIdentity.nameOf(peer.getId()).equals(name);
-    }
-  }
-
   /** See {@link io.leasehold.store.LeaseStore#addMember}. */
   public CompletableFuture<Void> add(Member member) {
     return admission
@@ -151,10 +109,7 @@ public final class MembershipChange {
                             votes ? "is a listener already" : "is a member that votes already"));
               }
               requireSameAddress(member, introduced);
-              return change(
-                  new Change(
-                      members -> members.has(peer.getId(), votes),
-                      members -> members.without(member.id()).with(peer, votes)));
+              return change(Change.adding(peer, votes));
             });
   }
 
@@ -214,10 +169,7 @@ public final class MembershipChange {
         after.voters().stream().map(peer -> PeerIdentity.nameOf(peer.getId())).toList();
     return requireMajority(staying)
         .thenCompose(unused -> ledByAnother(name, staying.iterator()))
-        .thenCompose(
-            unused ->
-                change(
-                    new Change(members -> !members.has(name), members -> members.without(name))));
+        .thenCompose(unused -> change(Change.removing(name)));
   }
 
   private static ProposeException refused(String why) {
@@ -269,13 +221,36 @@ public final class MembershipChange {
         .thenCompose(unused -> ledByAnother(name, candidates));
   }
 
-  /**
-   * What is to become of the members.
-   *
-   * @param isDone whether it has
-   * @param to who they are to be, from who they are
-   */
-  private record Change(Predicate<Members> isDone, UnaryOperator<Members> to) {}
+  /** What is to become of the members. */
+  static final class Change {
+
+    private final Predicate<Members> goal;
+    private final UnaryOperator<Members> to;
+
+    private Change(Predicate<Members> goal, UnaryOperator<Members> to) {
+      this.goal = goal;
+      this.to = to;
+    }
+
+    /** In the place of a member of its name, if there is one. */
+    static Change adding(RaftPeer peer, boolean votes) {
+      return new Change(
+          members -> members.has(peer.getId(), votes),
+          members -> members.without(PeerIdentity.nameOf(peer.getId())).with(peer, votes));
+    }
+
+    static Change removing(String name) {
+      return new Change(members -> !members.has(name), members -> members.without(name));
+    }
+
+    boolean isDoneIn(RaftConfiguration group) {
+      return Members.stable(group).filter(goal).isPresent();
+    }
+
+    Members from(Members now) {
+      return to.apply(now);
+    }
+  }
 
   private CompletableFuture<Void> change(Change change) {
     return change(change, ticker.nanos() + RETRY_LIMIT.toNanos(), false)
@@ -284,7 +259,7 @@ public final class MembershipChange {
 
   /** Until this node has seen it, too, so that whoever asks next is not told what was before. */
   private CompletableFuture<Void> seen(Change change, long untilNanos) {
-    if (change.isDone().test(Members.of(local.division().getRaftConf()))) {
+    if (change.isDoneIn(local.division().getRaftConf())) {
       membership.follow();
       return CompletableFuture.completedFuture(null);
     }
@@ -301,16 +276,13 @@ public final class MembershipChange {
    */
   private CompletableFuture<Void> change(Change change, long untilNanos, boolean mayBeMade) {
     RaftConfiguration group = local.division().getRaftConf();
-    Members now = Members.of(group);
-    boolean isStable =
-        group.getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty()
-            && group.getPreviousPeers(RaftPeerRole.LISTENER).isEmpty();
-    if (isStable && change.isDone().test(now)) {
+    if (change.isDoneIn(group)) {
       return CompletableFuture.completedFuture(null);
     }
+    Optional<Members> now = Members.stable(group);
     CompletableFuture<RaftClientReply> proposed =
-        isStable
-            ? propose(now, change.to().apply(now))
+        now.isPresent()
+            ? propose(now.get(), change.from(now.get()))
             : CompletableFuture.failedFuture(
                 refused("another change of the members is under way: try again when it is done"));
     return proposed

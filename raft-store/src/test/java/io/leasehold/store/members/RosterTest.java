@@ -1,21 +1,18 @@
 package io.leasehold.store.members;
 
+import static io.leasehold.store.members.FakeGroup.listener;
+import static io.leasehold.store.members.FakeGroup.peer;
+import static io.leasehold.store.members.FakeGroup.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.time.VirtualTime;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftConfiguration;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +50,7 @@ final class RosterTest {
 
   @Test
   void groupIsWhoeverIsInItWhereverThatIs() {
-    roster.update(new Group(voters(N1, N2, N4), voters()), false);
+    roster.update(new FakeGroup(voters(N1, N2, N4), voters()), false);
 
     assertThat(roster.members()).isEqualTo(Member.parseAll("n1=h:1,n2=h:2,n4=g:9"));
     assertThat(roster.isMember()).isTrue();
@@ -65,7 +62,7 @@ final class RosterTest {
   void linkToAMemberThatStaysStays() {
     MemberLink before = roster.link("n2").orElseThrow();
 
-    roster.update(new Group(voters(N1, N2, N4), voters()), false);
+    roster.update(new FakeGroup(voters(N1, N2, N4), voters()), false);
 
     assertThat(roster.link("n2")).containsSame(before);
     assertThat(roster.link("n4").map(MemberLink::member)).contains(Member.parse("n4=g:9"));
@@ -73,7 +70,7 @@ final class RosterTest {
 
   @Test
   void whileOneTakesTheOthersPlaceTheNewOneIsMeant() {
-    roster.update(new Group(voters(N1, N2, NEW_N3), voters(N1, N2, N3)), false);
+    roster.update(new FakeGroup(voters(N1, N2, NEW_N3), voters(N1, N2, N3)), false);
 
     assertThat(roster.peer("n3")).isEqualTo(RaftPeerId.valueOf(NEW_N3));
     assertThat(roster.voters()).hasSize(3);
@@ -81,7 +78,7 @@ final class RosterTest {
 
   @Test
   void anotherFolderOfThisNodeIsNotThisNode() {
-    roster.update(new Group(voters("n1@000011110000000000ff", N2, N3), voters()), false);
+    roster.update(new FakeGroup(voters("n1@000011110000000000ff", N2, N3), voters()), false);
 
     assertThat(roster.isMember()).isFalse();
     assertThat(roster.peer("n1")).as("in requests to itself").isEqualTo(RaftPeerId.valueOf(N1));
@@ -89,7 +86,7 @@ final class RosterTest {
 
   @Test
   void whoOnlyListensUntilItIsAMemberIsNone() {
-    Group group = new Group(List.of(peer(N2), peer(N3), listener(N1)), voters());
+    FakeGroup group = new FakeGroup(List.of(peer(N2), peer(N3), listener(N1)), voters());
 
     roster.update(group, true);
 
@@ -99,7 +96,7 @@ final class RosterTest {
 
   @Test
   void listenersAreMembersThatDoNotVote() {
-    roster.update(new Group(List.of(peer(N1), peer(N2), listener(N3)), voters()), false);
+    roster.update(new FakeGroup(List.of(peer(N1), peer(N2), listener(N3)), voters()), false);
 
     assertThat(roster.listeners()).containsExactly("n3");
     assertThat(roster.voters()).extracting(Member::id).containsExactly("n1", "n2");
@@ -110,52 +107,5 @@ final class RosterTest {
   private static String addressOf(RaftPeer peer) {
     int known = List.of(N1, N2, N3).indexOf(peer.getId().toString());
     return known < 0 ? peer.getAddress() : LIST.get(known).address();
-  }
-
-  private static List<RaftPeer> voters(String... ids) {
-    return Arrays.stream(ids).map(RosterTest::peer).toList();
-  }
-
-  private static RaftPeer peer(String id) {
-    return RaftPeer.newBuilder().setId(id).setAddress("g:9").build();
-  }
-
-  private static RaftPeer listener(String id) {
-    return RaftPeer.newBuilder(peer(id)).setStartupRole(RaftPeerRole.LISTENER).build();
-  }
-
-  /** The members, and those before them while a change is under way. */
-  private record Group(List<RaftPeer> now, List<RaftPeer> before) implements RaftConfiguration {
-
-    @Override
-    public @Nullable RaftPeer getPeer(RaftPeerId id, RaftPeerRole... roles) {
-      Optional<RaftPeer> found =
-          Stream.concat(now.stream(), before.stream())
-              .filter(each -> each.getId().equals(id))
-              .findFirst();
-      return found.orElse(null);
-    }
-
-    @Override
-    public Collection<RaftPeer> getAllPeers(RaftPeerRole role) {
-      return Stream.of(getCurrentPeers(role), getPreviousPeers(role))
-          .flatMap(Collection::stream)
-          .toList();
-    }
-
-    @Override
-    public Collection<RaftPeer> getCurrentPeers(RaftPeerRole role) {
-      return now.stream().filter(each -> each.getStartupRole() == role).toList();
-    }
-
-    @Override
-    public Collection<RaftPeer> getPreviousPeers(RaftPeerRole role) {
-      return before.stream().filter(each -> each.getStartupRole() == role).toList();
-    }
-
-    @Override
-    public long getLogEntryIndex() {
-      return 7;
-    }
   }
 }

@@ -1,0 +1,59 @@
+package io.leasehold.store.members;
+
+import io.leasehold.store.folder.PeerIdentity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+
+/** Who is to be in the group. */
+record Members(List<RaftPeer> voters, List<RaftPeer> listeners) {
+
+  static Members of(RaftConfiguration group) {
+    return new Members(
+        List.copyOf(group.getCurrentPeers(RaftPeerRole.FOLLOWER)),
+        List.copyOf(group.getCurrentPeers(RaftPeerRole.LISTENER)));
+  }
+
+  /** Empty in the joint phase of a change, which may yet be lost, and counts those before, too. */
+  static Optional<Members> stable(RaftConfiguration group) {
+    boolean isStable =
+        group.getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty()
+            && group.getPreviousPeers(RaftPeerRole.LISTENER).isEmpty();
+    return isStable ? Optional.of(of(group)) : Optional.empty();
+  }
+
+  boolean has(RaftPeerId peer, boolean votes) {
+    return (votes ? voters : listeners).stream().anyMatch(each -> each.getId().equals(peer));
+  }
+
+  boolean has(String name) {
+    return Stream.concat(voters.stream(), listeners.stream()).anyMatch(each -> is(each, name));
+  }
+
+  Members without(String name) {
+    return new Members(
+        voters.stream().filter(each -> !is(each, name)).toList(),
+        listeners.stream().filter(each -> !is(each, name)).toList());
+  }
+
+  Members with(RaftPeer peer, boolean votes) {
+    return votes
+        ? new Members(with(voters, peer), listeners)
+        : new Members(voters, with(listeners, peer));
+  }
+
+  private static List<RaftPeer> with(List<RaftPeer> peers, RaftPeer peer) {
+    List<RaftPeer> more = new ArrayList<>(peers);
+    more.add(peer);
+    return List.copyOf(more);
+  }
+
+  private static boolean is(RaftPeer peer, String name) {
+    return PeerIdentity.nameOf(peer.getId()).equals(name);
+  }
+}

@@ -1,0 +1,50 @@
+package io.leasehold.store.members;
+
+import static io.leasehold.store.members.FakeGroup.listener;
+import static io.leasehold.store.members.FakeGroup.peer;
+import static io.leasehold.store.members.FakeGroup.voters;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import io.leasehold.store.members.MembershipChange.Change;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeer;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A follower may have the leader's answer before it has the entry that ends the joint phase. */
+final class MembershipChangeTest {
+
+  private static final String N1 = "n1@000011110000000000aa";
+  private static final String N2 = "n2@000011110000000000bb";
+  private static final String NEW_N2 = "n2@000011110000000000cc";
+
+  static Stream<Arguments> changes() {
+    List<RaftPeer> withListener = List.of(peer(N1), listener(N2));
+    return Stream.of(
+        arguments("a voter goes", Change.removing("n2"), voters(N1, N2), voters(N1)),
+        arguments("a listener goes", Change.removing("n2"), withListener, voters(N1)),
+        arguments("a voter comes", Change.adding(peer(N2), true), voters(N1), voters(N1, N2)),
+        arguments("a listener comes", Change.adding(listener(N2), false), voters(N1), withListener),
+        arguments(
+            "a voter is replaced",
+            Change.adding(peer(NEW_N2), true),
+            voters(N1, N2),
+            voters(N1, NEW_N2)));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("changes")
+  void isDoneOnlyAfterTheJointPhase(
+      String what, Change change, List<RaftPeer> before, List<RaftPeer> after) {
+    FakeGroup first = new FakeGroup(before, voters());
+    FakeGroup last = new FakeGroup(after, voters());
+
+    assertThat(change.from(Members.of(first))).as(what).isEqualTo(Members.of(last));
+    assertThat(change.isDoneIn(first)).as("before").isFalse();
+    assertThat(change.isDoneIn(new FakeGroup(after, before))).as("in the joint phase").isFalse();
+    assertThat(change.isDoneIn(last)).as("after").isTrue();
+  }
+}
