@@ -5,17 +5,14 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.LeaseProvider;
 import io.leasehold.contract.ContractCluster;
 import io.leasehold.raft.meters.HolderMeters;
+import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreNode;
 import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Ticker;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +42,7 @@ final class EmbeddedCluster implements ContractCluster {
   EmbeddedCluster(Path folder, Consumer<EmbeddedCluster> idle) {
     this.folder = folder;
     this.idle = idle;
-    this.members = freeMembers();
+    this.members = NODES.stream().map(FreeMembers::named).toList();
     NODES.forEach(this::start);
   }
 
@@ -162,31 +159,6 @@ final class EmbeddedCluster implements ContractCluster {
       throw new IllegalArgumentException("no such node: " + name);
     }
     return node;
-  }
-
-  private static List<Member> freeMembers() {
-    List<ServerSocket> taken = new ArrayList<>();
-    try {
-      List<Member> members = new ArrayList<>();
-      for (String name : NODES) {
-        ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        taken.add(socket);
-        members.add(new Member(name, "127.0.0.1", socket.getLocalPort()));
-      }
-      return members;
-    } catch (IOException e) {
-      throw new IllegalStateException("no free ports", e);
-    } finally {
-      taken.forEach(EmbeddedCluster::close);
-    }
-  }
-
-  private static void close(ServerSocket socket) {
-    try {
-      socket.close();
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   private static final class Node {

@@ -254,7 +254,7 @@ final class MembershipIT {
     String id = cluster.follower().node();
     cluster.stop(id);
     StoreCluster.delete(cluster.folder(id));
-    Member moved = new Member(id, "127.0.0.1", StoreCluster.freeMembers().get(0).port());
+    Member moved = FreeMembers.named(id);
     List<Member> list =
         cluster.members().stream().map(each -> each.id().equals(id) ? moved : each).toList();
     try (StoreNode elsewhere =
@@ -285,7 +285,7 @@ final class MembershipIT {
   void memberThatRunsIsNotReplaced() throws Exception {
     StoreNode present = cluster.follower();
     String id = present.node();
-    Member second = new Member(id, "127.0.0.1", StoreCluster.freeMembers().get(0).port());
+    Member second = FreeMembers.named(id);
     List<Member> list =
         cluster.members().stream().map(each -> each.id().equals(id) ? second : each).toList();
     try (StoreNode twin = StoreNode.start(StoreConfig.of("test", id, list, root.resolve("twin")))) {
@@ -302,9 +302,7 @@ final class MembershipIT {
   @Test
   void threeBecomeFiveAndThreeAgain() throws Exception {
     List<Member> five = new ArrayList<>(cluster.members());
-    for (Member free : StoreCluster.freeMembers().subList(0, 2)) {
-      five.add(new Member("n" + (five.size() + 1), free.host(), free.port()));
-    }
+    five.addAll(List.of(FreeMembers.named("n4"), FreeMembers.named("n5")));
     List<StoreNode> more = new ArrayList<>();
     try {
       for (Member member : five.subList(3, 5)) {
@@ -340,7 +338,7 @@ final class MembershipIT {
 
   @Test
   void oneBecomesTwoAndOneAgain(@TempDir Path apart) throws Exception {
-    List<Member> three = StoreCluster.freeMembers();
+    List<Member> three = FreeMembers.three();
     StoreConfig alone = StoreConfig.of("single", "n1", three.subList(0, 1), apart.resolve("n1"));
     try (StoreNode first = StoreNode.start(alone)) {
       Client own = new Client(2);
@@ -365,9 +363,8 @@ final class MembershipIT {
 
   /** A fourth node, which the others do not know of yet. */
   private StoreConfig fourth() {
-    Member free = StoreCluster.freeMembers().get(0);
     List<Member> four = new ArrayList<>(cluster.members());
-    four.add(new Member("n4", free.host(), free.port()));
+    four.add(FreeMembers.named("n4"));
     return StoreConfig.of("test", "n4", four, root.resolve("n4"));
   }
 
@@ -461,10 +458,9 @@ final class MembershipIT {
 
   @Test
   void changesThatCannotEndWellAreRefused() throws Exception {
-    Member nobody = StoreCluster.freeMembers().get(0);
+    Member nobody = FreeMembers.named("n9");
 
-    assertThatThrownBy(
-            () -> change(cluster.leader().addMember(new Member("n9", "127.0.0.1", nobody.port()))))
+    assertThatThrownBy(() -> change(cluster.leader().addMember(nobody)))
         .cause()
         .hasMessageContaining("n9 does not answer at");
     assertThatThrownBy(() -> cluster.leader().removeMember("n9"))

@@ -34,7 +34,7 @@ final class OldFolderIT {
   @TempDir Path root;
 
   private static StoreConfig config(Path folder) {
-    return StoreConfig.of("fixture", "n1", StoreCluster.freeMembers().subList(0, 1), folder);
+    return StoreConfig.of("fixture", "n1", FreeMembers.three().subList(0, 1), folder);
   }
 
   /** Leaves a folder of a node that has run: some of it in a snapshot, some in the log alone. */

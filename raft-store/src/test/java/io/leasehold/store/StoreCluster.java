@@ -7,21 +7,16 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.SessionId;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -33,9 +28,6 @@ import org.awaitility.Awaitility;
 final class StoreCluster implements AutoCloseable {
 
   static final Duration LIMIT = Duration.ofSeconds(30);
-
-  /** Clusters of several tests are there at the same time. */
-  private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
 
   // Threads of Ratis end by an exception when a log is closed under them. That is no failure of
   // whoever waits in this JVM meanwhile, for whatever it is.
@@ -62,7 +54,7 @@ final class StoreCluster implements AutoCloseable {
   }
 
   static StoreCluster start(Path root, UnaryOperator<StoreConfig> settings) {
-    StoreCluster cluster = new StoreCluster("test", root, freeMembers(), settings);
+    StoreCluster cluster = new StoreCluster("test", root, FreeMembers.three(), settings);
     cluster.startAll();
     return cluster;
   }
@@ -71,27 +63,6 @@ final class StoreCluster implements AutoCloseable {
     StoreCluster cluster = new StoreCluster(name, root, members, config -> config);
     cluster.startAll();
     return cluster;
-  }
-
-  /** Members n1, n2 and n3 on ports that are free now, and that no other test here was given. */
-  static List<Member> freeMembers() {
-    List<ServerSocket> sockets = new ArrayList<>();
-    List<Member> members = new ArrayList<>();
-    try {
-      while (members.size() < 3) {
-        ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-        sockets.add(socket);
-        if (GIVEN.add(socket.getLocalPort())) {
-          members.add(new Member("n" + (members.size() + 1), "127.0.0.1", socket.getLocalPort()));
-        }
-      }
-      for (ServerSocket socket : sockets) {
-        socket.close();
-      }
-    } catch (IOException e) {
-      throw new IllegalStateException("no free port", e);
-    }
-    return members;
   }
 
   List<Member> members() {
@@ -160,11 +131,11 @@ final class StoreCluster implements AutoCloseable {
 
   /** Waits until the running nodes agree on a leader that runs. */
   StoreNode leader() {
-    await("the nodes agree on a leader")
+    return await("the nodes agree on a leader")
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(10))
-        .until(() -> agreedLeader().isPresent());
-    return agreedLeader().orElseThrow();
+        .until(this::agreedLeader, Optional::isPresent)
+        .orElseThrow();
   }
 
   private Optional<StoreNode> agreedLeader() {

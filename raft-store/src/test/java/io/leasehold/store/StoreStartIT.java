@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class StoreStartIT {
 
   @TempDir Path root;
-  private final List<Member> members = StoreCluster.freeMembers();
+  private final List<Member> members = FreeMembers.three();
 
   @Test
   void aFolderInUseIsRefused() {

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.core.BatchReply;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -83,10 +81,7 @@ final class TlsIT {
   void aMemberIsAddedThatNobodyHasInItsListAndAnotherOneRemoved() throws Exception {
     try (StoreCluster cluster = StoreCluster.start(root, TlsIT::withTls)) {
       new StoreCluster.Client(1).open(cluster.leader(), Duration.ofMinutes(1));
-      Member added;
-      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-        added = new Member("n4", "127.0.0.1", socket.getLocalPort());
-      }
+      Member added = FreeMembers.named("n4");
       List<Member> all = new ArrayList<>(cluster.members());
       all.add(added);
       StoreConfig config = withTls(StoreConfig.of("test", "n4", all, root.resolve("n4")));
@@ -152,7 +147,7 @@ final class TlsIT {
   @Test
   void aCertificateThatExpiresSoonIsWarnedOf() {
     TlsFiles soon = certificates.certificate("soon", "ca", "leasehold:test/n1", "-validity", "1");
-    Member member = StoreCluster.freeMembers().get(0);
+    Member member = FreeMembers.named("n1");
     StoreConfig config = StoreConfig.of("test", "n1", List.of(member), root.resolve("n1"));
     try (StoreNode node = StoreNode.start(config.withTls(soon))) {
       assertThat(node.status().warning())
@@ -163,7 +158,7 @@ final class TlsIT {
 
   @Test
   void aMemberThatAnswersInThePlaceOfAnotherIsNotSpokenWith() {
-    List<Member> members = StoreCluster.freeMembers().subList(0, 2);
+    List<Member> members = FreeMembers.three().subList(0, 2);
     Member stranger = new Member("n3", "127.0.0.1", members.get(1).port());
     try (StoreNode other =
             StoreNode.start(
@@ -184,7 +179,7 @@ final class TlsIT {
             files(FILES, "n1"),
             Files.createDirectory(root.resolve("tls")),
             files(FILES, "n1").trusted());
-    Member member = StoreCluster.freeMembers().get(0);
+    Member member = FreeMembers.named("n1");
     StoreConfig config =
         StoreConfig.of("test", "n1", List.of(member), root.resolve("n1")).withTls(own);
     try (StoreNode node = StoreNode.start(config)) {
@@ -201,7 +196,7 @@ final class TlsIT {
     certificates.authority("later");
     Path trusted = certificates.together("ca", "later");
     TlsFiles own = copy(files(FILES, "n1"), Files.createDirectory(root.resolve("tls")), trusted);
-    Member member = StoreCluster.freeMembers().get(0);
+    Member member = FreeMembers.named("n1");
     StoreConfig config =
         StoreConfig.of("test", "n1", List.of(member), root.resolve("n1")).withTls(own);
     try (StoreNode node = StoreNode.start(config)) {
@@ -234,7 +229,7 @@ final class TlsIT {
 
   @Test
   void aNodeDoesNotStartWithTheCertificateOfAnother() {
-    Member member = StoreCluster.freeMembers().get(0);
+    Member member = FreeMembers.named("n1");
     StoreConfig config = StoreConfig.of("test", "n1", List.of(member), root.resolve("n1"));
 
     assertThatExceptionOfType(StoreStartException.class)
@@ -246,7 +241,7 @@ final class TlsIT {
   @Test
   void aNodeDoesNotStartWithACertificateThatTheOthersRefuse() {
     certificates.authority("foreign");
-    Member member = StoreCluster.freeMembers().get(0);
+    Member member = FreeMembers.named("n1");
     TlsFiles own = files(FILES, "n1");
     TlsFiles files = new TlsFiles(own.key(), own.certificates(), certificates.together("foreign"));
     StoreConfig config = StoreConfig.of("test", "n1", List.of(member), root.resolve("n1"));
@@ -259,7 +254,7 @@ final class TlsIT {
 
   @Test
   void aNodeDoesNotStartWithoutItsFiles() {
-    Member member = StoreCluster.freeMembers().get(0);
+    Member member = FreeMembers.named("n1");
     TlsFiles files = files(FILES, "n1");
     Path none = root.resolve("none.pem");
     StoreConfig config = StoreConfig.of("test", "n1", List.of(member), root.resolve("n1"));

@@ -8,12 +8,10 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.spring.FencedLock;
 import io.leasehold.spring.LeaseLockRegistry;
+import io.leasehold.store.FreeMembers;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -76,26 +74,20 @@ final class SpringNodeIT {
     }
   }
 
-  private ConfigurableApplicationContext run() throws IOException {
+  private ConfigurableApplicationContext run() {
     return new SpringApplicationBuilder(Application.class)
         .properties(
             "leasehold.cluster=spring",
             "leasehold.id=n1",
-            "leasehold.members=n1=127.0.0.1:" + freePort(),
+            "leasehold.members=" + FreeMembers.named("n1").text(),
             "leasehold.dir=" + folder.resolve("n1"),
             "leasehold.meters-by-lease=true",
             "spring.main.banner-mode=off")
         .run();
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      return free.getLocalPort();
-    }
-  }
-
   @Test
-  void isHealthyLocksAndLeavesNoThreadBehind() throws IOException {
+  void isHealthyLocksAndLeavesNoThreadBehind() {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
 
     try (ConfigurableApplicationContext application = run()) {

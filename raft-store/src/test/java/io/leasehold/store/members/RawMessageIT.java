@@ -3,6 +3,7 @@ package io.leasehold.store.members;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreNode;
@@ -11,8 +12,6 @@ import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.SessionId;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,10 +40,7 @@ final class RawMessageIT {
 
   @BeforeEach
   void start() throws Exception {
-    Member member;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      member = new Member("n1", "127.0.0.1", socket.getLocalPort());
-    }
+    Member member = FreeMembers.named("n1");
     config = StoreConfig.of("raw", "n1", List.of(member), root.resolve("n1"));
     node = StoreNode.start(config);
     RaftPeerId peer;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.StoreConfig;
@@ -24,8 +25,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -116,10 +115,8 @@ final class RefusedPeersIT {
   }
 
   @BeforeEach
-  void listen() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      member = new Member(NODE, "127.0.0.1", socket.getLocalPort());
-    }
+  void listen() {
+    member = FreeMembers.named(NODE);
     logged.start();
     ((Logger) LoggerFactory.getLogger(RefusalLog.class)).addAppender(logged);
   }

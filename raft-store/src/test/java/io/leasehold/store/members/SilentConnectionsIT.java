@@ -3,6 +3,7 @@ package io.leasehold.store.members;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.StoreConfig;
@@ -83,11 +84,8 @@ final class SilentConnectionsIT {
     check(config().withTls(first), Optional.of(ofMember));
   }
 
-  private StoreConfig config() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      Member member = new Member("n1", "127.0.0.1", socket.getLocalPort());
-      return StoreConfig.of("test", "n1", List.of(member), root.resolve("n1"));
-    }
+  private StoreConfig config() {
+    return StoreConfig.of("test", "n1", List.of(FreeMembers.named("n1")), root.resolve("n1"));
   }
 
   private static void check(StoreConfig config, Optional<SslContext> tls) throws Exception {
