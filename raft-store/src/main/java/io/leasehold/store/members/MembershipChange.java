@@ -152,7 +152,6 @@ public final class MembershipChange {
 
   /** See {@link io.leasehold.store.LeaseStore#removeMember}. */
   public CompletableFuture<Void> remove(String name) {
-    membership.follow(); // to know the ways to all of them
     Members now = Members.of(local.division().getRaftConf());
     if (!now.has(name)) {
       throw new InvalidLeaseArgumentException(

@@ -560,12 +560,20 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   @Override
   public CompletionStage<Void> addMember(Member member) {
-    return serving(() -> membershipChange.add(member));
+    return changingMembers(() -> membershipChange.add(member));
   }
 
   @Override
   public CompletionStage<Void> removeMember(String id) {
-    return serving(() -> membershipChange.remove(id));
+    return changingMembers(() -> membershipChange.remove(id));
+  }
+
+  /** With the members that the log has now: this node may have become one since the last tick. */
+  private CompletionStage<Void> changingMembers(Supplier<CompletionStage<Void>> change) {
+    if (local.isBound() && !report.isOver()) {
+      membership.follow();
+    }
+    return serving(change);
   }
 
   @Override
