@@ -119,9 +119,6 @@ public final class Replica implements LeaseStore, AutoCloseable {
   /** Of the timer alone: done once the others have had the time to say why the server is dead. */
   private @Nullable CompletableFuture<Void> askedWhyDead;
 
-  /** Once, since its start, it had applied all that it knew of and that a leader had. */
-  private volatile boolean hasCaughtUp;
-
   private final Object leaderLock = new Object();
   private Optional<String> toldLeader = Optional.empty();
 
@@ -345,7 +342,9 @@ public final class Replica implements LeaseStore, AutoCloseable {
       return;
     }
     membership.follow();
-    hasCaughtUp = hasCaughtUp || (leader.isPresent() && report.isUpToDate());
+    if (leader.isPresent()) {
+      expiryLog.beginAfter(() -> Math.max(local.committedIndex(), local.lastIndex()));
+    }
     if (local.isAlive()) {
       lookAfterFolder();
       watchdog.tick();
@@ -494,9 +493,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
     @Override
     public void applied(long index, Outcome outcome) {
       expiry.applied(outcome.changes());
-      if (hasCaughtUp) { // what expired while it was away is no news
-        expiryLog.applied(outcome.events());
-      }
+      expiryLog.applied(index, outcome.events());
       watchers.applied(index, outcome.events());
       reads.applied(index);
       if (outcome.concernsOthers()) {

@@ -117,11 +117,6 @@ final class ReplicaReport {
         .or(() -> Membership.warning(behind));
   }
 
-  /** Whether it has applied all entries that it has, or knows to be committed. */
-  boolean isUpToDate() {
-    return entriesBehind() == 0 && local.entriesToApply() == 0;
-  }
-
   private long entriesBehind() {
     return isOver() ? 0 : Math.max(0, local.committedIndex() - stateMachine.appliedIndex());
   }
