@@ -27,7 +27,7 @@ final class GroupSearch implements AutoCloseable {
   private final RaftPeerId self;
   private final Roster roster;
   private final Timer timer;
-  private volatile String waitsFor = "it asks the other members whether the cluster has begun";
+  private volatile String waitsFor;
   private volatile boolean closed;
 
   /** Is told of the group, once. */
@@ -49,6 +49,8 @@ final class GroupSearch implements AutoCloseable {
     this.self = self;
     this.roster = roster;
     this.timer = timer;
+    this.waitsFor =
+        "it asks the other members %s whether the cluster has begun".formatted(roster.others());
   }
 
   /** Why there is no group yet, in a sentence. */
