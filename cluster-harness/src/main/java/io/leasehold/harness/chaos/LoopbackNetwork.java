@@ -2,12 +2,13 @@ package io.leasehold.harness.chaos;
 
 import io.leasehold.harness.chaos.relay.LinkCondition;
 import io.leasehold.harness.chaos.relay.Relay;
+import io.leasehold.harness.process.FreePorts;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,14 +53,9 @@ final class LoopbackNetwork implements Network {
 
   private void build(List<String> nodes) throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    List<ServerSocket> taken = new ArrayList<>();
+    Iterator<Integer> ports = FreePorts.find(nodes.size()).iterator();
     for (String node : nodes) {
-      ServerSocket socket = new ServerSocket(0, 1, loopback);
-      taken.add(socket);
-      members.put(node, new Member(node, loopback.getHostAddress(), socket.getLocalPort()));
-    }
-    for (ServerSocket socket : taken) {
-      socket.close();
+      members.put(node, new Member(node, loopback.getHostAddress(), ports.next()));
     }
     for (String from : nodes) {
       for (Member to : members.values()) {

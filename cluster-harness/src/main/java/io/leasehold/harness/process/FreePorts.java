@@ -1,20 +1,21 @@
 package io.leasehold.harness.process;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
+import java.util.Deque;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Ports of this machine that nobody uses. They lie below the range that the system gives to
  * outgoing connections, so that none of those takes the port of a node that is down for a moment.
+ *
+ * <p>Nor does another cluster, of this process or another: a port is reserved by holding the UDP
+ * port of its number, from which nothing is read.
  */
 public final class FreePorts {
 
@@ -22,57 +23,40 @@ public final class FreePorts {
   private static final int LAST = 32_000;
   private static final int TRIES_MAX = 2_000;
 
-  /** So many of those given last are not given again: whoever has them may not use them yet. */
-  private static final int REMEMBERED = 1_000;
+  /** So many of those given last stay reserved: whoever has them may not use them yet. */
+  private static final int RESERVED_MAX = 500;
 
-  private static final Set<Integer> GIVEN = new LinkedHashSet<>();
+  private static final Deque<DatagramSocket> RESERVED = new ArrayDeque<>();
 
   private FreePorts() {}
 
   /** Finds different free ports. Safe for many threads. */
   public static synchronized List<Integer> find(int count) {
-    List<ServerSocket> held = new ArrayList<>();
-    try {
-      for (int tries = 0; held.size() < count; tries++) {
-        if (tries == TRIES_MAX) {
-          throw new IllegalStateException("no " + count + " free ports on this machine");
-        }
-        int port = ThreadLocalRandom.current().nextInt(FIRST, LAST);
-        if (GIVEN.contains(port)) {
-          continue;
-        }
-        ServerSocket socket = new ServerSocket();
-        try {
-          socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-          held.add(socket);
-        } catch (IOException taken) {
-          socket.close();
-        }
+    List<Integer> ports = new ArrayList<>();
+    for (int tries = 0; ports.size() < count; tries++) {
+      if (tries == TRIES_MAX) {
+        throw new IllegalStateException("no " + count + " free ports on this machine");
       }
-      List<Integer> ports = held.stream().map(ServerSocket::getLocalPort).toList();
-      remember(ports);
-      return ports;
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot look for free ports", e);
-    } finally {
-      held.forEach(FreePorts::close);
+      int port = ThreadLocalRandom.current().nextInt(FIRST, LAST);
+      if (reserve(port)) {
+        ports.add(port);
+      }
     }
+    while (RESERVED.size() > RESERVED_MAX) {
+      RESERVED.remove().close();
+    }
+    return List.copyOf(ports);
   }
 
-  private static void remember(List<Integer> ports) {
-    GIVEN.addAll(ports);
-    Iterator<Integer> oldest = GIVEN.iterator();
-    while (GIVEN.size() > REMEMBERED) {
-      oldest.next();
-      oldest.remove();
-    }
-  }
-
-  private static void close(ServerSocket socket) {
+  /** UDP first: even a look at a port that another has reserved might keep its node off it. */
+  static synchronized boolean reserve(int port) {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
     try {
-      socket.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot give port " + socket.getLocalPort() + " back", e);
+      RESERVED.add(new DatagramSocket(port, loopback));
+      new ServerSocket(port, 1, loopback).close();
+      return true;
+    } catch (IOException taken) {
+      return false;
     }
   }
 }
