@@ -13,6 +13,7 @@ import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Reply;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,6 +101,7 @@ final class StoreFailoverIT {
       back.watch(new Replacements(replaced));
       cluster.awaitSameIndex(back, cluster.leader());
 
+      await("its watchers are told").atMost(LIMIT).until(() -> !replaced.isEmpty());
       assertThat(replaced).as("the leader's log does not begin where its own ends").hasSize(1);
       assertThat(digest(back)).isEqualTo(digest(cluster.leader()));
     }
@@ -137,6 +139,7 @@ final class StoreFailoverIT {
       }
 
       await("what is not needed any more is gone")
+          .ignoreExceptionsInstanceOf(UncheckedIOException.class) // a file went while it was listed
           .atMost(LIMIT)
           .untilAsserted(
               () -> {

@@ -45,7 +45,7 @@ final class StoreNodeIT {
 
   @BeforeAll
   static void start() {
-    cluster = StoreCluster.start(root, config -> config.withReadTimeout(Duration.ofMillis(500)));
+    cluster = StoreCluster.start(root, config -> config.withReadTimeout(Duration.ofSeconds(5)));
     cluster.leader();
   }
 

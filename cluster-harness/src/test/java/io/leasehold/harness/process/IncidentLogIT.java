@@ -72,6 +72,10 @@ final class IncidentLogIT {
     }
   }
 
+  private void awaitTold(String id, String... parts) {
+    await("the log of " + id).atMost(WAIT).untilAsserted(() -> assertTells(since(id), parts));
+  }
+
   @Test
   void leaderAndHolderThatIsKilledAndComesBack() throws Exception {
     String killed = cluster.leader();
@@ -100,7 +104,7 @@ final class IncidentLogIT {
           "node %s: %s leads".formatted(id, leader),
           killed + " did not renew in time: lease 'job' of 'first' expired");
     }
-    assertTells(since(leader), killed + " does not answer", killed + " answers again");
+    awaitTold(leader, killed + " does not answer", killed + " answers again");
   }
 
   @Test
@@ -113,15 +117,12 @@ final class IncidentLogIT {
     cluster.pause(paused);
     cluster.client(leader).acquire("job", "second", WAIT, WAIT, false).join();
     cluster.resume(paused);
-    await("it has heard of its loss")
-        .atMost(WAIT)
-        .untilAsserted(
-            () -> assertTells(since(paused), "Lost lease 'job' of 'first'", "was paused"));
+    awaitTold(paused, "Lost lease 'job' of 'first'", "was paused");
     cluster.awaitServing(paused);
 
     for (String id : cluster.ids()) {
+      awaitTold(id, paused + " did not renew in time: lease 'job' of 'first' expired");
       assertShort(since(id));
-      assertTells(since(id), paused + " did not renew in time: lease 'job' of 'first' expired");
     }
   }
 }

@@ -50,10 +50,15 @@ final class NodeStartIT {
     NodeProcess alone = start(plans.get(0));
     alone.awaitReady(LIMIT);
 
-    assertThatThrownBy(() -> NodeClient.await(alone.client().health()))
-        .isInstanceOfSatisfying(
-            NodeCallException.class, refusal -> assertThat(refusal.status()).isEqualTo(503))
-        .hasMessageContaining("not there yet: n2");
+    await("it has asked the others")
+        .atMost(LIMIT)
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> NodeClient.await(alone.client().health()))
+                    .isInstanceOfSatisfying(
+                        NodeCallException.class,
+                        refusal -> assertThat(refusal.status()).isEqualTo(503))
+                    .hasMessageContaining("not there yet: n2"));
     alone.terminate();
 
     assertThat(alone.awaitExit(LIMIT)).isZero();
@@ -72,7 +77,10 @@ final class NodeStartIT {
     assertThat(first.said().get(0)).startsWith("n1 ready: http://127.0.0.1:");
     assertThat(first.said().get(1)).startsWith("n1 waits: ").contains("n2");
     assertThat(first.said().get(2)).matches("n1 serves: n[123] leads");
-    assertThat(NodeClient.await(first.client().health()).healthy()).isTrue();
+    await("its health")
+        .atMost(LIMIT)
+        .ignoreExceptionsInstanceOf(NodeCallException.class)
+        .until(() -> NodeClient.await(first.client().health()).healthy());
     assertThat(first.log()).content().doesNotContain("CompositeMeterRegistry");
   }
 

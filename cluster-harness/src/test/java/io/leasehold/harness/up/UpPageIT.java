@@ -60,8 +60,15 @@ final class UpPageIT {
     browser.colors("light");
     browser.open(requireNonNull(started).url());
     awaitText("#summary", "3 of 3 nodes serve");
-    click("^Release");
-    awaitText("#no-leases", "Nobody holds a lease");
+    await("the leases of the test before, whose rows come after the summary, are released")
+        .atMost(Duration.ofSeconds(20))
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(500))
+        .until(
+            () -> {
+              click("^Release");
+              return browser.text("#no-leases").contains("Nobody holds a lease");
+            });
     List<String> unusedComplaints = browser.complaints();
   }
 

@@ -100,8 +100,9 @@ final class SpringNodeIT {
       lock.unlock();
       assertThat(application.getBean(Worker.class).lease.acquire().toCompletableFuture().join())
           .isTrue();
-      assertThat(List.of("locks/printer", "work"))
-          .allSatisfy(name -> assertThat(acquired(name)).as(name).isEqualTo(1));
+      for (String name : List.of("locks/printer", "work")) {
+        await(name + " is measured").untilAsserted(() -> assertThat(acquired(name)).isEqualTo(1));
+      }
     }
 
     assertThat(METERS.getMeters()).isEmpty();

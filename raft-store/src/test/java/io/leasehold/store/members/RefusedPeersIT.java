@@ -34,6 +34,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -117,6 +118,7 @@ final class RefusedPeersIT {
   @BeforeEach
   void listen() {
     member = FreeMembers.named(NODE);
+    logged.list = new CopyOnWriteArrayList<>();
     logged.start();
     ((Logger) LoggerFactory.getLogger(RefusalLog.class)).addAppender(logged);
   }
@@ -158,9 +160,9 @@ final class RefusedPeersIT {
 
   /** That it was counted, and logged once, and that of another kind nothing was. */
   private void assertRefused(PeerRefusal kind, int atLeast) throws Exception {
-    await("all are counted")
+    await("all are counted, and one is logged")
         .atMost(Duration.ofSeconds(10))
-        .until(() -> node.refused(kind) >= atLeast);
+        .until(() -> node.refused(kind) >= atLeast && !refusals().isEmpty());
     assertThat(PeerRefusal.values())
         .filteredOn(each -> node.refused(each) > 0)
         .containsExactly(kind);
@@ -173,7 +175,7 @@ final class RefusedPeersIT {
   }
 
   private List<String> refusals() {
-    return List.copyOf(logged.list).stream()
+    return logged.list.stream()
         .map(ILoggingEvent::getFormattedMessage)
         .filter(message -> message.startsWith("node " + NODE + " "))
         .toList();
