@@ -96,9 +96,13 @@ final class StoreFailoverIT {
 
       cluster.stop(away.node());
       fillAndDropTheLog(cluster, client);
+      List<StoreNode> others = cluster.nodes();
+      cluster.stopAll(); // or the snapshot may be there before the watcher
       StoreNode back = cluster.start(away.node());
       List<Long> replaced = new CopyOnWriteArrayList<>();
       back.watch(new Replacements(replaced));
+      others.forEach(other -> cluster.start(other.node()));
+      client.call(cluster.leader());
       cluster.awaitSameIndex(back, cluster.leader());
 
       await("its watchers are told").atMost(LIMIT).until(() -> !replaced.isEmpty());
@@ -169,6 +173,7 @@ final class StoreFailoverIT {
         client.call(cluster.leader(), acquire("lease-" + i, TTL, i));
       }
       StoreNode leader = cluster.leader();
+      get(leader.snapshot(), LIMIT);
       cluster.stop(lost);
       StoreCluster.delete(cluster.folder(lost));
 
@@ -178,6 +183,7 @@ final class StoreFailoverIT {
       get(leader.addMember(cluster.member(lost)), LIMIT);
       cluster.awaitSameIndex(back, cluster.leader());
 
+      await("its watchers are told").atMost(LIMIT).until(() -> !replaced.isEmpty());
       assertThat(names(back)).isEqualTo(names(cluster.leader())).hasSize(100);
       client.call(back, acquire("after", TTL, 200));
       await("the member applies what comes after the snapshot")
