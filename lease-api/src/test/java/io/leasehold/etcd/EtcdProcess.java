@@ -48,6 +48,8 @@ record EtcdProcess(Process process, int port) implements AutoCloseable {
             // A ttl has to be longer than the election timeout and a half.
             "--heartbeat-interval=50",
             "--election-timeout=500",
+            // It is never restarted, and a busy disk would cost short leases their renewal.
+            "--unsafe-no-fsync",
             "--log-level=error");
     try {
       Process process =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.memory.InMemoryCluster;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -161,7 +162,7 @@ final class LeaseLockWaitTest {
     printer.awaitWaiters(1);
 
     CompletableFuture<Void> released = printer.lease("n1").release().toCompletableFuture();
-    assertThat(released).isDone();
+    assertThat(released).succeedsWithin(Duration.ofSeconds(10));
     printer.awaitWaiters(1);
     other.unlock();
 

@@ -6,6 +6,7 @@ import static io.leasehold.store.StoreCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.store.StoreCluster.Client;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,7 +55,7 @@ final class DamagedLogIT {
 
   @Test
   void aLeaderThatCannotReadWhatAFollowerLacksLeavesThatToTheOthers() throws Exception {
-    try (StoreCluster cluster = StoreCluster.start(root)) {
+    try (StoreCluster cluster = StoreCluster.start(root, config -> config.withReadTimeout(LIMIT))) {
       cluster.leader();
       cluster.stop("n3");
       long last = grantMany(cluster.leader());
@@ -69,8 +71,9 @@ final class DamagedLogIT {
       StoreNode behind = cluster.start("n3");
 
       assertThat(get(behind.readAt(last), LIMIT).find(name(1)).leases()).hasSize(1);
-      // Now and then Ratis still has the segment in memory, and nothing fails.
-      damaged.status().failure().ifPresent(why -> assertThat(why).contains("cannot read its log"));
+      Optional<String> failure = damaged.status().failure();
+      assumeTrue(failure.isPresent(), "the segment was still in memory, or another member led");
+      assertThat(failure).get().asString().contains("cannot read its log");
     }
   }
 

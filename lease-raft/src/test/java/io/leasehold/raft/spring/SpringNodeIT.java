@@ -113,7 +113,7 @@ final class SpringNodeIT {
 
   private static long acquired(String lease) {
     return METERS
-        .get("leasehold.acquires")
+        .find("leasehold.acquires")
         .tag("outcome", "acquired")
         .tag("lease", lease)
         .timers()
