@@ -10,15 +10,21 @@ import java.util.function.Consumer;
  */
 final class UnreadableLog {
 
-  /** Ratis tries again at once: failures further apart have nothing to do with each other. */
+  /** Ratis tries again at once: failures further apart are of different bursts. */
   private static final Duration APART_MAX = Duration.ofSeconds(1);
 
   private static final Duration FAILING_MAX = Duration.ofSeconds(3);
+
+  /** A disk may take many seconds to fail a read, which is a burst of its own then. */
+  private static final int BURSTS_MAX = 10;
+
+  private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(1);
 
   private final Ticker ticker;
   private final Consumer<Throwable> forGood;
   private long firstNanos;
   private long lastNanos;
+  private int bursts;
 
   /**
    * @param forGood is told of each failure once they have gone on for too long
@@ -31,17 +37,18 @@ final class UnreadableLog {
   }
 
   void readFailed(Throwable cause) {
-    if (failingNanos() >= FAILING_MAX.toNanos()) {
+    if (hasGoneOn()) {
       forGood.accept(cause);
     }
   }
 
-  private synchronized long failingNanos() {
+  private synchronized boolean hasGoneOn() {
     long now = ticker.nanos();
     if (now - lastNanos > APART_MAX.toNanos()) {
       firstNanos = now;
+      bursts = now - lastNanos > FORGOTTEN_AFTER.toNanos() ? 1 : bursts + 1;
     }
     lastNanos = now;
-    return now - firstNanos;
+    return bursts >= BURSTS_MAX || now - firstNanos >= FAILING_MAX.toNanos();
   }
 }

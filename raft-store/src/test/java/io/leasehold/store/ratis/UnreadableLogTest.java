@@ -14,7 +14,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class UnreadableLogTest {
 
   @ParameterizedTest(name = "{0} failures, {1} ms apart: told of {2}")
-  @CsvSource({"1, 0, 0", "300, 10, 0", "301, 10, 1", "4, 1000, 1", "100, 1001, 0"})
+  @CsvSource({
+    "1, 0, 0",
+    "300, 10, 0",
+    "301, 10, 1",
+    "4, 1000, 1",
+    "9, 1001, 0",
+    "10, 1001, 1",
+    "10, 60000, 1",
+    "100, 60001, 0"
+  })
   void onlyThoseThatGoOnAreForGood(int failures, int apartMillis, int expected) {
     VirtualTime time = new VirtualTime();
     List<Throwable> told = new ArrayList<>();
