@@ -173,6 +173,7 @@ final class MetricsIT {
     String leader = cluster.leader();
     String silent = leader.equals("n3") ? "n2" : "n3";
     List<String> others = cluster.ids().stream().filter(id -> !id.equals(silent)).toList();
+    others.forEach(node -> awaitState(node, "READY"));
 
     cluster.process(silent).pause();
     try {

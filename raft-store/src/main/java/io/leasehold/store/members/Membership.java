@@ -52,7 +52,7 @@ public final class Membership implements AutoCloseable {
   private final MemberWatch watch;
   private final Map<String, Integer> formats = new ConcurrentHashMap<>();
   private String toldMembers = "";
-  private long askedNanos;
+  private volatile long askedNanos;
   private volatile boolean closed;
 
   /** What it needs of this node's server. */
@@ -172,6 +172,9 @@ public final class Membership implements AutoCloseable {
     @Override
     public void enter(RaftGroup group, boolean founds) throws IOException {
       folder.enter(group, founds);
+      // The others enter in a moment: asked now, they would be taken for missing until the next
+      // time.
+      askedNanos = ticker.nanos();
       RaftGroup entered = folder.identity().group();
       RaftClientReply reply =
           server.groupManagement(
