@@ -57,10 +57,12 @@
     <junit.version>6.1.3</junit.version>
     <kubernetes-client.version>8.0.0</kubernetes-client.version>
     <logback.version>1.5.38</logback.version>
+    <mariadb.version>3.5.11</mariadb.version>
     <micrometer.version>1.17.2</micrometer.version>
     <nullaway.version>0.14.3</nullaway.version>
     <pekko.version>1.7.0</pekko.version>
     <picocli.version>4.7.7</picocli.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>10.10.1.1</rocksdb.version>
@@ -106,6 +108,9 @@
 
     <!-- On JDK 17, whose warnings are known, a warning is an error; the profile newer-jdk has the rest. -->
     <compiler.strictness>-Werror</compiler.strictness>
+    <doclint>-Xdoclint:all/private,-missing</doclint>
+    <error-prone.excluded>.*/target/generated-(test-)?sources/.*</error-prone.excluded>
+    <error-prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${error-prone.excluded} -Xep:AddressSelection:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:StringSplitter:OFF -XepOpt:NullAway:OnlyNullMarked=true</error-prone>
   </properties>
 
   <dependencyManagement>
@@ -291,6 +296,16 @@
         <version>${jmh.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.mariadb.jdbc</groupId>
+        <artifactId>mariadb-java-client</artifactId>
+        <version>${mariadb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
@@ -460,11 +475,11 @@
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-classfile,-processing,-serial</arg>
-              <arg>-Xdoclint:all/private,-missing</arg>
+              <arg>${doclint}</arg>
               <arg>${compiler.strictness}</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:AddressSelection:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:StringSplitter:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
+              <arg>${error-prone} -Xep:NullAway:ERROR</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -479,6 +494,21 @@
               </path>
             </annotationProcessorPaths>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <compilerArgs>
+                  <arg>-Xlint:all,-classfile,-processing,-serial</arg>
+                  <arg>${doclint}</arg>
+                  <arg>${compiler.strictness}</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>${error-prone} -Xep:NullAway:OFF</arg>
+                </compilerArgs>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

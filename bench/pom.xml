@@ -19,6 +19,9 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
+    <!-- Generated code, and the packages that predate these checks. New code goes into new packages. -->
+    <error-prone.excluded>.*/target/.*generated-(test-)?sources/.*|.*/io/leasehold/bench/((cluster|floor|load|peers)/)?[^/]*</error-prone.excluded>
+    <doclint>-Xdoclint:none</doclint>
     <module.name>io.leasehold.bench</module.name>
     <!-- Measuring whole processes takes half a minute more: run that, too, with -DexcludedGroups=none. -->
     <excludedGroups>processes</excludedGroups>
@@ -83,12 +86,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- JMH writes Java here: its processor instead of Error Prone's, and no lint of what it writes. -->
-          <compilerArgs combine.self="override">
-            <arg>-Xlint:all,-classfile,-processing,-serial</arg>
-            <arg>${compiler.strictness}</arg>
-          </compilerArgs>
-          <annotationProcessorPaths combine.self="override">
+          <annotationProcessorPaths combine.children="append">
             <path>
               <groupId>org.openjdk.jmh</groupId>
               <artifactId>jmh-generator-annprocess</artifactId>
