@@ -41,6 +41,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
+    <last.release>b6c38a8</last.release>
 
     <!-- Libraries -->
     <archunit.version>1.5.0</archunit.version>
@@ -437,9 +438,25 @@
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>${japicmp-plugin.version}</version>
           <configuration>
+            <!-- The classes of the last release are committed, so a shallow clone is checked too. -->
+            <oldVersion>
+              <file>
+                <path>${project.basedir}/src/test/api/${last.release}.jar</path>
+              </file>
+            </oldVersion>
             <parameter>
-              <!-- The last release is looked for; there is none before the first. -->
-              <ignoreMissingOldVersion>true</ignoreMissingOldVersion>
+              <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+              <excludes>
+                <!-- The packages that the release declared internal. -->
+                <exclude>io.leasehold.raft.meters</exclude>
+                <exclude>io.leasehold.store.codec</exclude>
+                <exclude>io.leasehold.store.folder</exclude>
+                <exclude>io.leasehold.store.guard</exclude>
+                <exclude>io.leasehold.store.members</exclude>
+                <exclude>io.leasehold.store.meters</exclude>
+                <exclude>io.leasehold.store.ratis</exclude>
+                <exclude>io.leasehold.store.rocks</exclude>
+              </excludes>
               <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
               <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
               <onlyModified>true</onlyModified>
@@ -454,6 +471,7 @@
               <goals>
                 <goal>cmp</goal>
               </goals>
+              <phase>package</phase>
             </execution>
           </executions>
         </plugin>

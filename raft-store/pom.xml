@@ -87,29 +87,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <parameter>
-            <!-- What lease-raft is built on, and users are not. -->
-            <excludes>
-              <exclude>io.leasehold.store.LeaseReading</exclude>
-              <exclude>io.leasehold.store.LeaseStore</exclude>
-              <exclude>io.leasehold.store.ProposeException</exclude>
-              <exclude>io.leasehold.store.StoreFigures</exclude>
-              <exclude>io.leasehold.store.codec</exclude>
-              <exclude>io.leasehold.store.core</exclude>
-              <exclude>io.leasehold.store.folder</exclude>
-              <exclude>io.leasehold.store.guard</exclude>
-              <exclude>io.leasehold.store.members</exclude>
-              <exclude>io.leasehold.store.meters</exclude>
-              <exclude>io.leasehold.store.ratis</exclude>
-              <exclude>io.leasehold.store.rocks</exclude>
-            </excludes>
-          </parameter>
-        </configuration>
-      </plugin>
-      <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
