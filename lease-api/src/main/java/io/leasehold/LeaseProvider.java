@@ -1,5 +1,6 @@
 package io.leasehold;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -23,13 +24,27 @@ public interface LeaseProvider extends AutoCloseable {
    */
   Lease lease(LeaseSettings settings);
 
+  /**
+   * Returns a handle for a lease that is held until a fixed time, independently of this provider's
+   * session. No request is sent. A decorator must forward this method.
+   *
+   * @param owner shown to operators, possibly with a suffix; handles never share a hold
+   * @return empty if the store does not support timed leases, which is the default
+   * @throws IllegalArgumentException if the name or owner is outside {@link LeaseLimits}
+   * @throws IllegalStateException if this provider is closed
+   */
+  default Optional<TimedLease> timedLease(String name, String owner) {
+    return Optional.empty();
+  }
+
   /** Returns the view for observers and operators. */
   LeaseInspector inspector();
 
   /**
    * Has work under leases of this provider stop before {@link #close()} gives them up: first it
    * runs every action, then it waits for what they return, at most for the longest time to live
-   * that was asked for. What an action throws, or its stage fails with, is logged.
+   * that was asked for. If work is still running then, all leases are left to expire. What an
+   * action throws, or its stage fails with, is logged.
    *
    * @param stop begins to stop the work, and must not block; its stage completes when nothing of it
    *     runs any more
@@ -44,6 +59,9 @@ public interface LeaseProvider extends AutoCloseable {
    * time, also without a quorum; then the holds that could not be released are lost with {@link
    * LeaseLost.Reason#CLOSED} and run out in the store. An interrupt that is pending does not
    * shorten it, and is kept. Idempotent; throws nothing.
+   *
+   * <p>Leases marked with {@code Lease.expireOnClose()} and {@linkplain TimedLease timed leases}
+   * are not released.
    */
   @Override
   void close();

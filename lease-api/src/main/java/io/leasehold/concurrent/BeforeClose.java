@@ -99,13 +99,23 @@ public final class BeforeClose {
             System.Logger.Level.WARNING,
             "Work under a lease has not stopped within "
                 + limit()
-                + "; the provider is closed, and its leases given up, while it still runs");
+                + "; the provider is closed, and its leases are left to expire");
       } catch (ExecutionException e) {
         throw new AssertionError("a failure to stop is logged, not passed on", e);
       }
     }
     if (interrupted) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Returns whether {@link #begin()} was called and all registered work has stopped. If not, a
+   * closing provider must leave its leases to expire instead of releasing them.
+   */
+  public boolean hasStopped() {
+    synchronized (lock) {
+      return stopped != null && stopped.isDone();
     }
   }
 
