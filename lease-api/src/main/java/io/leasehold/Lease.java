@@ -112,4 +112,15 @@ public interface Lease {
    * @return closes the registration
    */
   Subscription onLost(Consumer<LeaseLost> handler);
+
+  /**
+   * Makes {@link LeaseProvider#close()} leave this lease to expire instead of releasing it. Use it
+   * when the guarded work may still be running at that time. The holder then gets a loss with
+   * {@link LeaseLost.Reason#CLOSED}, and the store frees the lease one TTL after its last renewal.
+   * {@link #release()} is not affected.
+   *
+   * <p>Applies to the current hold and all later ones of this name and owner, at least while this
+   * handle is reachable. The default implementation does nothing; a decorator must forward it.
+   */
+  default void expireOnClose() {}
 }
