@@ -1,5 +1,6 @@
 package io.leasehold.store;
 
+import io.leasehold.text.Quoted;
 import io.leasehold.time.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * @param tls with which files it speaks TLS; empty for a node that does not, which starts on
  *     loopback addresses only
  * @param insecureNetwork whether it starts without TLS on any address
+ * @param bindPort the port this node listens on, 1 to 65535; defaults to its own member's port
+ * @param allowUnsupportedRatis whether the node starts with an unsupported version of Apache Ratis
  */
 public record StoreConfig(
     String cluster,
@@ -50,7 +53,9 @@ public record StoreConfig(
     Duration closeTimeout,
     boolean listener,
     Optional<TlsFiles> tls,
-    boolean insecureNetwork) {
+    boolean insecureNetwork,
+    int bindPort,
+    boolean allowUnsupportedRatis) {
 
   private static final Duration ELECTION_TIMEOUT_LEAST = Duration.ofMillis(50);
   private static final Duration ELECTION_TIMEOUT_MOST = Duration.ofMinutes(1);
@@ -66,16 +71,21 @@ public record StoreConfig(
     require("tls", tls);
     if (cluster == null || !cluster.matches("[A-Za-z0-9._-]{1,128}")) {
       throw new IllegalArgumentException(
-          "cluster must be 1 to 128 letters, digits, dots, underscores or hyphens: " + cluster);
+          "cluster must be 1 to 128 letters, digits, dots, underscores or hyphens: "
+              + Quoted.line(String.valueOf(cluster)));
     }
     requireUnique(members);
     if (members.stream().noneMatch(member -> member.id().equals(nodeId))) {
       throw new IllegalArgumentException(
           "nodeId must be one of the members %s: %s"
-              .formatted(members.stream().map(Member::id).toList(), nodeId));
+              .formatted(
+                  members.stream().map(Member::id).toList(), Quoted.line(String.valueOf(nodeId))));
     }
     if (bindHost.isBlank()) {
       throw new IllegalArgumentException("bindHost must not be blank");
+    }
+    if (bindPort < 1 || bindPort > 65_535) {
+      throw new IllegalArgumentException("bindPort must be 1 to 65535: " + bindPort);
     }
     requireWithin(
         "electionTimeoutMin", electionTimeoutMin, ELECTION_TIMEOUT_LEAST, ELECTION_TIMEOUT_MOST);
@@ -85,9 +95,42 @@ public record StoreConfig(
     requireWithin("closeTimeout", closeTimeout, Duration.ZERO, Duration.ofMinutes(1));
     if (snapshotLogBytes < SNAPSHOT_LOG_BYTES_LEAST) {
       throw new IllegalArgumentException(
-          "snapshotLogBytes must be at least %d: %d"
+          "snapshotLogBytes must be at least %s: %s"
               .formatted(SNAPSHOT_LOG_BYTES_LEAST, snapshotLogBytes));
     }
+  }
+
+  /** A configuration that listens on its own member's port and requires a supported Ratis. */
+  public StoreConfig(
+      String cluster,
+      String nodeId,
+      List<Member> members,
+      Path folder,
+      String bindHost,
+      Duration electionTimeoutMin,
+      Duration electionTimeoutMax,
+      Duration readTimeout,
+      long snapshotLogBytes,
+      Duration closeTimeout,
+      boolean listener,
+      Optional<TlsFiles> tls,
+      boolean insecureNetwork) {
+    this(
+        cluster,
+        nodeId,
+        members,
+        folder,
+        bindHost,
+        electionTimeoutMin,
+        electionTimeoutMax,
+        readTimeout,
+        snapshotLogBytes,
+        closeTimeout,
+        listener,
+        tls,
+        insecureNetwork,
+        find(members, nodeId).map(Member::port).orElse(0),
+        false);
   }
 
   /** A configuration with the defaults for everything that has one. */
@@ -97,11 +140,7 @@ public record StoreConfig(
         nodeId,
         members,
         folder,
-        requireMembers(members).stream()
-            .filter(member -> member.id().equals(nodeId))
-            .findFirst()
-            .map(Member::host)
-            .orElse("127.0.0.1"),
+        find(members, nodeId).map(Member::host).orElse("127.0.0.1"),
         Duration.ofMillis(500),
         Duration.ofMillis(1_000),
         Duration.ofSeconds(5),
@@ -115,6 +154,14 @@ public record StoreConfig(
   /** This configuration, listening on another address. */
   public StoreConfig withBindHost(String newBindHost) {
     return with(draft -> draft.bindHost = newBindHost);
+  }
+
+  /**
+   * This configuration, listening on a port other than the advertised one, for example behind a
+   * container's port mapping. Peers still connect to the address in the member list.
+   */
+  public StoreConfig withBindPort(int newBindPort) {
+    return with(draft -> draft.bindPort = newBindPort);
   }
 
   /**
@@ -167,6 +214,14 @@ public record StoreConfig(
     return with(draft -> draft.insecureNetwork = true);
   }
 
+  /**
+   * This configuration, starting even with an unsupported version of Apache Ratis. Mutual exclusion
+   * relies on Ratis internals and has not been verified with such a version.
+   */
+  public StoreConfig withAllowUnsupportedRatis(boolean allow) {
+    return with(draft -> draft.allowUnsupportedRatis = allow);
+  }
+
   private StoreConfig with(Consumer<Draft> change) {
     Draft draft = new Draft(this);
     change.accept(draft);
@@ -186,6 +241,8 @@ public record StoreConfig(
     private boolean listener;
     private Optional<TlsFiles> tls;
     private boolean insecureNetwork;
+    private int bindPort;
+    private boolean allowUnsupportedRatis;
 
     Draft(StoreConfig from) {
       this.from = from;
@@ -198,6 +255,8 @@ public record StoreConfig(
       this.listener = from.listener;
       this.tls = from.tls;
       this.insecureNetwork = from.insecureNetwork;
+      this.bindPort = from.bindPort;
+      this.allowUnsupportedRatis = from.allowUnsupportedRatis;
     }
 
     StoreConfig config() {
@@ -214,16 +273,20 @@ public record StoreConfig(
           closeTimeout,
           listener,
           tls,
-          insecureNetwork);
+          insecureNetwork,
+          bindPort,
+          allowUnsupportedRatis);
     }
   }
 
   /** Returns this node's own entry among the members. */
   public Member self() {
-    return members.stream()
-        .filter(member -> member.id().equals(nodeId))
-        .findFirst()
+    return find(members, nodeId)
         .orElseThrow(() -> new IllegalStateException("checked at construction"));
+  }
+
+  private static Optional<Member> find(List<Member> members, String id) {
+    return requireMembers(members).stream().filter(member -> member.id().equals(id)).findFirst();
   }
 
   private static void require(String name, @Nullable Object value) {

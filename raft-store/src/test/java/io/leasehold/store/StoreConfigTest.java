@@ -1,6 +1,7 @@
 package io.leasehold.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
@@ -118,5 +119,20 @@ final class StoreConfigTest {
 
   private static StoreConfig valid() {
     return StoreConfig.of("c", "n1", List.of(N1, N2), FOLDER);
+  }
+
+  @Test
+  void bindPortDefaultsToTheAdvertisedPortAndSurvivesOtherChanges() {
+    StoreConfig plain = StoreConfig.of("c", "n2", Member.parseAll("n1=a:1,n2=b:2"), Path.of("d"));
+    StoreConfig changed = plain.withBindPort(9).withAllowUnsupportedRatis(true).asListener();
+
+    assertThat(plain.bindPort()).isEqualTo(2);
+    assertThat(plain.allowUnsupportedRatis()).isFalse();
+    assertThat(changed.bindPort()).isEqualTo(9);
+    assertThat(changed.self().port()).isEqualTo(2);
+    assertThat(changed.allowUnsupportedRatis()).isTrue();
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> plain.withBindPort(0))
+        .withMessage("bindPort must be 1 to 65535: 0");
   }
 }
