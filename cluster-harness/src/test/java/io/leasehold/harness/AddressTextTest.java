@@ -82,7 +82,6 @@ final class AddressTextTest {
         "n1",
         "n1=",
         "n1=a",
-        "n1=a:1,",
         "=a:1",
         "n1=a:0",
         "n1=a:65536",

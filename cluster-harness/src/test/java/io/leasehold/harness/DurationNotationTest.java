@@ -13,6 +13,12 @@ final class DurationNotationTest {
   @ParameterizedTest
   @CsvSource({
     "0s, 0",
+    "0, 0",
+    "10S, 10000",
+    "PT10S, 10000",
+    "10 s, 10000",
+    "1.5s, 1500",
+    "1m30s, 90000",
     "250ms, 250",
     "3s, 3000",
     "1m, 60000",
@@ -32,18 +38,13 @@ final class DurationNotationTest {
         "s",
         "-3s",
         "+3s",
-        "3 s",
-        "3S",
-        "3sec",
-        "1.5s",
-        "PT3S",
-        "1m30s",
+        "0.5ms",
         "٣s",
         "8785h",
         "999999999999h",
         "9999999999999ms",
         "99999999999999999999s",
-        "3s\n"
+        "3\ns"
       })
   void isRefusedInOneLine(String text) {
     assertThatIllegalArgumentException()

@@ -1,7 +1,7 @@
 package io.leasehold.store;
 
+import io.leasehold.text.Padding;
 import io.leasehold.text.Quoted;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -21,7 +21,10 @@ public record Member(String id, String host, int port) {
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
   private static final Pattern FORM =
-      Pattern.compile("(?<id>[^=]+)=(?<host>\\[[^\\]]+]|[^:\\[\\]]+):(?<port>\\d{1,5})");
+      Pattern.compile("(?<id>[^=]+)=\\h*+(?<host>\\[[^\\]]+]|[^:\\[\\]]+):(?<port>\\d{1,5})");
+
+  /** A comma, a semicolon, a line break, or a space after a port. */
+  private static final Pattern SEPARATOR = Pattern.compile("[,;\\v]|\\h(?<=:\\d{1,5}\\h)");
 
   /**
    * @throws IllegalArgumentException naming the member and what is wrong with it
@@ -45,13 +48,24 @@ public record Member(String id, String host, int port) {
   }
 
   /**
-   * Reads members as people write them: {@code n1=host:port,n2=host:port,…}; an IPv6 address stands
-   * in brackets.
+   * Parses a member list: {@code n1=host:port,n2=host:port}, with IPv6 addresses in brackets.
+   * Commas, semicolons, line breaks or spaces separate members. Empty entries, spaces around {@code
+   * =} and a byte order mark are ignored.
    *
-   * @throws IllegalArgumentException naming the part that is not of this form
+   * @throws IllegalArgumentException if the list is empty, or naming the malformed entry
    */
   public static List<Member> parseAll(String text) {
-    return Arrays.stream(text.split(",", -1)).map(part -> parse(part.strip())).toList();
+    List<Member> members =
+        SEPARATOR
+            .splitAsStream(text)
+            .map(Padding::strip)
+            .filter(entry -> !entry.isEmpty())
+            .map(Member::parse)
+            .toList();
+    if (members.isEmpty()) {
+      throw malformed("the member list is empty", text);
+    }
+    return members;
   }
 
   /**
@@ -60,18 +74,35 @@ public record Member(String id, String host, int port) {
    * @throws IllegalArgumentException if it is not of this form
    */
   public static Member parse(String text) {
-    Matcher matcher = FORM.matcher(text);
+    Matcher matcher = FORM.matcher(Padding.strip(text));
     if (!matcher.matches()) {
-      throw new IllegalArgumentException(
-          "a member is written id=host:port, and IPv6 as id=[address]:port: '"
-              + Quoted.line(text)
-              + "'");
+      throw malformed(causeOfMismatch(text), text);
     }
     String host = matcher.group("host");
     return new Member(
-        matcher.group("id"),
+        Padding.strip(matcher.group("id")),
         host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
         Integer.parseInt(matcher.group("port")));
+  }
+
+  /** An id is never derived from an address or position: both can change, and an id cannot. */
+  private static String causeOfMismatch(String text) {
+    if (text.contains("://")) {
+      return "a member address is a Raft host and port, without a URL scheme such as http://";
+    }
+    if (text.indexOf('=') < 1) {
+      return "the member has no id";
+    }
+    if (text.lastIndexOf(':') <= text.lastIndexOf(']')) {
+      return "the member has no port";
+    }
+    return "the member address is malformed";
+  }
+
+  private static IllegalArgumentException malformed(String cause, String text) {
+    return new IllegalArgumentException(
+        "%s: '%s'; a member is written id=host:port, and IPv6 as id=[address]:port"
+            .formatted(cause, Quoted.line(text)));
   }
 
   /**

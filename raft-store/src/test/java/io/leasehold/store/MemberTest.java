@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What can be a member. */
@@ -23,5 +24,36 @@ final class MemberTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Member.parse(text))
         .satisfies(e -> assertThat(e.getMessage()).doesNotContainPattern("\\p{Cntrl}"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "n1=a:1,n2=[::1]:2,",
+        "n1=a:1\nn2=[::1]:2\n",
+        "\uFEFFn1=a:1,\r\n\r\n\tn2=[::1]:2\r\n",
+        "n1 = a:1 , n2 = [::1]:2",
+        "n1 = a:1  n2 = [::1]:2",
+        "n1=a:1;\u00a0n2=[::1]:2"
+      })
+  void separatorsAndPaddingDoNotChangeTheList(String text) {
+    assertThat(Member.parseAll(text))
+        .containsExactly(new Member("n1", "a", 1), new Member("n2", "::1", 2));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'a:1,b:2', has no id",
+    "n1=http://a:1, without a URL scheme",
+    "https://a:1, without a URL scheme",
+    "n1=a, has no port",
+    "n1=[::1], has no port",
+    "n1=::1:2, address is malformed",
+    "' , ', list is empty"
+  })
+  void rejectionNamesTheCause(String text, String cause) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Member.parseAll(text))
+        .withMessageContaining(cause);
   }
 }
