@@ -25,7 +25,7 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk-platform-logging</artifactId>
-      <scope>runtime</scope>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -109,20 +109,6 @@
               junit.jupiter.execution.parallel.config.fixed.parallelism = 4
               junit.jupiter.execution.parallel.config.fixed.max-pool-size = 4</configurationParameters>
           </properties>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <parameter>
-            <excludes>
-              <!-- Its records count as public, though it is not. -->
-              <exclude>io.leasehold.raft.Answer</exclude>
-              <!-- What the node tells of itself; for users are the meters. -->
-              <exclude>io.leasehold.raft.meters</exclude>
-            </excludes>
-          </parameter>
         </configuration>
       </plugin>
       <plugin>
