@@ -2,7 +2,6 @@ package io.leasehold.spring;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import io.leasehold.LeaseSettings;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -28,62 +27,44 @@ import org.springframework.integration.support.locks.DistributedLock;
  */
 public final class FencedLock implements DistributedLock {
 
-  private static final long FOR_EVER = Long.MAX_VALUE;
+  private final BasicFencedLock delegate;
 
-  private final LeaseLockRegistry registry;
-  private final LeaseSettings settings;
-
-  FencedLock(LeaseLockRegistry registry, LeaseSettings settings) {
-    this.registry = registry;
-    this.settings = settings;
+  FencedLock(BasicFencedLock delegate) {
+    this.delegate = delegate;
   }
 
   /** Waits for the lock; an interrupt does not end the wait, and is kept. */
   @Override
   public void lock() {
-    lock(settings.ttl());
+    delegate.lock();
   }
 
   /** As {@link #lock()}, with a ttl of its own instead of the registry's. */
   @Override
   public void lock(Duration ttl) {
-    boolean unusedTaken = Blocking.uninterruptibly(() -> take(FOR_EVER, ttl));
+    delegate.withTtl(ttl).lock();
   }
 
   @Override
   public void lockInterruptibly() throws InterruptedException {
-    boolean unusedTaken = take(FOR_EVER, settings.ttl());
+    delegate.lockInterruptibly();
   }
 
   /** Asks the store once, without waiting in its queue; an interrupt is kept. */
   @Override
   public boolean tryLock() {
-    return Blocking.uninterruptibly(() -> take(0, settings.ttl()));
+    return delegate.tryLock();
   }
 
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-    return take(unit.toNanos(time), settings.ttl());
+    return delegate.tryLock(time, unit);
   }
 
   /** As {@link #tryLock(long, TimeUnit)}, with a ttl of its own instead of the registry's. */
   @Override
   public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
-    return take(NANOSECONDS.convert(waitTime), ttl);
-  }
-
-  private boolean take(long waitNanos, Duration ttl) throws InterruptedException {
-    LeaseSettings asked = settings.ttl().equals(ttl) ? settings : settings.withTtl(ttl);
-    LocalLock local = registry.enter(settings.name());
-    boolean taken = false;
-    try {
-      taken = local.take(registry.leases(), asked, waitNanos);
-      return taken;
-    } finally {
-      if (!taken) {
-        registry.leave(settings.name());
-      }
-    }
+    return delegate.withTtl(ttl).tryLock(NANOSECONDS.convert(waitTime), NANOSECONDS);
   }
 
   /**
@@ -98,12 +79,7 @@ public final class FencedLock implements DistributedLock {
    */
   @Override
   public void unlock() {
-    LocalLock local = registry.heldByThisThread(settings.name());
-    try {
-      local.unlock();
-    } finally {
-      registry.leave(settings.name());
-    }
+    delegate.unlock();
   }
 
   /**
@@ -111,7 +87,7 @@ public final class FencedLock implements DistributedLock {
    * false from the moment it is lost, until it is taken anew. Local and cheap; for any thread.
    */
   public boolean checkAlive() {
-    return fencingToken().isPresent();
+    return delegate.checkAlive();
   }
 
   /**
@@ -119,20 +95,17 @@ public final class FencedLock implements DistributedLock {
    * resource to compare; empty unless {@link #checkAlive()}. For any thread.
    */
   public OptionalLong fencingToken() {
-    return registry
-        .find(settings.name())
-        .map(LocalLock::fencingToken)
-        .orElseGet(OptionalLong::empty);
+    return delegate.fencingToken();
   }
 
   /** Not supported, as with the other distributed locks. */
   @Override
   public Condition newCondition() {
-    throw new UnsupportedOperationException("A distributed lock has no conditions");
+    return delegate.newCondition();
   }
 
   @Override
   public String toString() {
-    return "FencedLock[" + settings.name() + ", " + settings.owner() + "]";
+    return delegate.toString();
   }
 }

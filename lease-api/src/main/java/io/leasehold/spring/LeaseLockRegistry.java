@@ -1,13 +1,10 @@
 package io.leasehold.spring;
 
-import static java.util.Objects.requireNonNull;
 
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
@@ -16,6 +13,8 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
  * A registry whose locks are leases: each excludes the threads of this process, as a {@code
  * ReentrantLock} does, and every other process, as a lease does. Safe for many threads.
  *
+ * <p>Requires Spring Integration 7. On version 6, use {@link BasicLeaseLockRegistry}.
+ *
  * <p>Of two registries on one provider with the same name and owner in their settings either could
  * take what the other one holds, for to the provider they are one holder: have one of them, or give
  * them different owners.
@@ -23,11 +22,7 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
 public final class LeaseLockRegistry
     implements RenewableLockRegistry<DistributedLock>, ExpirableLockRegistry<DistributedLock> {
 
-  private final LeaseProvider leases;
-  private final LeaseSettings settings;
-
-  /** What threads of this process hold or wait for, by the names of the leases. */
-  final ConcurrentHashMap<String, LocalLock> locals = new ConcurrentHashMap<>();
+  final LockTable table;
 
   /**
    * @param leases who is not closed with this registry
@@ -36,8 +31,7 @@ public final class LeaseLockRegistry
    *     LeaseSettings#acquireRetries()} is
    */
   public LeaseLockRegistry(LeaseProvider leases, LeaseSettings settings) {
-    this.leases = requireNonNull(leases, "leases");
-    this.settings = requireNonNull(settings, "settings").withAcquireRetries(1);
+    this.table = new LockTable(leases, settings);
   }
 
   /**
@@ -48,7 +42,7 @@ public final class LeaseLockRegistry
    */
   @Override
   public FencedLock obtain(Object lockKey) {
-    return new FencedLock(this, settings.withName(nameOf(lockKey)));
+    return new FencedLock(new BasicFencedLock(table, table.settingsOf(lockKey)));
   }
 
   /**
@@ -62,7 +56,7 @@ public final class LeaseLockRegistry
    */
   @Override
   public void renewLock(Object lockKey) {
-    heldByThisThread(nameOf(lockKey)).confirm();
+    table.confirm(lockKey);
   }
 
   /**
@@ -78,46 +72,8 @@ public final class LeaseLockRegistry
   @Override
   public void expireUnusedOlderThan(long age) {}
 
-  LeaseProvider leases() {
-    return leases;
-  }
-
-  /** Returns the part in this process of the lock with this name, and keeps it until it is left. */
-  LocalLock enter(String name) {
-    return locals.compute(
-        name,
-        (key, present) -> {
-          LocalLock local = present == null ? new LocalLock(key) : present;
-          local.users++;
-          return local;
-        });
-  }
-
-  void leave(String name) {
-    locals.computeIfPresent(name, (key, local) -> --local.users == 0 ? null : local);
-  }
-
-  Optional<LocalLock> find(String name) {
-    return Optional.ofNullable(locals.get(name));
-  }
-
-  LocalLock heldByThisThread(String name) {
-    return find(name)
-        .filter(LocalLock::isHeldByThisThread)
-        .orElseThrow(
-            () ->
-                new IllegalMonitorStateException("Lock '" + name + "' is not held by this thread"));
-  }
-
-  private String nameOf(Object lockKey) {
-    if (lockKey instanceof String key) {
-      return settings.name() + key;
-    }
-    throw new InvalidLeaseArgumentException("lockKey", "must be a string: " + lockKey);
-  }
-
   @Override
   public String toString() {
-    return "LeaseLockRegistry[" + settings.name() + ", " + settings.owner() + "]";
+    return "LeaseLockRegistry[" + table + "]";
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Leases as the locks of Spring Integration 7, on any {@link io.leasehold.LeaseProvider}. The only
- * package here that uses Spring; without spring-integration-core on the class path leave it alone.
+ * Leases as Spring Integration locks, on any {@link io.leasehold.LeaseProvider}: {@link
+ * io.leasehold.spring.LeaseLockRegistry} for version 7, {@link
+ * io.leasehold.spring.BasicLeaseLockRegistry} for version 6. Requires spring-integration-core.
  *
  * <pre>{@code
  * LockRegistry<?> locks =

@@ -262,7 +262,7 @@ final class LeaseLockRegistryTest {
     cluster.reconnect("n1");
     assertThat(lock.checkAlive()).isFalse();
     assertThat(other.tryLock()).isTrue();
-    assertThat(registry.locals).isEmpty();
+    assertThat(registry.table.locals).isEmpty();
   }
 
   /** CASES.md, 41. */
@@ -365,7 +365,7 @@ final class LeaseLockRegistryTest {
     other.lock();
     assertThat(lock.tryLock()).isFalse();
 
-    assertThat(registry.locals).isEmpty();
+    assertThat(registry.table.locals).isEmpty();
   }
 
   @Test
