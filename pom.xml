@@ -47,6 +47,7 @@
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <bouncycastle.version>1.86</bouncycastle.version>
     <error-prone.version>2.42.0</error-prone.version>
     <h2.version>2.4.240</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -277,6 +278,11 @@
         <version>${awaitility.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
@@ -449,6 +455,7 @@
               <excludes>
                 <!-- The packages that the release declared internal. -->
                 <exclude>io.leasehold.raft.meters</exclude>
+                <exclude>io.leasehold.shaded</exclude>
                 <exclude>io.leasehold.store.codec</exclude>
                 <exclude>io.leasehold.store.folder</exclude>
                 <exclude>io.leasehold.store.guard</exclude>
