@@ -32,7 +32,7 @@ public final class UnreadableMessages {
   /** What cannot be read, if that is why a call has ended so. */
   static Optional<String> in(Status status) {
     for (Throwable each = status.getCause(); each != null; each = each.getCause()) {
-      if (isOfMessage(each)) {
+      if (each instanceof InvalidProtocolBufferException) {
         return Optional.of(String.valueOf(each.getMessage()));
       }
     }
@@ -41,12 +41,6 @@ public final class UnreadableMessages {
             && OF_FRAMES.stream().anyMatch(description::startsWith)
         ? Optional.of(description)
         : Optional.empty();
-  }
-
-  /** Ratis has a copy of Protocol Buffers, and this project the library itself. */
-  private static boolean isOfMessage(Throwable failure) {
-    return failure instanceof InvalidProtocolBufferException
-        || failure instanceof com.google.protobuf.InvalidProtocolBufferException;
   }
 
   /** Has gRPC log no stacks of them: they are counted and told as all that is refused. */

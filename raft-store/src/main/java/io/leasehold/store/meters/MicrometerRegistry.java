@@ -37,7 +37,7 @@ final class MicrometerRegistry implements RatisMetricRegistry {
   }
 
   private Timekeeper newTimer(String name) {
-    Timer timer = meters.timer(fullName(name), tags);
+    Timer timer = Timer.builder(fullName(name)).tags(tags).register(meters);
     known.put(name, timer);
     return () -> {
       long startNanos = System.nanoTime();
