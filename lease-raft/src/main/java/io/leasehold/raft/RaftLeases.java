@@ -14,6 +14,7 @@ import io.leasehold.Subscription;
 import io.leasehold.concurrent.BeforeClose;
 import io.leasehold.raft.meters.HolderMeters;
 import io.leasehold.raft.meters.NodeMeters;
+import io.leasehold.store.BackupContents;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
@@ -111,6 +112,29 @@ public final class RaftLeases implements LeaseProvider {
    */
   public static RaftLeases start(RaftLeasesConfig config) {
     return builder(config).start();
+  }
+
+  /**
+   * Starts a durable single-node store for development: node {@code n1} of cluster {@code dev}, on
+   * a free loopback port, closed on JVM shutdown. It excludes holders within this process only.
+   *
+   * @param dataDirectory created if missing; the next start continues from its contents
+   * @throws io.leasehold.store.StoreStartException as {@link #start} does
+   */
+  public static RaftLeases startSingleNode(Path dataDirectory) {
+    return builder(SingleNodeConfig.of(dataDirectory)).closeOnJvmShutdown().start();
+  }
+
+  /**
+   * Prepares one member's data directory from a {@linkplain #backup backup}. Stop the old cluster,
+   * call this with the same file for every member of the new one, then start them. {@link
+   * StoreNode#restore} lists the guarantees.
+   *
+   * @param config the new member, with a new cluster name and an empty data directory
+   * @throws io.leasehold.store.StoreStartException if the backup cannot be restored
+   */
+  public static BackupContents restore(Path backup, RaftLeasesConfig config) {
+    return StoreNode.restore(backup, config.store());
   }
 
   /** Returns a builder for the wiring that few need. */

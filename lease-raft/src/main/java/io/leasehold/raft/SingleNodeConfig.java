@@ -1,0 +1,35 @@
+package io.leasehold.raft;
+
+import io.leasehold.store.Member;
+import io.leasehold.store.StoreStartException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** The configuration of a development store: one member on a free loopback port. */
+final class SingleNodeConfig {
+
+  private static final String HOST = "127.0.0.1";
+
+  /** Covers the first election in a cold JVM on a busy machine. */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+
+  private SingleNodeConfig() {}
+
+  static RaftLeasesConfig of(Path dataDirectory) {
+    Member self = new Member("n1", HOST, freePort());
+    return RaftLeasesConfig.of("dev", self.id(), List.of(self), dataDirectory)
+        .withRequestTimeout(REQUEST_TIMEOUT);
+  }
+
+  private static int freePort() {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(HOST))) {
+      return socket.getLocalPort();
+    } catch (IOException e) {
+      throw new StoreStartException("Cannot open a port on " + HOST + ": " + e.getMessage(), e);
+    }
+  }
+}
