@@ -27,6 +27,7 @@ final class Hold implements SharedHold {
   private final Deque<Step> steps = new ArrayDeque<>();
 
   private volatile @Nullable Tenure tenure;
+  private volatile boolean expiresOnClose;
 
   Hold(Node node, String name, String owner) {
     this.node = node;
@@ -82,6 +83,11 @@ final class Hold implements SharedHold {
           updateUse();
         });
     return registration;
+  }
+
+  @Override
+  public void expireOnClose() {
+    expiresOnClose = true;
   }
 
   // --- Acquiring ------------------------------------------------------------------------------
@@ -227,8 +233,8 @@ final class Hold implements SharedHold {
 
   // --- The node -------------------------------------------------------------------------------
 
-  /** Ends everything: what is held is given back, and lost if that fails. */
-  void close() {
+  /** Ends all operations and releases the grant, unless it may still be in use. */
+  void close(boolean workStopped) {
     noticeDeadline();
     // The last one first, so that none begins because the one before it has ended.
     List<Step> backwards = new ArrayList<>();
@@ -237,6 +243,13 @@ final class Hold implements SharedHold {
     Tenure held = tenure;
     if (held != null) {
       end(held);
+      if (expiresOnClose || !workStopped) {
+        tell(
+            held,
+            LeaseLost.Reason.CLOSED,
+            "the provider was closed while the lease was in use; it is left to expire");
+        return;
+      }
       GiveBack.begin(
           node,
           held.settings(),

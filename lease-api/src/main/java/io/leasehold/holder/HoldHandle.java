@@ -70,4 +70,9 @@ public final class HoldHandle implements Lease {
     }
     return hold.onLost(handler);
   }
+
+  @Override
+  public void expireOnClose() {
+    hold.expireOnClose();
+  }
 }

@@ -170,12 +170,13 @@ final class Node {
   /**
    * Begins the end: nothing new, and what is held is given back.
    *
+   * @param workStopped if false, held leases are left to expire instead
    * @return completes when that is done
    */
-  CompletableFuture<Void> close() {
+  CompletableFuture<Void> close(boolean workStopped) {
     if (!closed) {
       closed = true;
-      holds.inUse().forEach(Hold::close);
+      holds.inUse().forEach(hold -> hold.close(workStopped));
       settle();
     }
     return everythingGivenBack;

@@ -31,4 +31,7 @@ public interface SharedHold {
 
   /** As {@link io.leasehold.Lease#onLost}. */
   Subscription onLost(Consumer<LeaseLost> handler);
+
+  /** As {@link io.leasehold.Lease#expireOnClose()}. */
+  default void expireOnClose() {}
 }

@@ -111,7 +111,8 @@ public final class StoreLeases implements LeaseProvider {
   @Override
   public void close() {
     beforeClose.run();
-    await(node.call(node::close));
+    boolean workStopped = beforeClose.hasStopped();
+    await(node.call(() -> node.close(workStopped)));
     node.run(node::abandon);
     closeThreads.run();
   }

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>When the task ends by itself, or fails, the lease is released, and this node competes again
  *       after the retry interval: no lease is held with nobody working.
  *   <li>{@link #stepDown}, {@link #close()} and the closing of the provider cancel the task, wait
- *       until it has ended, and then release: never the other way round.
+ *       until it has ended, and then release: never the other way round. If the task outlasts the
+ *       provider's close limit, its lease is left to expire.
  * </ul>
  *
  * <p>Two tasks may still overlap: an old one, whose lease is lost, that has not ended yet, and a

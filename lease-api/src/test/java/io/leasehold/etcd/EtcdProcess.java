@@ -18,20 +18,20 @@ import org.awaitility.Awaitility;
  *
  * @param port for clients
  */
-record EtcdProcess(Process process, int port) implements AutoCloseable {
+public record EtcdProcess(Process process, int port) implements AutoCloseable {
 
   /** For tests that are skipped where there is none to start. */
-  static final String IS_ON_THE_PATH = "io.leasehold.etcd.EtcdProcess#isOnThePath";
+  public static final String IS_ON_THE_PATH = "io.leasehold.etcd.EtcdProcess#isOnThePath";
 
-  static final String IS_MISSING = "etcd is not on the path";
+  public static final String IS_MISSING = "etcd is not on the path";
 
-  static boolean isOnThePath() {
+  public static boolean isOnThePath() {
     return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
         .anyMatch(folder -> Files.isExecutable(Path.of(folder, "etcd")));
   }
 
   /** Starts one. */
-  static EtcdProcess start(Path folder) {
+  public static EtcdProcess start(Path folder) {
     int port = freePort();
     String client = "http://127.0.0.1:" + port;
     String peer = "http://127.0.0.1:" + freePort();
