@@ -31,7 +31,11 @@ public final class AddressBook {
         .add(member.id());
   }
 
-  /** Returns the names of the nodes that may answer at an address; none if it is not known. */
+  /**
+   * Returns the names of the nodes that may answer at an address; none if it is not known.
+   *
+   * @param port -1 if {@code host} is {@code host:port}, as gRPC passes names that URIs reject
+   */
   public Set<String> at(String host, int port) {
     group.get().forEach(this::add);
     return nodes.getOrDefault(key(host, port), Set.of()).stream()
@@ -41,6 +45,6 @@ public final class AddressBook {
   private static String key(String host, int port) {
     String bare =
         host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
-    return bare.toLowerCase(Locale.ROOT) + " " + port;
+    return bare.toLowerCase(Locale.ROOT) + (port < 0 ? "" : ":" + port);
   }
 }

@@ -3,9 +3,6 @@ package io.leasehold.store.members;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.time.Ticker;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -197,12 +194,6 @@ public final class Watchdog {
   }
 
   private static boolean canConnect(Member member) {
-    try (Socket socket = new Socket()) {
-      socket.connect(
-          new InetSocketAddress(member.host(), member.port()), (int) CONNECT_LIMIT.toMillis());
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
+    return PortProbe.of(member, CONNECT_LIMIT) == PortProbe.OPEN;
   }
 }

@@ -2,17 +2,15 @@ package io.leasehold.store.ratis;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.members.MemberLink;
+import io.leasehold.store.members.PortProbe;
 import io.leasehold.store.members.Roster;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** The ways to the other members of a real cluster, for the watch over the leader. */
 record MemberLinks(Roster roster) implements LeaderWatch.Network {
 
-  private static final int CONNECT_LIMIT_MILLIS = 100;
+  private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(100);
 
   @Override
   public void onBroken(Member member, Runnable task) {
@@ -37,12 +35,9 @@ record MemberLinks(Roster roster) implements LeaderWatch.Network {
 
   /** Only a host that is there refuses; one that is gone or cut off does not answer. */
   private static boolean refusesNow(Member member) {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(member.host(), member.port()), CONNECT_LIMIT_MILLIS);
-      return false;
-    } catch (ConnectException e) {
-      return String.valueOf(e.getMessage()).contains("refused");
-    } catch (IOException | RuntimeException e) {
+    try {
+      return PortProbe.of(member, CONNECT_TIMEOUT) == PortProbe.REFUSED;
+    } catch (RuntimeException e) {
       return false;
     }
   }
