@@ -159,7 +159,7 @@ final class MembershipIT {
         .cause()
         .isInstanceOf(ProposeException.class)
         .hasMessageContaining(id + " was taken out of this cluster")
-        .hasMessageContaining("empty its folder");
+        .hasMessageContaining("new data directory");
     assertThat(leader.status().members()).hasSize(2);
   }
 
@@ -188,7 +188,7 @@ final class MembershipIT {
             why ->
                 assertThat(why)
                     .contains("not a member of its cluster any more")
-                    .contains("empty its folder"));
+                    .contains("add it"));
     assertThat(former.status().dismissed()).as("another start does not help").isTrue();
   }
 

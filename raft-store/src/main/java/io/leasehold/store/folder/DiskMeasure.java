@@ -65,8 +65,8 @@ public final class DiskMeasure {
     double free = found.free();
     return free < BYTES_WANTED // not where it is not known
         ? Optional.of(
-            "the disk of %s has %.0f MiB left, and this node stops when they are used up: make room"
-                .formatted(folder.root(), Math.floor(free / (1 << 20))))
+            "the disk of %s has %s MiB left, and this node stops when they are used up: make room"
+                .formatted(folder.root(), (long) (free / (1 << 20))))
         : Optional.empty();
   }
 

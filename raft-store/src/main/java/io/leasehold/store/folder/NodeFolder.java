@@ -5,15 +5,18 @@ import io.leasehold.store.StoreStartException;
 import io.leasehold.store.codec.RowCodec;
 import io.leasehold.store.codec.UnreadableEntryException;
 import io.leasehold.store.rocks.RocksLeaseTable;
-import io.leasehold.store.rocks.TableException;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -46,6 +49,10 @@ public final class NodeFolder implements AutoCloseable {
 
   private static final String SNAPSHOTS = RaftStorageDirectory.STATE_MACHINE_DIR_NAME;
 
+  /** Entries that operating systems create on a new volume. */
+  private static final Set<String> SYSTEM_ENTRIES =
+      Set.of("lost+found", "System Volume Information", "$RECYCLE.BIN", "desktop.ini", "Thumbs.db");
+
   private final Path root;
   private final StoreConfig config;
   private @Nullable FolderLock lock;
@@ -76,16 +83,15 @@ public final class NodeFolder implements AutoCloseable {
   }
 
   private static NodeFolder open(StoreConfig config, Opening opening) {
-    Path root = config.folder().toAbsolutePath().normalize();
+    Path root = root(config);
     NodeFolder folder = new NodeFolder(root, config);
     try {
-      Files.createDirectories(root);
+      if (!Files.isDirectory(root)) { // Older JDKs reject a symbolic link in createDirectories.
+        Files.createDirectories(root);
+      }
       folder.lock();
     } catch (IOException e) {
-      if (DiskFailure.isFull(e)) {
-        throw StartFailures.diskIsFull(config, e);
-      }
-      throw new StoreStartException(
+      throw folder.cannotOpen(
           "folder %s cannot be written (%s): give this node a folder of its own that it may write"
               .formatted(root, reason(e)),
           e);
@@ -95,17 +101,28 @@ public final class NodeFolder implements AutoCloseable {
       return folder;
     } catch (IOException e) {
       folder.close();
-      if (DiskFailure.isFull(e)) {
-        throw StartFailures.diskIsFull(config, e);
-      }
-      throw new StoreStartException(
+      throw folder.cannotOpen(
           "folder %s cannot be read or written (%s): check its disk and permissions"
               .formatted(root, reason(e)),
           e);
     } catch (RuntimeException e) {
       folder.close();
       throw e;
+    } catch (LinkageError e) {
+      folder.close();
+      throw StartFailures.explain(config, e);
     }
+  }
+
+  private StoreStartException cannotOpen(String defaultMessage, IOException cause) {
+    return FailureKind.of(cause, root) == FailureKind.OTHER_IO
+        ? new StoreStartException(defaultMessage, cause)
+        : StartFailures.explain(config, cause);
+  }
+
+  /** Returns the absolute path of a node's data directory. */
+  public static Path root(StoreConfig config) {
+    return config.folder().toAbsolutePath().normalize();
   }
 
   public Path root() {
@@ -211,11 +228,8 @@ public final class NodeFolder implements AutoCloseable {
   private void identify() throws IOException {
     if (Files.exists(root.resolve(NodeIdentity.FILE))) {
       identity = NodeIdentity.read(root, config);
-    } else if (holdsSomething()) {
-      throw new StoreStartException(
-          "folder %s is not empty and not a node's: give this node an empty folder".formatted(root),
-          null);
     } else {
+      requireEmpty("is not empty and not a node's");
       identity = NodeIdentity.create(root, config);
     }
     applied = AppliedNote.open(root, config.nodeId());
@@ -224,6 +238,8 @@ public final class NodeFolder implements AutoCloseable {
     if (!identity().hasGroup()) {
       return;
     }
+    requireReadable(raftGroup());
+    requireReadable(table());
     InstallLeftovers.repair(raftGroup().resolve(SNAPSHOTS));
     LogTail.repair(raftGroup());
     vote = new VoteFile(root, raftGroup(), identity().peer().toString());
@@ -232,9 +248,17 @@ public final class NodeFolder implements AutoCloseable {
   }
 
   private void requireEmpty() throws IOException {
-    if (Files.exists(root.resolve(NodeIdentity.FILE)) || holdsSomething()) {
-      throw new StoreStartException(
-          "folder %s is not empty: restore into an empty folder".formatted(root), null);
+    requireEmpty("is not empty, as a restore requires");
+  }
+
+  private void requireEmpty(String problem) throws IOException {
+    for (Path entry : contents()) {
+      if (!entry.endsWith(NodeIdentity.FILE + ".new")) {
+        throw new StoreStartException(
+            "folder %s %s (it contains %s): configure another data directory"
+                .formatted(root, problem, entry.getFileName()),
+            null);
+      }
     }
   }
 
@@ -280,12 +304,10 @@ public final class NodeFolder implements AutoCloseable {
     vote = votes;
   }
 
-  /** Empties a folder that was empty when it was opened. */
+  /** Undoes a failed restore. Hidden and system entries stay. */
   void clear() throws IOException {
-    try (Stream<Path> entries = Files.list(root)) {
-      for (Path entry : entries.filter(entry -> !entry.endsWith(FolderLock.FILE)).toList()) {
-        DurableFiles.deleteTree(entry);
-      }
+    for (Path entry : contents()) {
+      DurableFiles.deleteTree(entry);
     }
   }
 
@@ -298,10 +320,36 @@ public final class NodeFolder implements AutoCloseable {
     }
   }
 
-  private boolean holdsSomething() throws IOException {
+  /** Lists the data directory without the lock file and hidden or system entries. */
+  private List<Path> contents() throws IOException {
     try (Stream<Path> entries = Files.list(root)) {
-      return entries.anyMatch(
-          entry -> !entry.endsWith(FolderLock.FILE) && !entry.endsWith(NodeIdentity.FILE + ".new"));
+      return entries
+          .filter(entry -> !isIgnored(String.valueOf(entry.getFileName())))
+          .sorted()
+          .toList();
+    }
+  }
+
+  private static boolean isIgnored(String name) {
+    return name.equals(FolderLock.FILE) || name.startsWith(".") || SYSTEM_ENTRIES.contains(name);
+  }
+
+  /**
+   * Fails if anything in a tree is inaccessible. Later checks would report a file behind wrong
+   * permissions or a dangling link as lost, and advise emptying the data directory.
+   */
+  private static void requireReadable(Path path) throws IOException {
+    if (isIgnored(String.valueOf(path.getFileName()))
+        || Files.notExists(path, LinkOption.NOFOLLOW_LINKS)) {
+      return;
+    }
+    path.getFileSystem().provider().checkAccess(path, AccessMode.READ);
+    if (Files.isDirectory(path)) {
+      try (Stream<Path> entries = Files.list(path)) {
+        for (Path entry : entries.toList()) {
+          requireReadable(entry);
+        }
+      }
     }
   }
 
@@ -314,7 +362,7 @@ public final class NodeFolder implements AutoCloseable {
     OptionalLong first = LogTail.firstIndex(raftGroup());
     if (first.isPresent() && first.getAsLong() > 0) {
       throw new StoreStartException(
-          "folder %s has lost its snapshots, and its log only begins at entry %d: %s"
+          "folder %s has lost its snapshots, and its log only begins at entry %s: %s"
               .formatted(root, first.getAsLong(), StartFailures.LOST),
           null);
     }
@@ -338,7 +386,7 @@ public final class NodeFolder implements AutoCloseable {
     long had = Math.max(tableIndex, opened(applied).index());
     if (had > Math.max(0, last)) {
       throw new StoreStartException(
-          "folder %s has lost the end of its log, which had entry %d and %s: %s"
+          "folder %s has lost the end of its log, which had entry %s and %s: %s"
               .formatted(
                   root, had, last < 0 ? "is not there" : "ends at " + last, StartFailures.LOST),
           null);
@@ -358,21 +406,24 @@ public final class NodeFolder implements AutoCloseable {
     if (cause instanceof UnreadableEntryException unreadable) {
       return what + ": " + unreadable.getMessage(); // no disk is to blame: Ratis has checksums
     }
-    String reason = what + " (" + Throwables.getRootCause(cause).getMessage() + ")";
-    if (DiskFailure.isFull(cause)) {
-      return reason
-          + ": the disk of %s is full, make room on it and start this node again".formatted(root);
-    } else if (cause instanceof TableException table && table.isOfDamage()) {
-      return reason
-          + ": see to the disk of %s, delete the folder %s, from whose snapshot and log the table is made anew, and start this node again"
-              .formatted(root, table());
-    } else if (DiskFailure.isOne(cause)) {
-      return reason + ": see to the disk of %s and start this node again".formatted(root);
-    }
-    return reason;
+    Throwable rootCause = Throwables.getRootCause(cause);
+    String remedy =
+        switch (FailureKind.of(cause, root)) {
+          case NO_FILE_DESCRIPTORS -> ": " + FileDescriptors.EXHAUSTED;
+          case DISK_FULL ->
+              ": the disk of %s is full, make room on it and start this node again".formatted(root);
+          case LINKAGE -> ": " + StartFailures.CHECK_DEPENDENCIES;
+          case CORRUPT_TABLE ->
+              ": check the disk of %s, delete the folder %s, from whose snapshot and log the table is made anew, and start this node again"
+                  .formatted(root, table());
+          case CORRUPT_LOG -> ": check the disk of %s and start this node again".formatted(root);
+          case OTHER_IO -> ": fix this I/O error in %s and start this node again".formatted(root);
+          case UNKNOWN -> "";
+        };
+    return what + " (" + reason(rootCause) + ")" + remedy;
   }
 
-  private static String reason(IOException e) {
+  private static String reason(Throwable e) {
     if (e instanceof AccessDeniedException denied) {
       return "access denied to " + denied.getFile(); // The message is the path alone.
     } else if (e instanceof FileAlreadyExistsException file) {
@@ -381,7 +432,7 @@ public final class NodeFolder implements AutoCloseable {
       return missing.getFile() + " is not there";
     }
     String message = e.getMessage();
-    return message == null ? e.getClass().getSimpleName() : message;
+    return message == null || e instanceof Error ? e.toString() : message;
   }
 
   /** Lets another process use the folder; idempotent. */

@@ -2,25 +2,24 @@ package io.leasehold.store.folder;
 
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
-import io.leasehold.store.rocks.TableException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
-import org.jspecify.annotations.Nullable;
 
-/** What can be wrong when a node starts, in sentences for people. */
+/** Explains start failures. Advises deleting data only for positively identified corruption. */
 public final class StartFailures {
 
   /** A member that has forgotten what it promised may not promise again. */
   static final String LOST =
       "bring the folder back as it was, not an older copy; without it, empty the folder, start this node and add it anew (README, A lost disk)";
+
+  static final String CHECK_DEPENDENCIES =
+      "a class failed to load or link; compare the application's dependency versions with docs/embedding.md";
 
   /** The room that a disk must have for a node to start on it. */
   public static final long FREE_BYTES_MIN = 8 << 20;
@@ -62,73 +61,57 @@ public final class StartFailures {
 
   private static StoreStartException cannotListen(StoreConfig config, Throwable cause) {
     return new StoreStartException(
-        "node %s cannot listen on %s port %d (%s): stop who uses it, or give the node another address"
+        "node %s cannot listen on %s port %s (%s): stop the process using the port, or configure another address"
             .formatted(
                 config.nodeId(), config.bindHost(), config.self().port(), cause.getMessage()),
         cause);
   }
 
-  /** Says what has kept a node from starting. */
+  /** Returns the exception to throw for any failure of a start, errors included. */
   public static StoreStartException explain(StoreConfig config, Throwable failure) {
-    Optional<StoreStartException> known = known(failure);
-    if (known.isPresent()) {
-      return known.get();
-    }
-    if (DiskFailure.isFull(failure)) {
-      return diskIsFull(config, failure);
-    }
     for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (each instanceof BindException) {
+      if (each instanceof StoreStartException explained) {
+        return explained;
+      } else if (each instanceof BindException) {
         return cannotListen(config, each);
-      } else if (each instanceof TableException) {
-        return new StoreStartException(
-            "node %s cannot use its table (%s): delete the folder %s, and the table is made anew from the snapshot and the log"
-                .formatted(config.nodeId(), each.getMessage(), NodeFolder.table(config.folder())),
-            failure);
       }
     }
-    if (hasNoRoom(config.folder())) {
-      return diskIsFull(config, failure);
-    }
-    return new StoreStartException(
-        "node %s cannot read its Raft state in %s (%s): %s"
-            .formatted(
-                config.nodeId(),
-                config.folder(),
-                Throwables.getRootCause(failure).getMessage(),
-                LOST),
-        failure);
+    Path root = NodeFolder.root(config);
+    Throwable cause = Throwables.getRootCause(failure);
+    String problem =
+        switch (FailureKind.of(failure, root)) {
+          case NO_FILE_DESCRIPTORS ->
+              "cannot start (%s): %s".formatted(cause, FileDescriptors.EXHAUSTED);
+          case DISK_FULL -> fullDisk(config);
+          case LINKAGE -> "cannot start (%s): %s".formatted(cause, CHECK_DEPENDENCIES);
+          case CORRUPT_TABLE ->
+              "cannot use its table (%s): delete the folder %s, and the table is made anew from the snapshot and the log"
+                  .formatted(cause.getMessage(), NodeFolder.table(root));
+          case CORRUPT_LOG ->
+              "cannot read its Raft state in %s (%s): %s".formatted(root, cause.getMessage(), LOST);
+          case OTHER_IO, UNKNOWN ->
+              "cannot start with data directory %s: %s".formatted(root, cause);
+        };
+    return new StoreStartException("node " + config.nodeId() + " " + problem, failure);
   }
 
-  static StoreStartException diskIsFull(StoreConfig config, @Nullable Throwable failure) {
-    return new StoreStartException(
-        "node %s cannot start because the disk of %s is full: make room and start it again"
-            .formatted(config.nodeId(), config.folder()),
-        failure);
+  private static String fullDisk(StoreConfig config) {
+    return "cannot start because the disk of %s is full: make room and start it again"
+        .formatted(config.folder());
   }
 
-  /** Refuses to start where Ratis would not find the room that it wants to begin with. */
+  /** Rejects a start with less free space than Ratis requires. */
   public static void requireRoom(StoreConfig config) {
-    if (hasNoRoom(config.folder())) {
-      throw diskIsFull(config, null);
+    if (FailureKind.isFull(NodeFolder.root(config))) {
+      throw new StoreStartException("node " + config.nodeId() + " " + fullDisk(config), null);
     }
   }
 
-  /** Ratis does not always say that this is what it lacks. */
-  private static boolean hasNoRoom(Path folder) {
-    try {
-      return Files.getFileStore(folder).getUsableSpace() < FREE_BYTES_MIN;
-    } catch (IOException e) {
-      return false; // Not known; the failure is told as it is.
+  /** Rejects a start early: a class that fails to initialize stays unusable until the JVM exits. */
+  public static void requireFileDescriptors(StoreConfig config) {
+    if (FileDescriptors.areExhausted()) {
+      throw new StoreStartException(
+          "node %s cannot start: %s".formatted(config.nodeId(), FileDescriptors.EXHAUSTED), null);
     }
-  }
-
-  private static Optional<StoreStartException> known(Throwable failure) {
-    for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (each instanceof StoreStartException sentence) {
-        return Optional.of(sentence);
-      }
-    }
-    return Optional.empty();
   }
 }

@@ -64,7 +64,7 @@ record TableOpening(NodeFolder folder, SnapshotFiles snapshots) {
   private void requireUpToDate(RocksLeaseTable opened, long snapshotIndex) throws IOException {
     if (opened.appliedIndex() < snapshotIndex) {
       throw new StoreStartException(
-          "the snapshot of entry %d in %s is damaged, it only has what there was at entry %d: %s"
+          "the snapshot of entry %s in %s is damaged, it only has what there was at entry %s: %s"
               .formatted(snapshotIndex, folder.raft(), opened.appliedIndex(), StartFailures.LOST),
           null);
     }

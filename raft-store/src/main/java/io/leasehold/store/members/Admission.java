@@ -117,12 +117,12 @@ public final class Admission {
         .map(RaftGroup::getGroupId)
         .equals(self.group().map(RaftGroup::getGroupId))) {
       return Judgement.lasting(
-          "the folder of %s is of another cluster of this name: empty it and start %s anew"
+          "the data directory of %s belongs to another cluster with the same name: correct the address, or start %s with a new data directory"
               .formatted(id, id));
     }
     if (answer.isFormerMemberFor(self)) {
       return Judgement.lasting(
-          "%s was taken out of this cluster, and its folder does not know that: empty its folder, start %s anew, and add it then"
+          "%s was taken out of this cluster, and its folder does not know that: start %s with a new data directory, then add it"
               .formatted(id, id));
     }
     return new Judgement(Optional.of(answer), "", true);

@@ -29,7 +29,7 @@ final class RatisSettings {
   private RatisSettings() {}
 
   static RaftProperties properties(StoreConfig config, Path raftFolder) {
-    RaftProperties properties = new RaftProperties();
+    RaftProperties properties = new LiteralProperties();
     network(properties, config);
     elections(properties, config);
     log(properties, config, raftFolder);

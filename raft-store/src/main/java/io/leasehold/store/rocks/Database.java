@@ -34,6 +34,7 @@ final class Database implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
 
   private final Path folder;
+  private final NativePath path;
   private final RocksOptions options;
   private final RocksDB db;
   private final boolean isCopy;
@@ -47,8 +48,9 @@ final class Database implements AutoCloseable {
   /** Written under the write lock. */
   private boolean closed;
 
-  private Database(Path folder, RocksOptions options, RocksDB db, boolean isCopy) {
+  private Database(Path folder, NativePath path, RocksOptions options, RocksDB db, boolean isCopy) {
     this.folder = folder;
+    this.path = path;
     this.options = options;
     this.db = db;
     this.isCopy = isCopy;
@@ -63,26 +65,30 @@ final class Database implements AutoCloseable {
       throw new TableException("cannot create the folder of the table, " + folder, e);
     }
     requireWhole(folder);
-    NativeLibrary.load();
+    NativeLibrary.load(folder);
+    NativePath path = NativePath.of(folder);
     RocksOptions options = new RocksOptions();
     try {
-      RocksDB db = RocksDB.open(options.options(), folder.toString());
-      return new Database(folder, options, db, false);
+      RocksDB db = RocksDB.open(options.options(), path.name());
+      return new Database(folder, path, options, db, false);
     } catch (RocksDBException e) {
       options.close();
+      path.close();
       throw new TableException("cannot open the table in " + folder + ": " + e.getMessage(), e);
     }
   }
 
   /** Opens a copy that {@link #checkpoint} has made, only to be read. */
   static Database openCopy(Path folder) {
-    NativeLibrary.load();
+    NativeLibrary.load(folder);
+    NativePath path = NativePath.of(folder);
     RocksOptions options = new RocksOptions();
     try {
-      RocksDB db = RocksDB.openReadOnly(options.options(), folder.toString());
-      return new Database(folder, options, db, true);
+      RocksDB db = RocksDB.openReadOnly(options.options(), path.name());
+      return new Database(folder, path, options, db, true);
     } catch (RocksDBException e) {
       options.close();
+      path.close();
       throw new TableException(
           "cannot open the copy of the table in " + folder + ": " + e.getMessage(), e);
     }
@@ -96,8 +102,8 @@ final class Database implements AutoCloseable {
     try {
       Optional<String> lost = lostFile(folder);
       if (lost.isPresent()) {
-        throw new TableException(
-            "the table in %s has lost its file %s".formatted(folder, lost.get()));
+        throw TableException.corrupt(
+            "the table in %s has lost its file %s".formatted(folder, lost.get()), null);
       }
     } catch (IOException e) {
       throw new TableException("cannot read the folder of the table, " + folder, e);
@@ -106,15 +112,16 @@ final class Database implements AutoCloseable {
 
   private static Optional<String> lostFile(Path folder) throws IOException {
     Path current = folder.resolve("CURRENT");
-    if (!Files.exists(current)) {
+    if (Files.notExists(current)) {
       try (Stream<Path> files = Files.list(folder)) {
-        boolean isNew = files.noneMatch(file -> file.toString().matches(".*\\.(sst|log)"));
+        boolean isNew =
+            files.noneMatch(file -> String.valueOf(file.getFileName()).matches(".*\\.(sst|log)"));
         return isNew ? Optional.empty() : Optional.of("CURRENT");
       }
     }
     String named = Files.readString(current, StandardCharsets.ISO_8859_1).strip();
     return Optional.of(named)
-        .filter(name -> name.matches("MANIFEST-\\d+") && !Files.exists(folder.resolve(name)));
+        .filter(name -> name.matches("MANIFEST-\\d+") && Files.notExists(folder.resolve(name)));
   }
 
   Path folder() {
@@ -242,8 +249,9 @@ final class Database implements AutoCloseable {
     using(
         () -> {
           flushNow();
-          try (Checkpoint checkpoint = Checkpoint.create(db)) {
-            checkpoint.createCheckpoint(target.toString());
+          try (NativePath to = NativePath.of(target);
+              Checkpoint checkpoint = Checkpoint.create(db)) {
+            checkpoint.createCheckpoint(to.name());
           } catch (RocksDBException e) {
             throw failed("make a checkpoint in " + target, e);
           }
@@ -299,6 +307,7 @@ final class Database implements AutoCloseable {
       latest.release(db);
       db.close();
       options.close();
+      path.close();
     } finally {
       lock.writeLock().unlock();
     }

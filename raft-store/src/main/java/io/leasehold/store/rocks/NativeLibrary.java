@@ -4,53 +4,89 @@ import io.leasehold.store.StoreStartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 
 /**
- * RocksDB's native code, loaded so that none of it is left on the disk.
+ * Loads RocksDB's native library and checks its version. Thread-safe.
  *
- * <p>RocksDB unpacks 15 MB into the temporary folder and deletes them when the process ends in
- * order, which one that is killed does not. But a library, once loaded, needs its name no longer:
- * here it is unpacked into a folder of its own, which is deleted at once. Where an open file cannot
- * be deleted, it goes when the process ends, as before. Safe for many threads.
+ * <p>RocksDB would unpack 15 MB into the temp directory and leave them there if the process is
+ * killed. This class unpacks into a private directory and deletes it right after loading, or at
+ * exit where open files cannot be deleted.
  */
-final class NativeLibrary {
+public final class NativeLibrary {
 
-  /** RocksDB's name for the folder to unpack into, for when the temporary one does not do. */
-  private static final String FOLDER = "ROCKSDB_SHAREDLIB_DIR";
+  /** RocksDB's environment variable for the directory to unpack into. */
+  private static final String DIRECTORY_VARIABLE = "ROCKSDB_SHAREDLIB_DIR";
+
+  // RocksDB 8.6 introduced table format 6, which data directories, snapshots and backups use.
+  private static final int MAJOR_MIN = 8;
+  private static final int MINOR_MIN = 6;
+  private static final String REMEDY =
+      "use org.rocksdb:rocksdbjni 8.6.7 or later; another dependency, such as Kafka Streams, may have selected the older version";
 
   private static boolean loaded;
 
   private NativeLibrary() {}
 
   /**
-   * Loads it, if this process does not have it yet.
+   * Loads the library unless it is loaded already.
    *
-   * @throws StoreStartException with one sentence, when that is not possible
+   * @param dataDirectories tried if the temp directory is missing, full, read-only or noexec
+   * @throws StoreStartException if the library cannot be loaded or is too old
+   * @throws TableException if RocksDB cannot open paths in a data directory
    */
-  static synchronized void load() {
-    if (loaded) {
-      return;
+  public static synchronized void load(Path... dataDirectories) {
+    Stream.of(dataDirectories).forEach(NativePath::requireSupported);
+    if (!loaded) {
+      loadFromAny(List.of(dataDirectories));
+      try {
+        RocksDB.Version version = RocksDB.rocksdbVersion();
+        requireVersion(version.getMajor(), version.getMinor(), version.getPatch());
+      } catch (NoSuchMethodError e) {
+        throw new StoreStartException("RocksDB is too old to report its version: " + REMEDY, e);
+      }
+      loaded = true;
     }
-    String named = System.getenv(FOLDER);
-    Path parent =
-        Path.of(named == null || named.isEmpty() ? System.getProperty("java.io.tmpdir") : named);
-    try {
-      unpackAndLoad(parent);
-    } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
+  }
+
+  static void requireVersion(int major, int minor, int patch) {
+    if (major < MAJOR_MIN || (major == MAJOR_MIN && minor < MINOR_MIN)) {
       throw new StoreStartException(
-          "the native library of RocksDB cannot be unpacked into %s and loaded (%s): make room there, or name a folder to write to and run code from in %s"
-              .formatted(parent, e, FOLDER),
-          e);
+          "RocksDB %s.%s.%s is too old: %s".formatted(major, minor, patch, REMEDY), null);
     }
-    loaded = true;
+  }
+
+  private static void loadFromAny(List<Path> dataDirectories) {
+    String named = System.getenv(DIRECTORY_VARIABLE);
+    String temp = named == null || named.isEmpty() ? System.getProperty("java.io.tmpdir") : named;
+    try {
+      unpackAndLoad(Path.of(temp));
+    } catch (IOException | RuntimeException | UnsatisfiedLinkError first) {
+      List<String> attempts = new ArrayList<>(List.of(temp + " (" + first + ")"));
+      for (Path directory : dataDirectories) {
+        try {
+          unpackAndLoad(
+              Files.isDirectory(directory) ? directory : Files.createDirectories(directory));
+          return;
+        } catch (IOException | RuntimeException | UnsatisfiedLinkError next) {
+          first.addSuppressed(next);
+          attempts.add(directory + " (" + next + ")");
+        }
+      }
+      throw new StoreStartException(
+          "cannot load RocksDB's native library from %s: set %s to a writable directory that is not mounted noexec, and check that the rocksdbjni jar is for this platform"
+              .formatted(String.join(" or ", attempts), DIRECTORY_VARIABLE),
+          first);
+    }
   }
 
   private static void unpackAndLoad(Path parent) throws IOException {
-    Path unpacked = Files.createTempDirectory(parent, "leasehold-rocksdb-");
+    // Hidden, so that a data directory still counts as empty after a crash at this point.
+    Path unpacked = Files.createTempDirectory(parent, ".leasehold-rocksdb-");
     try {
       unpacked.toFile().deleteOnExit();
       NativeLibraryLoader.getInstance().loadLibrary(unpacked.toString());

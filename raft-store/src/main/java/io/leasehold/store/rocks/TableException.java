@@ -12,18 +12,39 @@ public final class TableException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
-  TableException(String message, @Nullable Throwable cause) {
+  private final boolean corrupt;
+
+  private TableException(String message, @Nullable Throwable cause, boolean corrupt) {
     super(message, cause);
+    this.corrupt = corrupt;
+  }
+
+  TableException(String message, @Nullable Throwable cause) {
+    this(message, cause, false);
   }
 
   public TableException(String message) {
     this(message, null);
   }
 
-  /** Whether its files have other bytes than were written: no disk mends that. */
+  /** Reports positively identified corruption. Only then may users be told to delete the table. */
+  public static TableException corrupt(String message, @Nullable Throwable cause) {
+    return new TableException(message, cause, true);
+  }
+
+  /** Whether the table's files are known to be corrupt. */
   public boolean isOfDamage() {
-    return getCause() instanceof RocksDBException cause
-        && cause.getStatus() != null
-        && cause.getStatus().getCode() == Status.Code.Corruption;
+    Status status = status();
+    return corrupt || (status != null && status.getCode() == Status.Code.Corruption);
+  }
+
+  /** Whether RocksDB found the disk full. */
+  public boolean isOutOfSpace() {
+    Status status = status();
+    return status != null && status.getSubCode() == Status.SubCode.NoSpace;
+  }
+
+  private @Nullable Status status() {
+    return getCause() instanceof RocksDBException cause ? cause.getStatus() : null;
   }
 }

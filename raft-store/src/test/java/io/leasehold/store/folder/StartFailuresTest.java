@@ -26,7 +26,7 @@ final class StartFailuresTest {
               () -> StartFailures.requireFreePort(config("127.0.0.1", taken.getLocalPort())))
           .isInstanceOf(StoreStartException.class)
           .hasMessageContaining("port " + taken.getLocalPort())
-          .hasMessageContaining("stop who uses it");
+          .hasMessageContaining("stop the process using the port");
     }
   }
 
@@ -36,7 +36,7 @@ final class StartFailuresTest {
     assertThatThrownBy(() -> StartFailures.requireFreePort(config("192.0.2.1", 7_101)))
         .isInstanceOf(StoreStartException.class)
         .hasMessageContaining("192.0.2.1, which is no address of this machine")
-        .hasMessageNotContaining("stop who uses it");
+        .hasMessageNotContaining("stop the process using the port");
   }
 
   @Test

@@ -1,6 +1,8 @@
 package io.leasehold.store.rocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.store.StoreStartException;
 import java.io.IOException;
@@ -30,13 +32,21 @@ class NativeLibraryTest {
   }
 
   @Test
-  void temporaryFolderThatIsNotThereIsToldInOneSentence() throws Exception {
+  void missingTempDirectoryFallsBackToTheDataDirectory() throws Exception {
     Process process = start(temporary.resolve("gone"));
 
-    assertThat(output(process))
-        .contains(temporary.resolve("gone").toString(), "ROCKSDB_SHAREDLIB_DIR")
-        .doesNotContain("\n");
-    assertThat(process.exitValue()).isEqualTo(1);
+    assertThat(output(process)).isEmpty();
+    assertThat(process.exitValue()).isEqualTo(KILLED);
+    assertThat(table).isDirectoryNotContaining("glob:**rocksdb*");
+  }
+
+  @Test
+  void versionsWithoutTableFormat6AreRejectedByName() {
+    assertThatThrownBy(() -> NativeLibrary.requireVersion(7, 9, 2))
+        .hasMessageContainingAll("RocksDB 7.9.2", "rocksdbjni 8.6.7 or later");
+    assertThatThrownBy(() -> NativeLibrary.requireVersion(8, 5, 4)).hasMessageContaining("8.5.4");
+    assertThatCode(() -> NativeLibrary.requireVersion(8, 6, 7)).doesNotThrowAnyException();
+    assertThatCode(() -> NativeLibrary.requireVersion(9, 0, 0)).doesNotThrowAnyException();
   }
 
   private Process start(Path temporaryFolder) throws IOException {

@@ -1,0 +1,48 @@
+package io.leasehold.store.ratis;
+
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreStartException;
+import io.leasehold.store.folder.NodeFolder;
+import io.leasehold.store.folder.StartFailures;
+import io.leasehold.store.members.HostResolverProvider;
+import io.leasehold.store.rocks.NativeLibrary;
+import org.apache.ratis.util.ReflectionUtils;
+
+/** Checks and prepares the host process before a node opens its data. */
+public final class StartChecks {
+
+  private StartChecks() {}
+
+  /**
+   * Runs all checks. Call this before any other use of Ratis or RocksDB.
+   *
+   * @throws StoreStartException if a node cannot run in this process
+   */
+  public static void run(StoreConfig config) {
+    try {
+      StartFailures.requireFileDescriptors(config);
+      RatisVersion.check(ReflectionUtils.class.getClassLoader(), false);
+      pinRatisClassLoader();
+      NativeLibrary.load(NodeFolder.root(config));
+      HostResolverProvider.register();
+    } catch (RuntimeException | LinkageError e) {
+      throw StartFailures.explain(config, e);
+    }
+  }
+
+  /**
+   * Ratis loads classes by name, ours included, through the context class loader of the first
+   * thread that does so. That loader need not see them: a common pool thread's does not in a Spring
+   * Boot jar.
+   */
+  private static void pinRatisClassLoader() {
+    Thread thread = Thread.currentThread();
+    ClassLoader original = thread.getContextClassLoader();
+    thread.setContextClassLoader(StartChecks.class.getClassLoader());
+    try {
+      var unused = ReflectionUtils.getClassLoader();
+    } finally {
+      thread.setContextClassLoader(original);
+    }
+  }
+}
