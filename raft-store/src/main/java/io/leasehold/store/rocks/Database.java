@@ -160,13 +160,18 @@ final class Database implements AutoCloseable {
 
   /** Walks the rows whose keys begin so, in their order, until the visitor has enough. */
   void scan(View view, byte[] prefix, Visitor visitor) {
+    scan(view, prefix, prefix, visitor);
+  }
+
+  /** Scans the rows with a key prefix, from the first key that is not less than {@code from}. */
+  void scan(View view, byte[] prefix, byte[] from, Visitor visitor) {
     using(
         () -> {
           requireOpen(view);
           try (Slice end = new Slice(KeyLayout.after(prefix));
               ReadOptions bounded = new ReadOptions(view.options).setIterateUpperBound(end);
               RocksIterator rows = db.newIterator(bounded)) {
-            rows.seek(prefix);
+            rows.seek(from);
             while (rows.isValid() && visitor.visit(rows.key(), rows.value())) {
               rows.next();
             }
