@@ -108,7 +108,7 @@ final class SentSnapshot implements SnapshotInfo {
       read.complete(files);
     } catch (RuntimeException | Error e) {
       damaged = true;
-      LOG.warn("{} is damaged and is not sent; another one is taken", this, e);
+      LOG.warn("Cannot verify {}; a new snapshot will be taken and sent instead", this, e);
     }
   }
 

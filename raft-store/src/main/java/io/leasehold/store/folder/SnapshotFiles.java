@@ -14,10 +14,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -41,12 +40,10 @@ public final class SnapshotFiles implements StateMachineStorage {
   /** How many are kept: the newest one to install, and the one before it, up to the log. */
   static final int RETAINED = 2;
 
-  private static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
-
   /** How many are kept at most while a member may be getting one of them. */
   public static final int RETAINED_MAX = 10;
 
-  private static final String DIGEST = ".md5";
+  static final String DIGEST = ".md5";
   private static final String TABLE_FILE = ".sst";
 
   /** For so long after an install Ratis may not have gone on yet, and would forget the next one. */
@@ -95,6 +92,7 @@ public final class SnapshotFiles implements StateMachineStorage {
     Files.createDirectories(dir);
     DurableFiles.deleteTree(unfinished);
     DurableFiles.deleteTree(outdated());
+    SnapshotNames.normalize(dir);
     folder = dir;
     isBeingReplaced = false;
     refresh();
@@ -155,7 +153,7 @@ public final class SnapshotFiles implements StateMachineStorage {
         return false;
       }
       Path dir = folder();
-      Path target = dir.resolve("snapshot.%d_%d".formatted(at.getTerm(), at.getIndex()));
+      Path target = dir.resolve(SnapshotNames.of(at));
       if (Files.exists(target)) {
         Files.move(target, outdated(), StandardCopyOption.ATOMIC_MOVE);
       }
@@ -270,8 +268,11 @@ public final class SnapshotFiles implements StateMachineStorage {
     try {
       verify(copy, at);
     } catch (TableException e) {
+      if (!e.isOfDamage()) {
+        throw e;
+      }
       throw new StoreStartException(
-          "the snapshot of entry %d is damaged (%s): %s"
+          "the snapshot of entry %s is damaged (%s): %s"
               .formatted(at.getIndex(), e.getMessage(), StartFailures.LOST),
           e);
     }
@@ -285,7 +286,7 @@ public final class SnapshotFiles implements StateMachineStorage {
   static void verify(Path copy, TermIndex at) {
     RowCodec.Applied found = RocksLeaseTable.verifyCopy(copy);
     if (!isOf(at, found)) {
-      throw new TableException("it has what there was at entry " + found.index());
+      throw TableException.corrupt("it has what there was at entry " + found.index(), null);
     }
   }
 
@@ -331,16 +332,8 @@ public final class SnapshotFiles implements StateMachineStorage {
   /** All that are complete, newest first. */
   private List<Snapshot> all() throws IOException {
     List<Snapshot> all = new ArrayList<>();
-    try (Stream<Path> entries = Files.list(folder())) {
-      for (Path entry : entries.toList()) {
-        Matcher name = NAME.matcher(String.valueOf(entry.getFileName()));
-        if (name.matches() && Files.isDirectory(entry)) {
-          all.add(
-              snapshot(
-                  TermIndex.valueOf(Long.parseLong(name.group(1)), Long.parseLong(name.group(2))),
-                  entry));
-        }
-      }
+    for (Map.Entry<Path, TermIndex> found : SnapshotNames.list(folder()).entrySet()) {
+      all.add(snapshot(found.getValue(), found.getKey()));
     }
     all.sort(Comparator.comparing((Snapshot each) -> each.at().getIndex()).reversed());
     return all;

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,7 +20,7 @@ final class TermNote {
 
   static final String FILE = "node.term";
 
-  private static final String FORM = "%s=%019d;";
+  private static final int BYTES = 25;
   private static final Pattern WRITTEN = Pattern.compile("(lost|late)=0([0-9]{18});");
 
   private final Path file;
@@ -51,6 +52,9 @@ final class TermNote {
 
   /** Returns what is noted; nothing when it cannot be told. */
   Noted read() throws IOException {
+    if (Files.size(file) > BYTES) {
+      return Noted.NOTHING;
+    }
     String written = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
     Matcher matcher = WRITTEN.matcher(written);
     return matcher.matches()
@@ -60,13 +64,15 @@ final class TermNote {
 
   /** Notes a term; it is on disk when this returns. */
   void write(Noted noted) throws IOException {
-    String written = FORM.formatted(noted.lost ? "lost" : "late", noted.term);
+    String written =
+        String.format(Locale.ROOT, "%s=%019d;", noted.lost ? "lost" : "late", noted.term);
     ByteBuffer bytes = ByteBuffer.wrap(written.getBytes(StandardCharsets.ISO_8859_1));
     try (FileChannel out =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       while (bytes.hasRemaining()) {
         out.write(bytes);
       }
+      out.truncate(BYTES);
       out.force(true);
     }
   }
