@@ -33,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,7 @@ public final class NodeClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final Duration CHANGE_LIMIT = Duration.ofMinutes(3);
   private static final Duration BACKUP_LIMIT = Duration.ofMinutes(10);
+  private static final int PAGE_SIZE = 1_000;
 
   private final HttpClient http;
   private final HostPort at;
@@ -79,6 +81,7 @@ public final class NodeClient {
   /** The HTTP client that {@link #of(HostPort)} makes. */
   public static HttpClient newHttp() {
     return HttpClient.newBuilder()
+        .proxy(HttpClient.Builder.NO_PROXY)
         .version(HttpClient.Version.HTTP_1_1)
         .connectTimeout(Duration.ofSeconds(3))
         .build();
@@ -142,9 +145,35 @@ public final class NodeClient {
     return call(request(lease(name)).build(), text -> Wire.read(text, LeaseRow.class));
   }
 
-  /** Every lease that is held. */
+  /** Lists all held leases. Each page is read at a separate moment. */
   public CompletableFuture<List<LeaseRow>> list() {
-    return call(request("/leases").build(), text -> List.of(Wire.read(text, LeaseRow[].class)));
+    return list("", PAGE_SIZE)
+        .thenCompose(first -> collect(first, new ArrayList<>()))
+        .exceptionallyCompose(
+            failure ->
+                sorted(failure).status() == 400 // An older node rejects the paging parameters.
+                    ? rows("/leases")
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  /**
+   * Lists one page of held leases in name order.
+   *
+   * @param after the last name of the previous page; empty for the first page
+   */
+  public CompletableFuture<List<LeaseRow>> list(String after, int limit) {
+    return rows("/leases?limit=" + limit + (after.isEmpty() ? "" : "&after=" + encoded(after)));
+  }
+
+  private CompletableFuture<List<LeaseRow>> collect(List<LeaseRow> page, List<LeaseRow> all) {
+    all.addAll(page);
+    return page.size() < PAGE_SIZE
+        ? CompletableFuture.completedFuture(List.copyOf(all))
+        : list(page.get(page.size() - 1).name(), PAGE_SIZE).thenCompose(next -> collect(next, all));
+  }
+
+  private CompletableFuture<List<LeaseRow>> rows(String path) {
+    return call(request(path).build(), text -> List.of(Wire.read(text, LeaseRow[].class)));
   }
 
   /**
