@@ -1,7 +1,6 @@
 package io.leasehold.store.folder;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -28,9 +27,6 @@ final class AppliedNote implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(AppliedNote.class);
 
-  /** The index, and its complement to check it by. */
-  private static final int BYTES = 2 * Long.BYTES;
-
   private final Path file;
   private final ExecutorService writer;
   private volatile long index;
@@ -56,9 +52,7 @@ final class AppliedNote implements AutoCloseable {
   /** Reads a folder's note; one that is missing or damaged says nothing. */
   static AppliedNote open(Path root, String node) throws IOException {
     Path file = root.resolve(FILE);
-    ByteBuffer bytes = ByteBuffer.wrap(Files.exists(file) ? Files.readAllBytes(file) : new byte[0]);
-    boolean isSound = bytes.limit() >= BYTES && bytes.getLong(0) == ~bytes.getLong(Long.BYTES);
-    return new AppliedNote(file, node, isSound ? bytes.getLong(0) : 0);
+    return new AppliedNote(file, node, IndexRecord.read(file));
   }
 
   /** Returns the entry that is noted; 0 when none is. */
@@ -74,7 +68,7 @@ final class AppliedNote implements AutoCloseable {
   }
 
   private void write(long entry) {
-    byte[] bytes = ByteBuffer.allocate(BYTES).putLong(entry).putLong(~entry).array();
+    byte[] bytes = IndexRecord.encode(entry);
     try {
       Files.write(file, bytes, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       index = entry;

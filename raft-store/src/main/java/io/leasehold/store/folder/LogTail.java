@@ -9,9 +9,12 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -36,6 +39,9 @@ import org.slf4j.LoggerFactory;
  */
 final class LogTail {
 
+  /** The last index of a corrupt log, which Ratis is going to reject. */
+  static final long UNKNOWN_END = Long.MAX_VALUE;
+
   private static final Logger LOG = LoggerFactory.getLogger(LogTail.class);
 
   private static final int HEADER_BYTES = 8;
@@ -44,6 +50,8 @@ final class LogTail {
   private static final int LENGTH_BYTES_MAX = 5;
   private static final int ENTRY_BYTES_MAX = 16 << 20;
   private static final int SEGMENT_BYTES_MAX = 4 * ENTRY_BYTES_MAX;
+  private static final long SEARCH_BYTES_MAX = 8L << 30;
+  private static final int TERM_TAG = LogEntryProto.TERM_FIELD_NUMBER << 3;
 
   /** Named by its first entry, and by its last once it is closed. */
   private static final Pattern SEGMENT =
@@ -57,7 +65,8 @@ final class LogTail {
 
   private static LogTail read(Path segment) throws IOException {
     if (Files.size(segment) > SEGMENT_BYTES_MAX) {
-      throw new IOException(segment + " is larger than a segment of the log can be");
+      throw new IOException(
+          segment + " exceeds the limit of " + SEGMENT_BYTES_MAX + " bytes for a log segment");
     }
     return new LogTail(Files.readAllBytes(segment));
   }
@@ -101,6 +110,44 @@ final class LogTail {
                   : segment.last().getAsLong());
     }
     return last < 0 ? OptionalLong.empty() : OptionalLong.of(last);
+  }
+
+  /**
+   * Returns the last valid entry that follows the snapshot without a gap. Reads closed segments
+   * too, since Ratis accepts one that is shorter than its name says.
+   *
+   * @param snapshotIndex -1 without a snapshot, to begin at the first segment
+   */
+  static long contiguousEnd(Path groupFolder, long snapshotIndex) throws IOException {
+    long last = snapshotIndex;
+    for (Segment segment : segmentsAfter(groupFolder, snapshotIndex)) {
+      if (last >= 0 && segment.first() - 1 > last) {
+        break;
+      }
+      LogTail tail = read(segment.file());
+      last = Math.max(last, segment.first() + tail.entryStarts().count() - 1);
+    }
+    return last;
+  }
+
+  /** Visits each segment that reaches beyond an index, up to its first unreadable entry. */
+  static void forEach(Path groupFolder, long index, Consumer<LogEntryProto> visitor)
+      throws IOException {
+    for (Segment segment : segmentsAfter(groupFolder, index)) {
+      LogTail tail = read(segment.file());
+      tail.entryStarts()
+          .mapToObj(tail::entryAt)
+          .takeWhile(Optional::isPresent)
+          .forEachOrdered(entry -> visitor.accept(entry.orElseThrow()));
+    }
+  }
+
+  /** Returns the segments that may have entries beyond an index, oldest first. */
+  private static List<Segment> segmentsAfter(Path groupFolder, long index) throws IOException {
+    return segments(groupFolder).stream()
+        .filter(segment -> segment.last().orElse(UNKNOWN_END) > index)
+        .sorted(Comparator.comparingLong(Segment::first))
+        .toList();
   }
 
   /** Returns the term of the last entry that can be read; 0 when there is none. */
@@ -153,43 +200,36 @@ final class LogTail {
     return Optional.of(new Segment(file, Long.parseLong(name.group(1)), last));
   }
 
-  private long lastTerm() throws IOException {
-    int last = -1;
-    int position = HEADER_BYTES;
-    while (position < bytes.length) {
-      int end = endOfEntry(position);
-      if (end <= position) {
-        break;
-      }
-      last = position;
-      position = end;
-    }
-    if (last < 0) {
-      return 0;
-    }
+  /** Returns the offsets of the entries before the first one that fails its checksum. */
+  private IntStream entryStarts() {
+    return IntStream.iterate(
+        HEADER_BYTES, at -> at < bytes.length && endOfEntry(at) > at, this::endOfEntry);
+  }
+
+  private Optional<LogEntryProto> entryAt(int position) {
     try {
-      return LogEntryProto.parseDelimitedFrom(
-              new ByteArrayInputStream(bytes, last, position - last))
-          .getTerm();
+      return Optional.of(
+          LogEntryProto.parser()
+              .parseDelimitedFrom(
+                  new ByteArrayInputStream(bytes, position, bytes.length - position)));
     } catch (InvalidProtocolBufferException e) {
-      return 0; // Ratis is going to refuse it.
+      return Optional.empty();
     }
   }
 
+  private long lastTerm() {
+    OptionalInt last = entryStarts().max();
+    return last.isEmpty() ? 0 : entryAt(last.getAsInt()).map(LogEntryProto::getTerm).orElse(0L);
+  }
+
   private long lastIndex(long first) {
-    long next = first;
-    int position = HEADER_BYTES;
-    while (position < bytes.length) {
-      int end = endOfEntry(position);
-      if (end < 0) {
-        return Long.MAX_VALUE;
-      } else if (end == position) {
-        break;
-      }
-      next++;
-      position = end;
-    }
-    return next - 1;
+    return brokenAt().isPresent() ? UNKNOWN_END : first + entryStarts().count() - 1;
+  }
+
+  /** Returns the offset after the valid entries, unless only zeros follow them. */
+  private OptionalInt brokenAt() {
+    int end = entryStarts().max().stream().map(this::endOfEntry).findAny().orElse(HEADER_BYTES);
+    return isZero(end, bytes.length) ? OptionalInt.empty() : OptionalInt.of(end);
   }
 
   private static void cut(Path file, long length) throws IOException {
@@ -214,17 +254,7 @@ final class LogTail {
 
   /** Where the first torn entry begins; empty if there is none, or the log is broken otherwise. */
   private OptionalLong tornAt() {
-    int position = HEADER_BYTES;
-    while (position < bytes.length) {
-      int end = endOfEntry(position);
-      if (end < 0) {
-        return isTorn(position) ? OptionalLong.of(position) : OptionalLong.empty();
-      } else if (end == position) {
-        return OptionalLong.empty();
-      }
-      position = end;
-    }
-    return OptionalLong.empty();
+    return brokenAt().stream().filter(this::isTorn).asLongStream().findAny();
   }
 
   /** Returns where the entry ends; the position itself if only zeros follow; -1 if it is broken. */
@@ -280,14 +310,31 @@ final class LogTail {
     return end < claimedEnd(position);
   }
 
-  /** Whether a whole entry begins later, so that this one was whole once. */
+  /**
+   * Whether a whole entry begins later, so that this one was whole once. The search is quadratic in
+   * garbage, so it has a budget, beyond which the log counts as corrupt and is left unchanged.
+   */
   private boolean hasEntryBehind(int position, int lastWritten) {
+    long budget = SEARCH_BYTES_MAX;
     for (int start = position + 1; start <= lastWritten; start++) {
-      if (bytes[start] != 0 && endOfEntry(start) > start) {
-        return true;
+      long end = claimedEnd(start);
+      if (bytes[start] != 0 && end > start && end <= bytes.length && hasTermTag(start)) {
+        budget -= end - start;
+        if (budget < 0 || endOfEntry(start) > start) {
+          return true;
+        }
       }
     }
     return false;
+  }
+
+  /** Whether the length at this offset is followed by the first field of a log entry. */
+  private boolean hasTermTag(int position) {
+    int at = position;
+    while (bytes[at] < 0) {
+      at++;
+    }
+    return bytes[at + 1] == TERM_TAG;
   }
 
   /** Whether the entry is as long as it claims but for one bit of the claim. */

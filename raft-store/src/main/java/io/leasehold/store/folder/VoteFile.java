@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
 final class VoteFile {
 
   private static final Logger LOG = LoggerFactory.getLogger(VoteFile.class);
+  private static final int BYTES_MAX = 16 << 10;
   private static final String TERM = "term";
   private static final String VOTED_FOR = "votedFor";
 
@@ -52,9 +53,13 @@ final class VoteFile {
   VoteFile(Path root, Path group, String node) throws IOException {
     this.root = root;
     this.group = group;
-    this.file = group.resolve("current").resolve("raft-meta");
+    this.file = in(group);
     this.node = node;
     this.note = TermNote.open(root);
+  }
+
+  static Path in(Path group) {
+    return group.resolve("current").resolve("raft-meta");
   }
 
   /**
@@ -166,7 +171,7 @@ final class VoteFile {
 
   /** Returns what a file says; empty when it is not there or not whole. */
   private static Optional<Vote> read(Path file) throws IOException {
-    if (!Files.isRegularFile(file)) {
+    if (!Files.isRegularFile(file) || Files.size(file) > BYTES_MAX) {
       return Optional.empty();
     }
     String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
