@@ -4,7 +4,9 @@ import io.leasehold.Subscription;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.folder.BackupFile;
+import io.leasehold.store.folder.Recovery;
 import io.leasehold.store.ratis.Replica;
+import io.leasehold.store.ratis.StartChecks;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.concurrent.CompletionStage;
@@ -121,7 +123,26 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
    *     folder is as empty as before
    */
   public static BackupContents restore(Path backup, StoreConfig config) {
+    StartChecks.run(config);
     return new BackupFile(backup).restore(config, Clock.systemUTC());
+  }
+
+  /**
+   * Creates the data directory of one member of a new cluster from the table and log of a surviving
+   * member, after the permanent loss of a majority. Call it for every new member, with the same
+   * survivor or a copy of it, before starting any of them.
+   *
+   * <p>Recovered leases get their full TTL, and new fencing tokens are greater than the old
+   * cluster's. Grants that the survivor never received are missing, so follow {@link
+   * RecoveryReport#advice} before starting the new cluster.
+   *
+   * @param survivor the data directory of a stopped member; it is not modified
+   * @param config the new member, with a new cluster name and an empty data directory
+   * @throws StoreStartException if recovery fails; the new data directory is left empty
+   */
+  public static RecoveryReport recover(Path survivor, StoreConfig config) {
+    StartChecks.run(config);
+    return Recovery.run(survivor, config, Clock.systemUTC());
   }
 
   /**

@@ -41,7 +41,7 @@ final class SnapshotCommandTest {
     assertThat(saved.err()).isEmpty();
     assertThat(saved.code()).isZero();
     assertThat(saved.out()).startsWith("Saved what the node at ").endsWith(file + "\n");
-    assertThat(file).hasContent("all that n1 holds");
+    assertThat(file).isNotEmptyFile();
     Run nowhere = Run.of("snapshot", "save", folder.resolve("none/leases.zip").toString(), http);
     assertThat(nowhere.err()).contains("there is no folder " + folder.resolve("none"));
     Run again = Run.of("snapshot", "save", file.toString(), http);

@@ -1,59 +1,33 @@
 package io.leasehold.store.folder;
 
 import io.leasehold.store.BackupContents;
+import io.leasehold.store.BackupReport;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.codec.RowCodec;
+import io.leasehold.store.codec.UnreadableEntryException;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.store.rocks.TableException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Clock;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Enumeration;
-import java.util.List;
-import java.util.Properties;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
-import java.util.zip.CRC32;
-import java.util.zip.CheckedInputStream;
-import java.util.zip.Deflater;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
-import java.util.zip.ZipOutputStream;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of the table in one file, and the folders of a new cluster that begins with it. The file
- * is a ZIP archive, which has a checksum of each entry: {@code backup.properties}, then what is in
- * a snapshot.
+ * Saves the table to a file, and restores that file into the data directories of a new cluster.
  *
- * <p>What was granted after the copy was made is not in it. So the new cluster's tokens begin above
- * all that the old one can have granted since, however its clocks were set, and every session has
- * all of its time to live before it, counted from the moment at which somebody leads.
+ * <p>A backup lacks later grants and renewals. A restore therefore raises the fencing tokens above
+ * any that the old cluster can have granted since, and gives every session its full TTL.
  */
 public final class BackupFile {
-
-  /** The format that this version writes, and the newest that it reads. */
-  static final int FORMAT = 1;
-
-  private static final String PROPERTIES = "backup.properties";
-  private static final String TABLE = "table/";
-
-  /** How far the clocks of who makes a backup and of who restores it may be apart. */
-  private static final long CLOCKS_APART_SECONDS = 86_400;
-
-  private static final int PROPERTIES_BYTES_MAX = 16 << 10;
 
   private final Path file;
 
@@ -62,248 +36,147 @@ public final class BackupFile {
   }
 
   /**
-   * Writes it; when this returns it is on disk, and when it fails there is none.
+   * The running member to back up.
    *
-   * @param scratch where the copy is made: not there, on the table's file system, nobody else's
-   * @return the last entry in it
+   * @param tokenFloor see {@link NodeIdentity.Origin}
+   * @param unconfirmedLog the log to replay onto the copy; empty if a majority has confirmed that
+   *     the table is up to date
    */
+  public record Source(
+      String cluster, long tokenFloor, RocksLeaseTable table, Optional<RaftLog> unconfirmedLog) {}
+
+  /** Writes a backup of an up-to-date table. */
   public long write(String cluster, RocksLeaseTable table, Path scratch, Clock wallClock)
       throws IOException {
+    return write(new Source(cluster, 0, table, Optional.empty()), scratch, wallClock);
+  }
+
+  /**
+   * Writes the file durably and atomically.
+   *
+   * @param scratch an unused path on the table's file system
+   * @return the last log entry in the backup
+   */
+  public long write(Source source, Path scratch, Clock wallClock) throws IOException {
     if (Files.exists(file)) {
-      throw isThere(null);
+      throw alreadyExists(null);
     }
     Path folder = file.toAbsolutePath().resolveSibling(".");
     Path unfinished = Files.createTempFile(folder, ".leases-", ".unfinished");
     try {
-      RowCodec.Applied at = table.checkpoint(scratch);
-      if (at.index() == 0) {
-        throw new IOException("this node has nothing of any cluster yet");
-      }
-      requireSound(scratch);
-      try (OutputStream out =
-              Files.newOutputStream(
-                  unfinished, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
-          ZipOutputStream zip = new ZipOutputStream(out)) {
-        zip.setLevel(Deflater.BEST_SPEED);
-        zip.putNextEntry(new ZipEntry(PROPERTIES));
-        zip.write(properties(cluster, at, wallClock).getBytes(StandardCharsets.UTF_8));
-        zip.closeEntry();
-        for (Path each : files(scratch)) {
-          zip.putNextEntry(new ZipEntry(TABLE + each.getFileName()));
-          Files.copy(each, zip);
-          zip.closeEntry();
-        }
-      }
-      DurableFiles.force(unfinished);
+      Path copy = Files.createDirectory(scratch).resolve("table");
+      BackupManifest manifest = copy(source, copy, wallClock);
+      BackupArchive.write(unfinished, manifest, copy);
       publish(unfinished);
       DurableFiles.force(folder);
-      return at.index();
+      return manifest.at().getIndex();
+    } catch (TableException | UnreadableEntryException e) {
+      throw new IOException(e.getMessage() + "; save the backup on another node", e);
     } finally {
       Files.deleteIfExists(unfinished);
       DurableFiles.deleteTree(scratch);
     }
   }
 
-  /** Whoever restores would find out too late: the old cluster is stopped by then. */
-  private static void requireSound(Path copy) throws IOException {
-    try {
-      RocksLeaseTable.verifyCopy(copy);
-    } catch (TableException e) {
-      throw new IOException(
-          "the table cannot be read: save the backup on another node, and see to this one's disk (%s)"
-              .formatted(e.getMessage()),
-          e);
+  private static BackupManifest copy(Source source, Path copy, Clock wallClock) throws IOException {
+    Path working = copy.resolveSibling("replay");
+    source.table().checkpoint(working);
+    try (LogReplay replay = new LogReplay(working)) {
+      boolean confirmed = source.unconfirmedLog().isEmpty();
+      if (!confirmed) {
+        replay.catchUp(source.unconfirmedLog().get());
+      }
+      replay.table().checkpoint(copy);
+      // Verify now: by the time of a restore, the old cluster is gone.
+      RowCodec.Applied at = RocksLeaseTable.verifyCopy(copy);
+      if (at.index() == 0) {
+        throw new IOException("this node has nothing of any cluster yet");
+      }
+      long leases = replay.table().state().leases();
+      return new BackupManifest(
+          UUID.randomUUID().toString(),
+          source.cluster(),
+          TermIndex.valueOf(at.term(), at.index()),
+          wallClock.instant(),
+          source.tokenFloor(),
+          Optional.of(new BackupReport(at.index(), leases, confirmed, replay.longestTtl())));
     }
   }
 
-  /** By a link, which does not replace a file that somebody else has made meanwhile. */
+  /** Uses a hard link, which never replaces a file that was created concurrently. */
   private void publish(Path unfinished) throws IOException {
     try {
       Files.createLink(file, unfinished);
     } catch (FileAlreadyExistsException e) {
-      throw isThere(e);
+      throw alreadyExists(e);
     } catch (UnsupportedOperationException | FileSystemException e) {
-      Files.move(unfinished, file); // where there are no links
+      Files.move(unfinished, file); // The file system has no hard links.
     }
   }
 
-  private IOException isThere(@Nullable Throwable cause) {
+  private IOException alreadyExists(@Nullable Throwable cause) {
     return new IOException(file + " is there already", cause);
   }
 
-  private static String properties(String cluster, RowCodec.Applied at, Clock wallClock) {
-    return String.join(
-        "\n",
-        "# A copy of the leases of a cluster.",
-        "format=" + FORMAT,
-        "name=" + UUID.randomUUID(),
-        "cluster=" + cluster,
-        "term=" + at.term(),
-        "index=" + at.index(),
-        "takenAtSeconds=" + wallClock.instant().getEpochSecond(),
-        "");
-  }
-
-  private static List<Path> files(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.sorted().toList();
+  /** See {@link BackupReport#read}. */
+  public Optional<BackupReport> report() throws IOException {
+    try (BackupArchive archive = new BackupArchive(file)) {
+      return archive.manifest().report();
     }
   }
 
-  /**
-   * What a backup says of itself.
-   *
-   * @param name no other one has it
-   */
-  private record Contents(String name, String cluster, TermIndex at, long takenAtSeconds) {}
-
-  /**
-   * Makes the folder of one member of a new cluster. Every member's is made from the same file.
-   *
-   * @param config of that member; the cluster's name must not be the old one's, and the folder be
-   *     empty
-   * @throws StoreStartException with a sentence that says what to do
-   */
+  /** See {@link io.leasehold.store.StoreNode#restore}. */
   public BackupContents restore(StoreConfig config, Clock wallClock) {
     if (!Files.isRegularFile(file)) {
       throw new StoreStartException("there is no file " + file, null);
     }
-    try (ZipFile zip = new ZipFile(file.toFile())) {
-      Contents contents = contents(zip);
-      if (contents.cluster().equals(config.cluster())) {
-        throw new StoreStartException(
-            "%s is a backup of cluster %s, of which members may still run: give the new cluster another name"
-                .formatted(file, config.cluster()),
-            null);
+    try (BackupArchive archive = new BackupArchive(file)) {
+      BackupManifest manifest = archive.manifest();
+      Duration age = Duration.between(manifest.savedAt(), wallClock.instant());
+      requireRestorable(manifest, config, age);
+      try (RestoreTarget target = new RestoreTarget(config)) {
+        archive.unpack(target.table());
+        long lastToken = Math.max(manifest.tokenFloor(), renew(target.table(), manifest.at()));
+        target.commit(manifest.name(), TokenBase.above(lastToken, age, wallClock));
       }
-      long seconds = wallClock.instant().getEpochSecond();
-      if (seconds < contents.takenAtSeconds()) {
-        throw new StoreStartException(
-            "this machine's clock is before the time at which %s was made: set it right, for the new cluster's tokens begin by it"
-                .formatted(file),
-            null);
-      }
-      restore(zip, contents, config, seconds - contents.takenAtSeconds());
-      return new BackupContents(
-          contents.cluster(),
-          contents.at().getIndex(),
-          Instant.ofEpochSecond(contents.takenAtSeconds()));
-    } catch (TableException | IOException | IllegalArgumentException e) {
+      return new BackupContents(manifest.cluster(), manifest.at().getIndex(), manifest.savedAt());
+    } catch (TableException | IOException e) {
       throw new StoreStartException(
-          "%s cannot be restored into %s (%s): see that it is a whole backup, and to the disk"
+          "%s cannot be restored into %s (%s): fix the cause, or use another backup"
               .formatted(file, config.folder(), reason(e)),
           e);
     }
   }
 
-  private static String reason(Exception e) {
-    String message = e.getMessage();
-    return message == null ? e.getClass().getSimpleName() : message;
-  }
-
-  private void restore(ZipFile zip, Contents contents, StoreConfig config, long ageSeconds)
-      throws IOException {
-    try (NodeFolder folder = NodeFolder.openEmpty(config)) {
-      try {
-        restore(zip, contents, folder, ageSeconds);
-      } catch (IOException | RuntimeException e) {
-        folder.clear();
-        throw e;
-      }
+  private void requireRestorable(BackupManifest manifest, StoreConfig config, Duration age) {
+    if (manifest.cluster().equals(config.cluster())) {
+      throw new StoreStartException(
+          "%s is a backup of cluster %s, whose members may still be running: give the new cluster another name"
+              .formatted(file, config.cluster()),
+          null);
+    }
+    if (age.isNegative()) {
+      throw new StoreStartException(
+          "this machine's clock is before the time at which %s was saved (%s): correct the clock, which determines the new fencing tokens"
+              .formatted(file, manifest.savedAt()),
+          null);
     }
   }
 
-  private static void restore(ZipFile zip, Contents contents, NodeFolder folder, long ageSeconds)
-      throws IOException {
-    unpack(zip, folder.table());
-    TermIndex at = contents.at();
-    if (!SnapshotFiles.isOf(at, RocksLeaseTable.verifyCopy(folder.table()))) {
-      throw new IOException("it does not have the entry that it says, " + at);
+  /** Verifies the table, renews its sessions and returns its last token. */
+  private static long renew(Path unpacked, TermIndex at) throws IOException {
+    if (!SnapshotFiles.isOf(at, RocksLeaseTable.verifyCopy(unpacked))) {
+      throw new IOException("the table does not end at the entry in the manifest, " + at);
     }
-    long lastToken;
-    try (RocksLeaseTable table = RocksLeaseTable.open(folder.table())) {
+    try (RocksLeaseTable table = RocksLeaseTable.open(unpacked)) {
       table.renewAll();
-      lastToken = table.state().lastToken();
+      return table.state().lastToken();
     }
-    long floor = lastToken + TokenBase.after(ageSeconds + CLOCKS_APART_SECONDS);
-    folder.begin(new NodeIdentity.Origin(contents.name(), floor));
   }
 
-  /**
-   * Java checks the checksums of an archive only where it is read from its beginning to its end.
-   */
-  private static InputStream read(ZipFile zip, ZipEntry entry) throws IOException {
-    CRC32 checksum = new CRC32();
-    try (InputStream in = new CheckedInputStream(zip.getInputStream(entry), checksum)) {
-      in.transferTo(OutputStream.nullOutputStream());
-    }
-    if (checksum.getValue() != entry.getCrc()) {
-      throw new IOException("its " + entry.getName() + " is damaged");
-    }
-    return zip.getInputStream(entry);
-  }
-
-  private Contents contents(ZipFile zip) throws IOException {
-    ZipEntry entry = zip.getEntry(PROPERTIES);
-    if (entry == null) {
-      throw new IOException("it is no backup");
-    }
-    Properties properties = new Properties();
-    try (InputStream in = read(zip, entry)) {
-      properties.load(new ByteArrayInputStream(in.readNBytes(PROPERTIES_BYTES_MAX)));
-    } catch (IllegalArgumentException e) {
-      throw new IOException("its " + PROPERTIES + " is damaged", e);
-    }
-    String format = properties.getProperty("format", "");
-    if (!format.equals(Integer.toString(FORMAT))) {
-      throw new IOException(
-          "it has format '%s', and this version reads %d".formatted(format, FORMAT));
-    }
-    return new Contents(
-        name(properties.getProperty("name", "")),
-        properties.getProperty("cluster", ""),
-        TermIndex.valueOf(number(properties, "term"), number(properties, "index")),
-        number(properties, "takenAtSeconds"));
-  }
-
-  private static String name(String text) throws IOException {
-    if (!text.matches("[0-9a-f-]{36}")) {
-      throw new IOException("its " + PROPERTIES + " is damaged: name");
-    }
-    return text;
-  }
-
-  private static long number(Properties properties, String name) throws IOException {
-    String text = properties.getProperty(name, "");
-    if (!text.matches("[0-9]{1,18}")) {
-      throw new IOException("its " + PROPERTIES + " is damaged: " + name);
-    }
-    return Long.parseLong(text);
-  }
-
-  private static void unpack(ZipFile zip, Path table) throws IOException {
-    Files.createDirectories(table);
-    for (ZipEntry entry : tableFiles(zip)) {
-      Path target = table.resolve(entry.getName().substring(TABLE.length()));
-      try (InputStream in = read(zip, entry)) {
-        Files.copy(in, target);
-      }
-      DurableFiles.force(target);
-    }
-    DurableFiles.force(table);
-  }
-
-  private static List<ZipEntry> tableFiles(ZipFile zip) throws IOException {
-    List<ZipEntry> files = new ArrayList<>();
-    for (Enumeration<? extends ZipEntry> all = zip.entries(); all.hasMoreElements(); ) {
-      ZipEntry entry = all.nextElement();
-      if (!entry.getName().equals(PROPERTIES)) {
-        if (!entry.getName().matches(TABLE + "[A-Za-z0-9][A-Za-z0-9._-]*")) {
-          throw new IOException("it has a file that is none of a table");
-        }
-        files.add(entry);
-      }
-    }
-    return files;
+  /** The message of a {@link FileSystemException} may be just a path. */
+  static String reason(Exception e) {
+    String message = e.getMessage();
+    return message == null || e instanceof FileSystemException ? e.toString() : message;
   }
 }

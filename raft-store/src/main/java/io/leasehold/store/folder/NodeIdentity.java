@@ -24,7 +24,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.impl.ServerImplUtils;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What {@code node.properties} says: whose folder it stands in, in which format, which group it is
@@ -39,6 +38,10 @@ public final class NodeIdentity {
   private static final String FORMAT_OF_NAMES = "1";
 
   static final String FILE = "node.properties";
+
+  static final long TOKEN_FLOOR_MAX = 9_999_999_999_999_999L;
+
+  private static final int BYTES_MAX = 1 << 20;
 
   /** Below the index of any entry, and not the one with which Ratis says that there is none. */
   private static final long NOT_LOGGED = Long.MIN_VALUE;
@@ -111,7 +114,14 @@ public final class NodeIdentity {
    */
   static NodeIdentity read(Path root, StoreConfig config) throws IOException {
     NodeIdentity identity = new NodeIdentity(root, config);
-    identity.check(identity.read());
+    try {
+      identity.check(load(root));
+    } catch (IllegalArgumentException e) {
+      throw new StoreStartException(
+          "%s is damaged (%s): %s"
+              .formatted(root.resolve(FILE), e.getMessage(), StartFailures.LOST),
+          e);
+    }
     return identity;
   }
 
@@ -264,54 +274,94 @@ public final class NodeIdentity {
     }
   }
 
-  private Properties read() throws IOException {
+  /**
+   * The part of an identity that recovery needs.
+   *
+   * @param group Ratis' directory; empty if the node has not entered a group
+   */
+  record Summary(String cluster, long tokenFloor, Optional<Path> group) {}
+
+  /** Reads the identity of any node without changing it. */
+  static Summary summary(Path root) throws IOException {
+    try {
+      Properties identity = load(root);
+      String cluster = identity.getProperty("cluster", "");
+      Origin origin = origin(identity);
+      List<String> names = List.of(identity.getProperty("members", "").split(",", -1));
+      Optional<RaftGroupId> group =
+          isOfNames(identity)
+              ? Optional.of(groupIdOfNames(cluster, names, origin.backup()))
+              : parseGroup(identity);
+      return new Summary(
+          cluster,
+          origin.tokenFloor(),
+          group.map(id -> NodeFolder.raft(root).resolve(id.getUuid().toString())));
+    } catch (IllegalArgumentException e) {
+      throw new IOException(
+          "%s is damaged (%s); use another survivor or a backup".formatted(FILE, e.getMessage()),
+          e);
+    }
+  }
+
+  /**
+   * Loads the file and checks its format.
+   *
+   * @throws IllegalArgumentException if it is damaged
+   */
+  private static Properties load(Path root) throws IOException {
+    if (Files.size(root.resolve(FILE)) > BYTES_MAX) {
+      throw new IllegalArgumentException("larger than " + BYTES_MAX + " bytes");
+    }
     Properties identity = new Properties();
     try (var reader = Files.newBufferedReader(root.resolve(FILE), StandardCharsets.UTF_8)) {
       identity.load(reader);
-    } catch (IllegalArgumentException | CharacterCodingException e) {
-      throw damaged(e);
+    } catch (CharacterCodingException e) {
+      throw new IllegalArgumentException("not UTF-8", e);
     }
-    return identity;
-  }
-
-  private StoreStartException damaged(@Nullable Throwable cause) {
-    return new StoreStartException(
-        "%s is damaged: %s".formatted(root.resolve(FILE), StartFailures.LOST), cause);
-  }
-
-  private synchronized void check(Properties identity) throws IOException {
     String format = identity.getProperty("format", "");
     if (!format.matches("[1-9][0-9]{0,8}")) {
-      throw damaged(null);
+      throw new IllegalArgumentException("invalid format");
     }
-    boolean ofNames = format.equals(FORMAT_OF_NAMES);
-    if (!ofNames && !format.equals(Integer.toString(FORMAT))) {
+    if (!isOfNames(identity) && !format.equals(Integer.toString(FORMAT))) {
       throw new StoreStartException(
-          "folder %s has format '%s' and this version reads %d: start the version that wrote it, or a newer one"
+          "folder %s has format '%s' and this version reads %s: start the version that wrote it, or a newer one"
               .formatted(root, format, FORMAT),
           null);
     }
     String written = identity.getProperty("joined", "");
     if (!written.equals("true") && !written.equals("false")) {
       // It is written last: what has lost it may have lost the end of any other line.
-      throw damaged(null);
+      throw new IllegalArgumentException("truncated");
     }
+    return identity;
+  }
+
+  private static boolean isOfNames(Properties identity) {
+    return FORMAT_OF_NAMES.equals(identity.getProperty("format"));
+  }
+
+  private static Optional<RaftGroupId> parseGroup(Properties identity) {
+    String id = identity.getProperty(GROUP, "");
+    return id.isEmpty() ? Optional.empty() : Optional.of(RaftGroupId.valueOf(UUID.fromString(id)));
+  }
+
+  private synchronized void check(Properties identity) throws IOException {
     checkOwner("cluster", config.cluster(), identity.getProperty("cluster", ""));
     checkOwner("node", config.nodeId(), identity.getProperty("node", ""));
     origin = origin(identity);
-    joined = Boolean.parseBoolean(written);
-    if (ofNames) {
+    joined = Boolean.parseBoolean(identity.getProperty("joined"));
+    if (isOfNames(identity)) {
       readNames(identity.getProperty("members", ""));
     } else {
       readPeers(identity);
     }
   }
 
-  private Origin origin(Properties identity) {
+  private static Origin origin(Properties identity) {
     String backup = identity.getProperty(BACKUP, "");
     String floor = identity.getProperty(TOKEN_FLOOR, "0");
     if (!backup.matches("[0-9a-f-]{0,100}") || !floor.matches("[0-9]{1,16}")) {
-      throw damaged(null);
+      throw new IllegalArgumentException("invalid backup name or token floor");
     }
     return new Origin(backup, Long.parseLong(floor));
   }
@@ -354,24 +404,18 @@ public final class NodeIdentity {
   }
 
   private void readPeers(Properties identity) throws IOException {
-    try {
-      PeerIdentity own = PeerIdentity.of(RaftPeerId.valueOf(identity.getProperty(PEER, "")));
-      if (!own.name().equals(config.nodeId())) {
-        throw damaged(null);
-      }
-      peer = own.peer();
-      String id = identity.getProperty(GROUP, "");
-      group =
-          id.isEmpty() ? Optional.empty() : Optional.of(RaftGroupId.valueOf(UUID.fromString(id)));
-      Map<String, String> moved = movedSince(Peers.addresses(identity.getProperty(LISTED, "")));
-      peers = asListed(moved, Peers.parse(identity.getProperty(PEERS, "")), RaftPeerRole.FOLLOWER);
-      listeners =
-          asListed(moved, Peers.parse(identity.getProperty(LISTENERS, "")), RaftPeerRole.LISTENER);
-      if (!moved.isEmpty()) {
-        write();
-      }
-    } catch (IllegalArgumentException e) {
-      throw damaged(e);
+    PeerIdentity own = PeerIdentity.of(RaftPeerId.valueOf(identity.getProperty(PEER, "")));
+    if (!own.name().equals(config.nodeId())) {
+      throw new IllegalArgumentException("invalid peer id");
+    }
+    peer = own.peer();
+    group = parseGroup(identity);
+    Map<String, String> moved = movedSince(Peers.addresses(identity.getProperty(LISTED, "")));
+    peers = asListed(moved, Peers.parse(identity.getProperty(PEERS, "")), RaftPeerRole.FOLLOWER);
+    listeners =
+        asListed(moved, Peers.parse(identity.getProperty(LISTENERS, "")), RaftPeerRole.LISTENER);
+    if (!moved.isEmpty()) {
+      write();
     }
     if (!hasGroup() && !isForThisList()) {
       begin(origin); // It has promised nothing to anybody, and is to begin with others now.

@@ -121,7 +121,7 @@ final class BackupFileTest {
 
     assertThatThrownBy(() -> new BackupFile(file).restore(config("n1"), at(BACKUP)))
         .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("does not have the entry that it says");
+        .hasMessageContaining("does not end at the entry in the manifest");
   }
 
   @Test

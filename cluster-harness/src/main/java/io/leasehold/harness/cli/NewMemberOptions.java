@@ -1,0 +1,55 @@
+package io.leasehold.harness.cli;
+
+import io.leasehold.harness.node.NodeOptions;
+import io.leasehold.store.StoreConfig;
+import java.nio.file.Path;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** Identifies the member of a new cluster whose data directory a command creates. */
+final class NewMemberOptions {
+
+  @Option(
+      names = "--id",
+      required = true,
+      paramLabel = "ID",
+      description = "The node's name, one of the members.")
+  private String id;
+
+  @Option(
+      names = "--members",
+      required = true,
+      paramLabel = "N1=HOST:PORT,...",
+      description = "All members of the new cluster, the same list on every node.")
+  private CommandText.Members members;
+
+  @Option(
+      names = "--dir",
+      required = true,
+      paramLabel = "DIR",
+      description = "The new node's data directory, which must not contain a store yet.")
+  private Path dir;
+
+  @Option(
+      names = "--cluster",
+      required = true,
+      paramLabel = "NAME",
+      description = "The new cluster's name, which must differ from the old one.")
+  private String cluster;
+
+  @SuppressWarnings("NullAway.Init") // picocli fills the fields
+  NewMemberOptions() {}
+
+  StoreConfig store(CommandSpec spec) {
+    if (members.list().stream().noneMatch(member -> member.id().equals(id))) {
+      throw new ParameterException(
+          spec.commandLine(), "--id " + id + " is not among the --members");
+    }
+    try {
+      return StoreConfig.of(cluster, id, members.list(), NodeOptions.storeIn(dir));
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.leasehold.harness.cli;
+
+import io.leasehold.harness.node.NodeOptions;
+import io.leasehold.store.RecoveryReport;
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreNode;
+import io.leasehold.store.StoreStartException;
+import io.leasehold.text.Quoted;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Recovers from the permanent loss of a majority. */
+@Command(
+    name = "recover",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Create a new cluster from a surviving node's data directory after a majority is lost.",
+      "Stop all old nodes first. Run this for each new member, with the same survivor or a copy of"
+          + " it. Wait as the output says, then start the nodes with the same --cluster, --members"
+          + " and --dir. Fencing tokens keep growing."
+    })
+final class RecoverCommand implements Callable<Integer> {
+
+  @Spec private CommandSpec spec;
+
+  @Parameters(
+      paramLabel = "SURVIVOR",
+      description = "The stopped survivor's data directory. It is not modified.")
+  private Path survivor;
+
+  @Mixin private NewMemberOptions member;
+
+  @SuppressWarnings("NullAway.Init") // picocli fills the fields
+  RecoverCommand() {}
+
+  @Override
+  public Integer call() {
+    StoreConfig config = member.store(spec);
+    // The node command keeps its store in a subdirectory; an embedded node does not.
+    Path store = NodeOptions.storeIn(survivor);
+    RecoveryReport report;
+    try {
+      report = StoreNode.recover(Files.isDirectory(store) ? store : survivor, config);
+    } catch (StoreStartException e) {
+      throw new CommandFailedException(String.valueOf(e.getMessage()));
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(
+        "Recovered cluster %s into %s for node %s of cluster %s."
+            .formatted(report.cluster(), config.folder(), config.nodeId(), config.cluster()));
+    out.println("Leases: %s, index: %s".formatted(report.leases(), report.index()));
+    report.warnings().forEach(warning -> out.println("Warning: " + Quoted.line(warning)));
+    out.println(report.advice());
+    out.flush();
+    return 0;
+  }
+}

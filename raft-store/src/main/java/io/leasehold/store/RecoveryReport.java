@@ -1,0 +1,38 @@
+package io.leasehold.store;
+
+import static java.util.Objects.requireNonNull;
+
+import io.leasehold.time.DurationText;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The result of {@link StoreNode#recover}.
+ *
+ * @param cluster the name of the old cluster
+ * @param index the last recovered log entry
+ * @param leases the number of recovered leases
+ * @param longestTtl the longest TTL found in the data; missing leases may have a longer one
+ * @param warnings the damaged or missing parts of the survivor's data directory; empty if none
+ */
+public record RecoveryReport(
+    String cluster, long index, long leases, Duration longestTtl, List<String> warnings) {
+
+  public RecoveryReport {
+    requireNonNull(cluster, "cluster");
+    requireNonNull(longestTtl, "longestTtl");
+    warnings = List.copyOf(warnings);
+  }
+
+  /** Tells the operator which changes may be missing and how long to wait for old holders. */
+  public String advice() {
+    return "Grants and releases after index "
+        + index
+        + " may be missing, and the last entries may never have been committed."
+        + " Stop every node of cluster "
+        + cluster
+        + ", then wait for the longest TTL that your applications use"
+        + (longestTtl.isZero() ? "" : " (at least " + DurationText.of(longestTtl) + ")")
+        + " before you start the new cluster: until then, old holders may still be working.";
+  }
+}

@@ -1,0 +1,93 @@
+package io.leasehold.store.folder;
+
+import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.codec.EntryCodec;
+import io.leasehold.store.codec.StampedBatch;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.LeaseMachine;
+import io.leasehold.store.core.Limits;
+import io.leasehold.store.core.Outcome;
+import io.leasehold.store.rocks.RocksLeaseTable;
+import io.leasehold.store.rocks.TtlScan;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/** Applies log entries, committed or not, to a private copy of the table. Not thread-safe. */
+final class LogReplay implements AutoCloseable {
+
+  private final LeaseMachine machine = new LeaseMachine(Limits.DEFAULT);
+  private final EntryCodec entries = new EntryCodec(new BatchCodec(Limits.DEFAULT));
+  private final RocksLeaseTable table;
+  private TermIndex last;
+  private long longestTtlNanos;
+
+  /** Opens the copy, or an empty table if the directory does not exist. */
+  LogReplay(Path copy) {
+    longestTtlNanos = Files.exists(copy) ? TtlScan.longestNanos(copy) : 0;
+    table = RocksLeaseTable.open(copy);
+    last = TermIndex.valueOf(table.appliedTerm(), table.appliedIndex());
+  }
+
+  RocksLeaseTable table() {
+    return table;
+  }
+
+  /** Returns the last entry replayed, counting Ratis' own entries, which the table does not. */
+  long index() {
+    return last.getIndex();
+  }
+
+  /** Includes leases that the replay ended, because their expiry may not have been committed. */
+  Duration longestTtl() {
+    return Duration.ofNanos(longestTtlNanos);
+  }
+
+  /** Applies the entry if it directly follows the last one, and ignores it otherwise. */
+  void offer(LogEntryProto entry) {
+    long term = entry.getTerm();
+    long index = entry.getIndex();
+    if (index != index() + 1 || term < last.getTerm()) {
+      return;
+    }
+    if (entry.hasStateMachineLogEntry()) {
+      StampedBatch stamped =
+          entries.decode(
+              index, entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+      Outcome outcome = machine.apply(table, stamped.batch(), stamped.entryAt(term, index));
+      table.write(outcome.changes(), term, index);
+      for (Command command : stamped.batch().commands()) {
+        if (command instanceof Command.Acquire acquire) {
+          longestTtlNanos = Math.max(longestTtlNanos, acquire.ttlNanos());
+        }
+      }
+    }
+    last = TermIndex.valueOf(term, index);
+  }
+
+  /** Replays the log of a running member up to its current end. */
+  void catchUp(RaftLog log) throws IOException {
+    TermIndex end = log.getLastEntryTermIndex();
+    if (end == null || end.getIndex() <= index()) {
+      return;
+    }
+    for (long next = index() + 1; next <= end.getIndex(); next++) {
+      LogEntryProto entry = log.get(next);
+      if (entry != null) {
+        offer(entry);
+      }
+    }
+    if (!last.equals(end)) {
+      throw new IOException("the Raft log was truncated or compacted while it was read; retry");
+    }
+  }
+
+  @Override
+  public void close() {
+    table.close();
+  }
+}

@@ -1,0 +1,40 @@
+package io.leasehold.store.folder;
+
+import io.leasehold.store.StoreConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The empty data directory that a restore or recovery fills. Rolls back unless committed. */
+final class RestoreTarget implements AutoCloseable {
+
+  private final NodeFolder folder;
+  private boolean committed;
+
+  RestoreTarget(StoreConfig config) {
+    folder = NodeFolder.openEmpty(config);
+  }
+
+  Path table() {
+    return folder.table();
+  }
+
+  /** Writes the identity file, without which no node starts on this directory. */
+  void commit(String originName, long tokenFloor) throws IOException {
+    if (tokenFloor < 0 || tokenFloor > NodeIdentity.TOKEN_FLOOR_MAX) {
+      throw new IOException("fencing token " + tokenFloor + " is out of range");
+    }
+    folder.begin(new NodeIdentity.Origin(originName, tokenFloor));
+    committed = true;
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (folder) {
+      if (!committed) {
+        folder.clear();
+        Files.deleteIfExists(folder.root().resolve(FolderLock.FILE));
+      }
+    }
+  }
+}
