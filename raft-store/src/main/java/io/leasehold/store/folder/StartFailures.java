@@ -16,7 +16,7 @@ public final class StartFailures {
 
   /** A member that has forgotten what it promised may not promise again. */
   static final String LOST =
-      "bring the folder back as it was, not an older copy; without it, empty the folder, start this node and add it anew (README, A lost disk)";
+      "bring the folder back as it was, not an older copy; without it, empty the folder, start this node and add it anew (docs/operations.md, A lost disk)";
 
   static final String CHECK_DEPENDENCIES =
       "a class failed to load or link; compare the application's dependency versions with docs/embedding.md";
@@ -28,7 +28,7 @@ public final class StartFailures {
 
   /** Refuses to start on a port that is not free; Ratis would end the process. */
   public static void requireFreePort(StoreConfig config) {
-    int port = config.self().port();
+    int port = config.bindPort();
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(InetAddress.getByName(config.bindHost()), port));
@@ -62,8 +62,7 @@ public final class StartFailures {
   private static StoreStartException cannotListen(StoreConfig config, Throwable cause) {
     return new StoreStartException(
         "node %s cannot listen on %s port %s (%s): stop the process using the port, or configure another address"
-            .formatted(
-                config.nodeId(), config.bindHost(), config.self().port(), cause.getMessage()),
+            .formatted(config.nodeId(), config.bindHost(), config.bindPort(), cause.getMessage()),
         cause);
   }
 

@@ -47,9 +47,10 @@ public final class Admission {
     if (member.id().equals(config.nodeId())) {
       return CompletableFuture.completedFuture(membership.introduction());
     }
-    Optional<String> exposed = Exposure.of(config, member);
-    if (exposed.isPresent()) {
-      return CompletableFuture.failedFuture(new ProposeException(exposed.get(), true, null));
+    Optional<String> problem =
+        HostResolverProvider.problem(member).or(() -> Exposure.of(config, member));
+    if (problem.isPresent()) {
+      return CompletableFuture.failedFuture(new ProposeException(problem.get(), true, null));
     }
     MemberLink link = connect.apply(member);
     CompletableFuture<Introduction> introduced = introduction(link, 1);

@@ -1,7 +1,9 @@
 package io.leasehold.store.members;
 
+import io.leasehold.store.Member;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Optional;
 import org.apache.ratis.thirdparty.com.google.common.net.HostAndPort;
 import org.apache.ratis.thirdparty.io.grpc.NameResolver;
 import org.apache.ratis.thirdparty.io.grpc.NameResolverProvider;
@@ -26,6 +28,15 @@ public final class HostResolverProvider extends NameResolverProvider {
   /** Registers the provider; idempotent. */
   public static void register() {
     NameResolverRegistry.getDefaultRegistry().register(INSTANCE);
+  }
+
+  /** Returns why gRPC cannot connect to a member even with this provider; empty if it can. */
+  public static Optional<String> problem(Member member) {
+    return member.host().equalsIgnoreCase("unix")
+        ? Optional.of(
+            "gRPC reads the address of member %s as a Unix domain socket: use the host's qualified name or its IP address"
+                .formatted(member.text()))
+        : Optional.empty();
   }
 
   @Override

@@ -68,7 +68,7 @@ final class RatisSettings {
 
   private static void network(RaftProperties properties, StoreConfig config) {
     GrpcConfigKeys.Server.setHost(properties, config.bindHost());
-    GrpcConfigKeys.Server.setPort(properties, config.self().port());
+    GrpcConfigKeys.Server.setPort(properties, config.bindPort());
     GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(Entrance.REQUEST_BYTES_MAX));
     GrpcConfigKeys.setFlowControlWindow(properties, SizeInBytes.valueOf("1MB"));
     // Heartbeats do not queue behind entries or chunks of a snapshot.

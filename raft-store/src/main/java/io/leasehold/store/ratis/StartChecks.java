@@ -1,11 +1,13 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.folder.NodeFolder;
 import io.leasehold.store.folder.StartFailures;
 import io.leasehold.store.members.HostResolverProvider;
 import io.leasehold.store.rocks.NativeLibrary;
+import java.util.Optional;
 import org.apache.ratis.util.ReflectionUtils;
 
 /** Checks and prepares the host process before a node opens its data. */
@@ -21,10 +23,16 @@ public final class StartChecks {
   public static void run(StoreConfig config) {
     try {
       StartFailures.requireFileDescriptors(config);
-      RatisVersion.check(ReflectionUtils.class.getClassLoader(), false);
+      RatisVersion.check(ReflectionUtils.class.getClassLoader(), config.allowUnsupportedRatis());
       pinRatisClassLoader();
       NativeLibrary.load(NodeFolder.root(config));
       HostResolverProvider.register();
+      for (Member member : config.members()) {
+        Optional<String> problem = HostResolverProvider.problem(member);
+        if (problem.isPresent()) {
+          throw new StoreStartException(problem.get(), null);
+        }
+      }
     } catch (RuntimeException | LinkageError e) {
       throw StartFailures.explain(config, e);
     }
