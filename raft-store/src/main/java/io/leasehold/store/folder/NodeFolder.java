@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * node.properties   whose folder this is, its format, and whether it has ever been in the group
  * node.term         the term it was in when its vote on disk was empty or old
  * node.applied      an entry that its log has had on disk
+ * node.flushed      the last log entry that it may have acknowledged
  * node.lock         locked while a process uses the folder
  * raft/             Ratis' log, votes and snapshots
  * table/            the leases
@@ -59,6 +61,7 @@ public final class NodeFolder implements AutoCloseable {
   private @Nullable NodeIdentity identity;
   private @Nullable VoteFile vote;
   private @Nullable AppliedNote applied;
+  private @Nullable FlushedIndexFile flushed;
 
   private NodeFolder(Path root, StoreConfig config) {
     this.root = root;
@@ -233,6 +236,7 @@ public final class NodeFolder implements AutoCloseable {
       identity = NodeIdentity.create(root, config);
     }
     applied = AppliedNote.open(root, config.nodeId());
+    flushed = new FlushedIndexFile(root);
     DurableFiles.deleteTree(backups());
     Files.createDirectories(raft());
     if (!identity().hasGroup()) {
@@ -241,6 +245,7 @@ public final class NodeFolder implements AutoCloseable {
     requireReadable(raftGroup());
     requireReadable(table());
     InstallLeftovers.repair(raftGroup().resolve(SNAPSHOTS));
+    opened(flushed).requireCompleteLog(raftGroup());
     LogTail.repair(raftGroup());
     vote = new VoteFile(root, raftGroup(), identity().peer().toString());
     vote().restore(identity().hasJoined());
@@ -368,6 +373,11 @@ public final class NodeFolder implements AutoCloseable {
     }
   }
 
+  /** Returns the callbacks through which Ratis reports log syncs and truncations. */
+  public StateMachine.DataApi logEvents() {
+    return opened(flushed);
+  }
+
   /** Has it noted that an entry is applied, and on disk in the log. For any thread; never waits. */
   public void noteApplied(long index) {
     opened(applied).advanceTo(index);
@@ -440,6 +450,9 @@ public final class NodeFolder implements AutoCloseable {
   public void close() {
     if (applied != null) {
       applied.close();
+    }
+    if (flushed != null) {
+      flushed.close();
     }
     if (lock != null) {
       lock.close();

@@ -112,6 +112,8 @@ final class RatisSettings {
     RaftServerConfigKeys.Log.setForceSyncNum(properties, 128);
     RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
     RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
+    // FlushedIndexFile must be called after each log sync, not before it.
+    RaftServerConfigKeys.Log.StateMachineData.setSync(properties, false);
     // A log that cannot be read is refused, not cut at the first fault.
     RaftServerConfigKeys.Log.setCorruptionPolicy(
         properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
