@@ -3,14 +3,17 @@ package io.leasehold.store.guard;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.TlsFiles;
+import io.leasehold.store.TlsPassword;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -61,16 +64,19 @@ public final class MemberTls implements AutoCloseable {
     this.config = config;
     this.wallClock = wallClock;
     this.files = files;
-    this.watch =
-        new FileWatch(
-            "leasehold-" + config.nodeId() + "-tls",
-            List.of(files.key(), files.certificates(), files.trusted()),
-            ticker);
+    this.watch = new FileWatch("leasehold-" + config.nodeId() + "-tls", watched(files), ticker);
     PemFiles pem = PemFiles.read(files);
     requireOwn(pem);
-    this.trust = new MemberTrust(config.cluster(), addresses, refusals, pem.authorities());
+    this.trust = new MemberTrust(config, addresses, refusals, pem.authorities());
     keys.updateIdentityCredentials(pem.chain().toArray(X509Certificate[]::new), pem.key());
     this.expires = expiry(pem);
+  }
+
+  private static List<Path> watched(TlsFiles files) {
+    List<Path> paths = new ArrayList<>(List.of(files.key(), files.certificates(), files.trusted()));
+    files.password().flatMap(TlsPassword::file).ifPresent(paths::add);
+    files.trustedPassword().flatMap(TlsPassword::file).ifPresent(paths::add);
+    return paths;
   }
 
   private static Instant expiry(PemFiles pem) {
@@ -101,11 +107,12 @@ public final class MemberTls implements AutoCloseable {
 
   private void requireOwn(PemFiles pem) throws IOException {
     X509Certificate certificate = pem.chain().get(0);
-    Set<String> nodes = NodeNames.in(certificate, config.cluster());
+    Set<String> nodes = NodeNames.in(certificate, config);
     if (!nodes.contains(config.nodeId())) {
       throw new IOException(
-          "the certificate in %s needs the subject alternative name URI:%s"
-              .formatted(files.certificates(), NodeNames.uri(config.cluster(), config.nodeId())));
+          "the certificate in %s %s"
+              .formatted(
+                  files.certificates(), NodeNames.mismatch(certificate, config, config.nodeId())));
     }
     try {
       certificate.checkValidity();

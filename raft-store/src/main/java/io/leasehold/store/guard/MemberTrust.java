@@ -1,6 +1,7 @@
 package io.leasehold.store.guard;
 
 import io.leasehold.store.PeerRefusal;
+import io.leasehold.store.StoreConfig;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -18,14 +19,17 @@ import javax.net.ssl.X509TrustManager;
  */
 final class MemberTrust extends X509ExtendedTrustManager {
 
-  private final String cluster;
+  private final StoreConfig config;
   private final AddressBook addresses;
   private final RefusalLog refusals;
   private volatile X509TrustManager authorities;
 
   MemberTrust(
-      String cluster, AddressBook addresses, RefusalLog refusals, X509TrustManager authorities) {
-    this.cluster = cluster;
+      StoreConfig config,
+      AddressBook addresses,
+      RefusalLog refusals,
+      X509TrustManager authorities) {
+    this.config = config;
     this.addresses = addresses;
     this.refusals = refusals;
     this.authorities = authorities;
@@ -54,7 +58,7 @@ final class MemberTrust extends X509ExtendedTrustManager {
       Set<String> expected = addresses.at(host, engine.getPeerPort());
       if (Collections.disjoint(nodes, expected)) {
         throw new CertificateException(
-            "at %s:%d a node %s is expected, and the certificate names %s"
+            "at %s:%s a node %s is expected, and the certificate names %s"
                 .formatted(host, engine.getPeerPort(), expected, nodes));
       }
     } catch (CertificateException e) {
@@ -65,10 +69,10 @@ final class MemberTrust extends X509ExtendedTrustManager {
   }
 
   private Set<String> requireNodes(X509Certificate certificate) throws CertificateException {
-    Set<String> nodes = NodeNames.in(certificate, cluster);
+    Set<String> nodes = NodeNames.in(certificate, config);
     if (nodes.isEmpty()) {
       throw new CertificateException(
-          "the certificate has no subject alternative name " + NodeNames.uri(cluster, "ID"));
+          "the certificate " + NodeNames.mismatch(certificate, config, "ID"));
     }
     return nodes;
   }

@@ -1,9 +1,12 @@
 package io.leasehold.store.guard;
 
 import io.leasehold.store.TlsFiles;
-import java.io.ByteArrayInputStream;
+import io.leasehold.store.TlsPassword;
+import io.leasehold.text.ByteOrderMark;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,14 +20,16 @@ import java.security.Signature;
 import java.security.SignatureException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
-import org.apache.ratis.thirdparty.io.grpc.util.CertificateUtils;
 
 /**
- * What {@link TlsFiles} have in them.
+ * The parsed content of {@link TlsFiles}.
  *
  * @param key the private key
  * @param chain the certificate, then those between it and a trusted one
@@ -38,25 +43,38 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
    * @throws IOException with a sentence that names the file, and says what is wrong with it
    */
   static PemFiles read(TlsFiles files) throws IOException {
-    List<X509Certificate> chain = certificates(files.certificates());
-    PrivateKey key = key(files.key());
-    if (!fits(key, chain.get(0))) {
-      throw new IOException(
-          "the key in %s is not that of the certificate in %s"
-              .formatted(files.key(), files.certificates()));
+    char[] password = password(files.password());
+    char[] trustedPassword = password(files.trustedPassword().or(files::password));
+    List<X509Certificate> chain =
+        new ArrayList<>(extract(files.certificates(), password, Credentials::chain));
+    PrivateKey key = extract(files.key(), password, Credentials::key);
+    List<X509Certificate> trusted = extract(files.trusted(), trustedPassword, Credentials::trusted);
+    for (int i = 0; i < chain.size(); i++) {
+      if (fits(key, chain.get(i))) {
+        Collections.swap(chain, 0, i); // a bundle may list its CA first
+        return new PemFiles(key, List.copyOf(chain), authorities(trusted));
+      }
     }
-    return new PemFiles(key, chain, authorities(certificates(files.trusted())));
+    throw new IOException(
+        "the key in %s is not that of the certificate in %s"
+            .formatted(files.key(), files.certificates()));
   }
 
-  /** Whether what the key signs is what the certificate is believed for. */
+  /** Whether the certificate's public key verifies the private key's signatures. */
   private static boolean fits(PrivateKey key, X509Certificate certificate) throws IOException {
     try {
       Signature signature =
           Signature.getInstance(
-              key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA");
+              switch (key.getAlgorithm()) {
+                case "RSA" -> "SHA256withRSA";
+                case "EC" -> "SHA256withECDSA";
+                default -> key.getAlgorithm();
+              });
       signature.initSign(key);
+      signature.update((byte) 0);
       byte[] signed = signature.sign();
       signature.initVerify(certificate.getPublicKey());
+      signature.update((byte) 0);
       return signature.verify(signed);
     } catch (InvalidKeyException | SignatureException e) {
       return false; // of another kind
@@ -65,28 +83,25 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
     }
   }
 
-  private static List<X509Certificate> certificates(Path file) throws IOException {
+  private static char[] password(Optional<TlsPassword> password) throws IOException {
+    Optional<Path> file = password.flatMap(TlsPassword::file);
+    if (file.isEmpty()) {
+      return password.map(TlsPassword::literal).orElse(new char[0]);
+    }
     try {
-      List<X509Certificate> certificates =
-          List.of(CertificateUtils.getX509Certificates(content(file)));
-      if (certificates.isEmpty()) {
-        throw new IOException("there is no certificate in " + file);
-      }
-      return certificates;
-    } catch (GeneralSecurityException e) {
-      throw new IOException(
-          "%s is no list of certificates in PEM form (%s)".formatted(file, e.getMessage()), e);
+      return ByteOrderMark.decode(content(file.get())).lines().findFirst().orElse("").toCharArray();
+    } catch (CharacterCodingException e) {
+      throw new IOException("the password in " + file.get() + " is not text; save it as UTF-8", e);
     }
   }
 
-  private static PrivateKey key(Path file) throws IOException {
+  private static <T> T extract(Path file, char[] password, Part<T> part) throws IOException {
+    byte[] bytes = content(file);
     try {
-      return CertificateUtils.getPrivateKey(content(file));
-    } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw new IOException(
-          "%s is no private key of RSA or EC in PEM form, PKCS #8, without a password: openssl pkcs8 -topk8 -nocrypt makes it one"
-              .formatted(file),
-          e);
+      return part.of(Credentials.parse(bytes, password));
+    } catch (IOException | GeneralSecurityException | RuntimeException e) {
+      // The JDK's parsers throw unchecked exceptions for some malformed input.
+      throw new IOException("cannot load %s: %s".formatted(file, e.getMessage()), e);
     }
   }
 
@@ -109,10 +124,10 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
   }
 
   /** A pipe would be waited for, and a device has no end. */
-  private static InputStream content(Path file) throws IOException {
+  private static byte[] content(Path file) throws IOException {
     try {
       if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
-        throw new IOException(file + " is no regular file: put the PEM text itself there");
+        throw new IOException(file + " is no regular file: put the content itself there");
       }
       try (InputStream in = Files.newInputStream(file)) {
         byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
@@ -121,10 +136,13 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
               "%s is larger than 1 MiB, which no key or certificates are: put the right file there"
                   .formatted(file));
         }
-        return new ByteArrayInputStream(bytes);
+        return bytes;
       }
     } catch (NoSuchFileException e) {
       throw new IOException("there is no file " + file, e);
+    } catch (AccessDeniedException e) {
+      throw new IOException(
+          "permission denied: " + file + "; make it readable for this process", e);
     }
   }
 
@@ -147,5 +165,15 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
     } catch (GeneralSecurityException e) {
       throw new IOException("the trusted certificates cannot be used: " + e.getMessage(), e);
     }
+  }
+
+  /** Omits the private key. */
+  @Override
+  public String toString() {
+    return chain.get(0).getSubjectX500Principal().toString();
+  }
+
+  private interface Part<T> {
+    T of(Credentials credentials) throws IOException, GeneralSecurityException;
   }
 }

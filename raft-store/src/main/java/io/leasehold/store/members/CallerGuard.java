@@ -200,7 +200,7 @@ public final class CallerGuard implements ServerInterceptor {
     try {
       return Optional.of(
           session != null && session.getPeerCertificates()[0] instanceof X509Certificate certificate
-              ? NodeNames.in(certificate, config.cluster())
+              ? NodeNames.in(certificate, config)
               : Set.of());
     } catch (SSLPeerUnverifiedException e) {
       return Optional.of(Set.of());
