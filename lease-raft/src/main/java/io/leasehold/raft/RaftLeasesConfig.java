@@ -6,7 +6,10 @@ import io.leasehold.store.TlsFiles;
 import io.leasehold.time.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +70,41 @@ public record RaftLeasesConfig(
         Duration.ofSeconds(30),
         Duration.ofSeconds(2),
         100_000);
+  }
+
+  /**
+   * Builds a configuration from the {@code leasehold.*} keys that Spring Boot applications use.
+   * {@code leasehold.cluster}, {@code .id}, {@code .members} and {@code .dir} are required. Keys
+   * without the prefix are ignored, and a blank value counts as unset.
+   *
+   * @throws IllegalArgumentException naming the unknown, missing or invalid keys
+   */
+  public static RaftLeasesConfig fromProperties(Map<String, String> properties) {
+    return new ConfigReader(new ConfigValues(properties, ConfigKey::property)).read();
+  }
+
+  /** Like {@link #fromProperties(Map)}, including the defaults and values that are not strings. */
+  public static RaftLeasesConfig fromProperties(Properties properties) {
+    Map<String, String> text = new HashMap<>();
+    properties.stringPropertyNames().forEach(key -> text.put(key, properties.getProperty(key)));
+    properties.forEach((key, value) -> text.put(key.toString(), value.toString()));
+    return fromProperties(text);
+  }
+
+  /**
+   * Builds a configuration from this process's environment variables: {@code LEASEHOLD_BIND_PORT}
+   * stands for {@code leasehold.bind-port}. Kubernetes' service variables, such as {@code
+   * LEASEHOLD_SERVICE_HOST}, are ignored.
+   *
+   * @throws IllegalArgumentException naming the unknown, missing or invalid variables
+   */
+  public static RaftLeasesConfig fromEnvironment() {
+    return fromEnvironment(System.getenv());
+  }
+
+  /** Like {@link #fromEnvironment()}, with the given variables. */
+  public static RaftLeasesConfig fromEnvironment(Map<String, String> variables) {
+    return new ConfigReader(new ConfigValues(variables, ConfigKey::variable)).read();
   }
 
   /** This configuration with another replica. */

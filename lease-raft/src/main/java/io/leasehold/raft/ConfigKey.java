@@ -1,0 +1,59 @@
+package io.leasehold.raft;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The settings that properties and environment variables can give. */
+enum ConfigKey {
+  CLUSTER,
+  ID,
+  MEMBERS,
+  DIR,
+  BIND_HOST,
+  BIND_PORT,
+  INSECURE_NETWORK,
+  LISTENER,
+  ALLOW_UNSUPPORTED_RATIS,
+  MARGIN,
+  REQUEST_TIMEOUT,
+  SESSION_TTL,
+  CLOSE_TIMEOUT,
+  CALLS_MAX,
+  ELECTION_TIMEOUT_MIN,
+  ELECTION_TIMEOUT_MAX,
+  READ_TIMEOUT,
+  SNAPSHOT_LOG_BYTES,
+  STORE_CLOSE_TIMEOUT,
+  TLS_KEY,
+  TLS_CERTIFICATES,
+  TLS_TRUSTED,
+  TLS_PASSWORD,
+  TLS_PASSWORD_FILE,
+  TLS_TRUSTED_PASSWORD,
+  TLS_TRUSTED_PASSWORD_FILE,
+  TLS_IDENTITY;
+
+  /** Finds a key by its name without the prefix, ignoring case and separators as Spring does. */
+  static Optional<ConfigKey> find(String name) {
+    return Stream.of(values())
+        .filter(key -> letters(key.name()).equalsIgnoreCase(letters(name)))
+        .findFirst();
+  }
+
+  private static String letters(String name) {
+    return name.replaceAll("[._-]", "");
+  }
+
+  boolean isTls() {
+    return name().startsWith("TLS_");
+  }
+
+  String property() {
+    return "leasehold." + name().toLowerCase(Locale.ROOT).replace("tls_", "tls.").replace('_', '-');
+  }
+
+  String variable() {
+    return "LEASEHOLD_" + name();
+  }
+}

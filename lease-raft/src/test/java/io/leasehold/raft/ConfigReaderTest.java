@@ -1,0 +1,183 @@
+package io.leasehold.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.leasehold.store.Member;
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.TlsFiles;
+import io.leasehold.store.TlsIdentity;
+import io.leasehold.store.TlsPassword;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class ConfigReaderTest {
+
+  private static final RaftLeasesConfig DEFAULTS =
+      RaftLeasesConfig.of("shop", "n1", Member.parseAll("n1=a:1,n2=b:2"), Path.of("data"));
+  private static final String NODE =
+      "leasehold.cluster=shop\nleasehold.id=n1 \nleasehold.dir=data\n";
+  private static final String REQUIRED = NODE + "leasehold.members=n1=a:1,n2=b:2\n";
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        REQUIRED,
+        "\uFEFF" + REQUIRED,
+        REQUIRED + "server.port=1\nleasehold.locks.ttl=3s\nleasehold.tls.key=",
+        NODE + "leasehold.members.n1=a:1\nleasehold.members.n2=b:2",
+        NODE + "leasehold.members[0]=n1=a:1\nleasehold.members[1]=n2=b:2"
+      })
+  void requiredKeysGiveTheDefaults(String text) throws IOException {
+    assertThat(read(text)).isEqualTo(DEFAULTS);
+  }
+
+  @Test
+  void optionalKeysReachTheirSettings() throws IOException {
+    RaftLeasesConfig config =
+        read(
+            REQUIRED
+                + """
+                leasehold.bindHost=localhost
+                leasehold.bind-port=9
+                leasehold.insecure-network=TRUE
+                leasehold.listener=yes
+                leasehold.allow-unsupported-ratis=on
+                leasehold.margin=0.3
+                leasehold.request-timeout=PT10S
+                leasehold.session-ttl=1m30s
+                leasehold.close-timeout=0
+                leasehold.calls-max=7
+                leasehold.election-timeout-min=2 s
+                leasehold.election-timeout-max=3S
+                leasehold.read-timeout=4s
+                leasehold.store-close-timeout=6s
+                leasehold.snapshot-log-bytes=8192
+                leasehold.tls.key=node.p12
+                leasehold.tls.trusted=ca.p12
+                leasehold.tls.password=hunter2\s
+                leasehold.tls.trusted-password-file=secret
+                leasehold.tls.identity=dns:{id}.example
+                """);
+
+    TlsFiles tls =
+        new TlsFiles(Path.of("node.p12"), Path.of("node.p12"), Path.of("ca.p12"))
+            .withPassword(TlsPassword.of("hunter2 "))
+            .withTrustedPassword(TlsPassword.fromFile(Path.of("secret")))
+            .withIdentity(TlsIdentity.parse("dns:{id}.example"));
+    StoreConfig store =
+        DEFAULTS
+            .store()
+            .withBindHost("localhost")
+            .withBindPort(9)
+            .withInsecureNetwork()
+            .asListener()
+            .withAllowUnsupportedRatis(true)
+            .withElectionTimeout(Duration.ofSeconds(2), Duration.ofSeconds(3))
+            .withReadTimeout(Duration.ofSeconds(4))
+            .withCloseTimeout(Duration.ofSeconds(6))
+            .withSnapshotLogBytes(8192)
+            .withTls(tls);
+    assertThat(config)
+        .isEqualTo(
+            new RaftLeasesConfig(
+                store, 0.3, Duration.ofSeconds(10), Duration.ofSeconds(90), Duration.ZERO, 7));
+    assertThat(config.toString()).doesNotContain("hunter2");
+  }
+
+  @Test
+  void inheritedAndNonStringPropertiesCount() throws IOException {
+    Properties properties = new Properties(load(REQUIRED));
+    properties.putAll(Map.of("leasehold.calls-max", 7));
+
+    assertThat(RaftLeasesConfig.fromProperties(properties)).isEqualTo(DEFAULTS.withCallsMax(7));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "LEASEHOLD_SERVICE_HOST, 10.0.0.1",
+    "LEASEHOLD_SERVICE_PORT_RAFT, 7101",
+    "LEASEHOLD_PORT, tcp://10.0.0.1:7101",
+    "LEASEHOLD_0_PORT_7101_TCP_ADDR, 10.0.0.1",
+    "LEASEHOLD_BIND_PORT, tcp://10.0.0.1:7101",
+    "LEASEHOLD_TOKEN_FILE, token",
+    "PATH, /bin"
+  })
+  void injectedVariablesAreIgnored(String name, String value) {
+    Map<String, String> variables =
+        Map.of(
+            "LEASEHOLD_CLUSTER",
+            "shop",
+            "LEASEHOLD_ID",
+            "n1",
+            "LEASEHOLD_DIR",
+            "data",
+            "LEASEHOLD_MEMBERS",
+            "n1=a:1\nn2=b:2\n",
+            "LEASEHOLD_CALLSMAX",
+            "7",
+            name,
+            value);
+
+    assertThat(RaftLeasesConfig.fromEnvironment(variables)).isEqualTo(DEFAULTS.withCallsMax(7));
+  }
+
+  @Test
+  void unknownAndMissingVariablesAreNamedWithoutTheirValues() {
+    Map<String, String> variables =
+        Map.of(
+            "LEASEHOLD_CLUSTER",
+            "shop",
+            "LEASEHOLD_PORT",
+            "7101",
+            "LEASEHOLD_TLS_PASWORD",
+            "hunter2");
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> RaftLeasesConfig.fromEnvironment(variables))
+        .withMessageContainingAll(
+            "missing required settings: LEASEHOLD_ID, LEASEHOLD_MEMBERS, LEASEHOLD_DIR;",
+            "unknown settings: LEASEHOLD_PORT, LEASEHOLD_TLS_PASWORD;")
+        .withMessageNotContaining("hunter2");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "session-ttl=30 | leasehold.session-ttl: must be written like",
+        "bind-port=70000 | leasehold.bind-port: bindPort must be 1 to 65535",
+        "margin=0,2 | leasehold.margin: must be a number",
+        "listener=ture | leasehold.listener: must be true or false",
+        "election-timeout-min=2s | leasehold.election-timeout-max",
+        "members.n3=c:3 | leasehold.members is set in two spellings",
+        "tls.password=x | missing required settings: leasehold.tls.key, leasehold.tls.trusted",
+        "tls.key=k tls.trusted=t tls.password=x tls.password-file=f | both leasehold.tls.password"
+      })
+  void invalidValuesNameTheirKey(String settings, String message) {
+    String lines = (" " + settings).replace(" ", "\nleasehold.");
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> read(REQUIRED + lines))
+        .withMessageContaining(message);
+  }
+
+  private static RaftLeasesConfig read(String text) throws IOException {
+    return RaftLeasesConfig.fromProperties(load(text));
+  }
+
+  private static Properties load(String text) throws IOException {
+    Properties properties = new Properties();
+    properties.load(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
+    return properties;
+  }
+}
