@@ -60,7 +60,7 @@ public interface LeaseProvider extends AutoCloseable {
    * LeaseLost.Reason#CLOSED} and run out in the store. An interrupt that is pending does not
    * shorten it, and is kept. Idempotent; throws nothing.
    *
-   * <p>Leases marked with {@code Lease.expireOnClose()} and {@linkplain TimedLease timed leases}
+   * <p>Leases marked with {@link Lease#expireOnClose()} and {@linkplain TimedLease timed leases}
    * are not released.
    */
   @Override

@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * on trying. A wait that ends by an interrupt, or because its time is over, is taken back in the
  * store, also when the grant is already on its way.
  *
+ * <p>If the provider closes while this is locked, the lease is left to expire, because the critical
+ * section may still be running.
+ *
  * <p>What is locked can be lost, by a pause longer than the time to live for example: {@link
  * #checkAlive()} tells before each step, {@link #unlock()} tells at the end, and {@link
  * #fencingToken()} keeps late writes out. Safe for many threads.
@@ -59,6 +62,7 @@ public final class LeaseLock implements Lock {
    */
   public LeaseLock(Lease lease) {
     this.lease = requireNonNull(lease, "lease");
+    lease.expireOnClose();
   }
 
   /**

@@ -29,6 +29,7 @@ final class Hold implements SharedHold {
   private final List<Registration> handlers = new ArrayList<>();
 
   private volatile @Nullable Grant grant;
+  private volatile boolean expiresOnClose;
   private @Nullable Attempt attempt;
   private @Nullable Release release;
 
@@ -99,6 +100,11 @@ final class Hold implements SharedHold {
               updateUse();
             });
     return registration;
+  }
+
+  @Override
+  public void expireOnClose() {
+    expiresOnClose = true;
   }
 
   // --- Acquiring ------------------------------------------------------------------------------
@@ -333,22 +339,23 @@ final class Hold implements SharedHold {
     return attempt == null ? Optional.empty() : attempt.settingsInForce();
   }
 
-  void close(boolean reachable) {
+  /** Ends the hold locally. Returns its token if the store must leave the lease to expire. */
+  OptionalLong close(boolean reachable, boolean workStopped) {
     if (attempt != null) {
       attempt.close();
     }
     Grant held = grant;
-    if (held == null) {
-      return;
-    }
-    if (reachable) {
+    if (held == null || (reachable && workStopped && !expiresOnClose)) {
       grant = null;
-    } else {
-      lose(
-          held.token(),
-          LeaseLost.Reason.CLOSED,
-          "the provider was closed and could not reach the store to release it");
+      return OptionalLong.empty();
     }
+    lose(
+        held.token(),
+        LeaseLost.Reason.CLOSED,
+        reachable
+            ? "the provider was closed while the lease was in use; it is left to expire"
+            : "the provider was closed and could not reach the store to release it");
+    return OptionalLong.of(held.token());
   }
 
   /** The process is gone. */

@@ -186,7 +186,7 @@ public final class InMemoryCluster implements AutoCloseable {
   /** Closes every node, and ends the threads. Idempotent; throws nothing. */
   @Override
   public void close() {
-    store.run(() -> nodes.values().forEach(leases -> leases.node().close()));
+    store.run(() -> nodes.values().forEach(leases -> leases.node().close(true)));
     closeThreads.run();
   }
 }

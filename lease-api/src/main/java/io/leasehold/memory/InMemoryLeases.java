@@ -5,8 +5,11 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
+import io.leasehold.TimedLease;
 import io.leasehold.concurrent.BeforeClose;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -65,6 +68,16 @@ public final class InMemoryLeases implements LeaseProvider {
   }
 
   @Override
+  public Optional<TimedLease> timedLease(String name, String owner) {
+    Optional<LeaseUnavailableException> refusal = node.store().call(node::refusal);
+    if (refusal.isPresent()) {
+      throw new IllegalStateException(refusal.get().getMessage());
+    }
+    beforeClose.allow(MemoryTimedLease.TIMEOUT);
+    return Optional.of(new MemoryTimedLease(node, name, owner));
+  }
+
+  @Override
   public LeaseInspector inspector() {
     return inspector;
   }
@@ -77,7 +90,8 @@ public final class InMemoryLeases implements LeaseProvider {
   @Override
   public void close() {
     beforeClose.run();
-    node.store().run(node::close);
+    boolean workStopped = beforeClose.hasStopped();
+    node.store().run(() -> node.close(workStopped));
     closed.run();
   }
 

@@ -6,9 +6,11 @@ import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -278,19 +280,24 @@ final class Node {
     postponedCallbacks.clear();
   }
 
-  /** Ends in order: frees what it holds, or declares it lost when the store cannot be reached. */
-  void close() {
+  /**
+   * Ends in order: frees what it holds, or declares it lost when the store cannot be reached.
+   *
+   * @param workStopped if false, all leases are left to expire
+   */
+  void close(boolean workStopped) {
     if (ended) {
       return;
     }
     refusal = "the provider of node " + name + " is closed";
     renewal.noticeDeadlines();
     boolean reachable = connected;
-    holds.inUse().forEach(hold -> hold.close(reachable));
+    Set<Long> leftToExpire = new HashSet<>();
+    holds.inUse().forEach(hold -> hold.close(reachable, workStopped).ifPresent(leftToExpire::add));
     List<Outbox.Request<?>> unanswered = outbox.drain();
     unanswered.forEach(Outbox.Request::giveUp);
     if (reachable) {
-      store.rules().close(session);
+      store.rules().close(session, leftToExpire);
     }
     paused = false;
     flushCallbacks();

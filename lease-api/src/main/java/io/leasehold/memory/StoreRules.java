@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -112,6 +113,17 @@ final class StoreRules {
         .isPresent();
   }
 
+  /** Changes the expiry of a lease that is alone in its session. */
+  void expireAfter(StoredLease lease, long ttlNanos) {
+    Claim old = lease.claim();
+    old.session().renew(ticker.nanos());
+    Claim claim = new Claim(old.session(), old.owner(), ttlNanos, old.acquisitionId());
+    leases.put(
+        lease.name(),
+        new StoredLease(lease.name(), claim, lease.token(), OptionalLong.empty(), lease.queue()));
+    dueBy(claim.expiryNanos());
+  }
+
   /** Frees a hold; without effect on any other hold. */
   void release(String name, Session session, long token) {
     find(name)
@@ -154,8 +166,8 @@ final class StoreRules {
     return true;
   }
 
-  /** Frees all that a session holds and gives up its places in queues. */
-  void close(Session session) {
+  /** Removes a session's waiters and frees its leases, except those with the given tokens. */
+  void close(Session session, Set<Long> leftToExpire) {
     // Places first, so that nothing is handed to the session that is ending.
     for (StoredLease lease : all()) {
       List<Claim> queue = new ArrayList<>(lease.queue());
@@ -164,7 +176,7 @@ final class StoreRules {
       }
     }
     for (StoredLease lease : all()) {
-      if (lease.claim().session() == session) {
+      if (lease.claim().session() == session && !leftToExpire.contains(lease.token())) {
         end(lease, event(StoreEvent.Kind.RELEASED, lease, "its node was closed"));
       }
     }

@@ -1,0 +1,172 @@
+package io.leasehold.raft;
+
+import static io.leasehold.raft.Stage.PRINTER;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.LeaseUnavailableException;
+import io.leasehold.TimedLease;
+import io.leasehold.store.core.Reply;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Timed leases against the store's real rules, with lost, late and duplicated messages. */
+final class RaftTimedLeaseTest {
+
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  private final Stage stage = new Stage();
+  private final TimedLeases leases =
+      new TimedLeases(stage.holder.node(), stage.store, RandomSessionIds.create(new Random(1)));
+  private final TimedLease lease = leases.create(PRINTER, "a");
+
+  private void acquire(Duration duration) {
+    assertThat(stage.result(lease.acquire(duration))).isTrue();
+  }
+
+  private void assertExpiresAfter(Duration duration) {
+    stage.advance(duration.minusNanos(1));
+    stage.store.expireDue();
+    assertThat(stage.holderInStore()).get().asString().startsWith("a/");
+    stage.advance(Duration.ofNanos(1));
+    stage.store.expireDue();
+    assertThat(stage.holderInStore()).isEmpty();
+  }
+
+  @Test
+  void expiryIgnoresTheNodesRenewalsAndItsClose() {
+    acquire(HOUR);
+    stage.advance(Duration.ofMinutes(20));
+
+    assertThat(stage.result(stage.holder.close())).isTrue();
+
+    assertExpiresAfter(Duration.ofMinutes(40));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 10, 20})
+  void changingTheExpiryDoesNotLetAWaiterIn(int seconds) {
+    acquire(ofSeconds(10));
+    stage.advance(ofSeconds(1));
+    assertThat(stage.otherAcquires(true)).isInstanceOf(Reply.Queued.class);
+
+    assertThat(stage.result(lease.expireAfter(ofSeconds(seconds)))).isTrue();
+
+    assertExpiresAfter(ofSeconds(seconds));
+  }
+
+  @Test
+  void expiredLeaseIsNotRevived() {
+    acquire(ofSeconds(1));
+    assertExpiresAfter(ofSeconds(1));
+
+    assertThat(stage.result(lease.expireAfter(HOUR))).isFalse();
+
+    assertThat(stage.holderInStore()).isEmpty();
+  }
+
+  @Test
+  void expiredHandleCannotAffectASuccessorWithTheSameOwner() {
+    TimedLease successor = leases.create(PRINTER, "a");
+    acquire(ofSeconds(1));
+    assertThat(stage.result(successor.acquire(HOUR))).isFalse();
+    stage.advance(ofSeconds(1));
+    assertThat(stage.result(successor.acquire(HOUR))).isTrue();
+
+    assertThat(stage.result(lease.expireAfter(ofSeconds(2)))).isFalse();
+    stage.result(lease.release());
+
+    assertExpiresAfter(HOUR);
+  }
+
+  @Test
+  void grantAfterTheTimeoutIsReleased() {
+    stage.store.holdBack();
+    CompletionStage<Boolean> acquired = lease.acquire(HOUR);
+    stage.store.next().applyAndAnswer();
+    stage.store.next().apply();
+    stage.advance(HolderSide.REQUEST_TIMEOUT);
+    assertThat(stage.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
+    assertThat(stage.holderInStore()).isPresent();
+
+    stage.store.goOn();
+
+    assertThat(stage.holderInStore()).isEmpty();
+  }
+
+  @Test
+  void grantThatMayHaveExpiredInTransitIsNotReported() {
+    stage.store.holdBack();
+    CompletionStage<Boolean> acquired = lease.acquire(ofSeconds(1));
+    stage.store.next().applyAndAnswer();
+    stage.store.next().apply();
+    stage.advance(ofSeconds(1));
+
+    stage.store.goOn();
+
+    assertThat(stage.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
+  }
+
+  @Test
+  void pendingCallsAreLimitedAndFailOnClose() {
+    stage.store.holdBack();
+    CompletionStage<Boolean> first = lease.acquire(HOUR);
+    for (int i = 1; i < TimedLeases.PENDING_MAX; i++) {
+      assertThat(leases.create(PRINTER, "a").acquire(HOUR)).isNotDone();
+    }
+    assertThat(stage.failure(lease.acquire(HOUR))).hasMessageContaining("already pending");
+
+    leases.close();
+
+    assertThat(stage.failure(first)).isInstanceOf(LeaseUnavailableException.class);
+  }
+
+  @Test
+  void invalidArgumentsAreRejected() {
+    assertThatThrownBy(() -> leases.create(" ", "a")).hasMessageContaining("name");
+    assertThatThrownBy(() -> leases.create(PRINTER, "a".repeat(240)))
+        .hasMessageContaining("appends");
+    assertThatThrownBy(() -> lease.acquire(Duration.ofHours(25))).hasMessageContaining("duration");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void unreliableNetworkNeitherFreesNorLeaksTheLease(long seed) {
+    Random random = new Random(seed);
+    acquire(HOUR);
+    stage.store.holdBack();
+    for (int step = 0; step < 300; step++) {
+      if (random.nextInt(8) == 0) {
+        var unused = lease.expireAfter(HOUR.plusMinutes(random.nextInt(3)));
+      }
+      stage.advance(Duration.ofMillis(random.nextInt(400)));
+      List<ManualStore.Proposal> seen = stage.store.seen();
+      seen.get(random.nextInt(seen.size())).apply();
+      if (!stage.store.arrived().isEmpty()) {
+        ManualStore.Proposal next = stage.store.next();
+        switch (random.nextInt(3)) {
+          case 0 -> next.fail();
+          case 1 -> next.apply();
+          default -> next.applyAndAnswer();
+        }
+      }
+      stage.store.expireDue();
+      assertThat(stage.holderInStore()).isPresent();
+    }
+
+    CompletionStage<Void> released = lease.release();
+    stage.store.goOn();
+    stage.advance(ofSeconds(1));
+    stage.result(released);
+    stage.store.seen().forEach(ManualStore.Proposal::apply);
+
+    assertThat(stage.holderInStore()).isEmpty();
+  }
+}
