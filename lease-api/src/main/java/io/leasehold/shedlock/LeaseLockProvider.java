@@ -2,15 +2,17 @@ package io.leasehold.shedlock;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.Lease;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.Subscription;
+import io.leasehold.TimedLease;
 import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -18,18 +20,17 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 
 /**
- * ShedLock's locks as leases: each is a lease with the lock's name, renewed while the task runs.
+ * A lock provider for ShedLock 5, 6 and 7. Each lock is a {@link TimedLease} with the lock's name.
  *
  * <ul>
- *   <li>When the task ends, the lock is released, but not before {@code lockAtLeastFor}; until then
- *       it is held in the background.
- *   <li>When the task goes on for longer than {@code lockAtMostFor}, the lock is released then, and
- *       others may take it while the task still runs.
- *   <li>When the process dies, the lock is free after the time to live, however long {@code
- *       lockAtMostFor} is. The time to live is at least {@code lockAtLeastFor} (of the first
- *       configuration, where it is extended; at most 24 h), so that this is kept, too.
- *   <li>When the lease provider is closed, the lock is free at once.
+ *   <li>When the task ends, the lock is released, but not before {@code lockAtLeastFor}.
+ *   <li>At {@code lockAtMostFor} the lock is free, even if the task is still running.
+ *   <li>Closing either provider does not shorten a lock.
+ *   <li>The effect of a crash during the task depends on the constructor.
  * </ul>
+ *
+ * <p>On a store without timed leases (etcd, Kubernetes) a lock is an ordinary lease. After a close
+ * or crash it expires one TTL after its last renewal, which can be after {@code lockAtMostFor}.
  *
  * <p>Both durations count from the call of {@link #lock}, on a monotonic clock; no wall clock is
  * read. A task that must not do harm after the lock is lost can ask {@link
@@ -48,9 +49,29 @@ public final class LeaseLockProvider implements ExtensibleLockProvider, AutoClos
   private final Ticker ticker;
   private final Timer timer;
   private final Runnable closeTimer;
+  private final AtomicBoolean closed = new AtomicBoolean();
+
+  /** One for each unfinished lock, and one until this provider is closed. */
+  private final AtomicLong timerUsers = new AtomicLong(1);
 
   /**
-   * A provider with a daemon thread of its own, {@code shedlock-timer}, for what ends later.
+   * Creates a provider with ShedLock's standard semantics: if a node crashes or is partitioned
+   * during a task, its lock is kept until {@code lockAtMostFor}, for up to 24 hours.
+   *
+   * @param leases stays open when this is closed
+   * @param owner identifies this node to operators
+   */
+  public LeaseLockProvider(LeaseProvider leases, String owner) {
+    this(
+        leases,
+        LeaseSettings.of("shedlock", owner, LeaseLimits.TTL_MAX)
+            .withRenewalInterval(Duration.ofMinutes(10)));
+  }
+
+  /**
+   * Creates a provider with fast failover: if a node crashes during a task, its lock is free after
+   * the template's TTL, but not before {@code lockAtLeastFor}. A pause or partition longer than the
+   * TTL also frees the lock, while the task may still be running.
    *
    * @param leases stays open when this is closed
    * @param template owner and time to live of the leases; their names are those of the locks, they
@@ -84,37 +105,50 @@ public final class LeaseLockProvider implements ExtensibleLockProvider, AutoClos
    *
    * @return empty when it is held, by this process or another
    * @throws LockException when the store could not be asked; the lock is not held, and the cause,
-   *     an {@link io.leasehold.LeaseException}, says why
+   *     an {@link io.leasehold.LeaseException}, says why. Also if this provider is closed
    */
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
-    long startNanos = ticker.nanos();
-    Lease lease = leases.lease(settingsFor(configuration));
-    if (!HeldLock.await(lease.acquire())) {
-      return Optional.empty();
-    }
-    return Optional.of(HeldLock.start(configuration, lease, ticker, timer, startNanos));
-  }
-
-  private LeaseSettings settingsFor(LockConfiguration configuration) {
     LeaseSettings settings =
         template
             .withName(configuration.getName())
             .withOwner(template.owner() + "/shedlock-" + LOCKS.incrementAndGet());
-    Duration atLeast = configuration.getLockAtLeastFor();
-    if (atLeast.compareTo(settings.ttl()) <= 0) {
-      return settings;
+    TimedLease lease =
+        leases
+            .timedLease(settings.name(), settings.owner())
+            .orElseGet(() -> new RenewedLease(leases, settings));
+    if (closed.get() || timerUsers.getAndUpdate(users -> users == 0 ? 0 : users + 1) == 0) {
+      throw new LockException("The lock provider is closed; cannot lock " + settings.name());
     }
-    return settings.withTtl(
-        atLeast.compareTo(LeaseLimits.TTL_MAX) < 0 ? atLeast : LeaseLimits.TTL_MAX);
+    LockSchedule schedule = new LockSchedule(lease, settings, configuration, ticker, timer);
+    Subscription beforeClose = leases.beforeClose(schedule::providerClosing);
+    var unused =
+        schedule
+            .finished()
+            .thenRun(
+                () -> {
+                  beforeClose.close();
+                  releaseTimer();
+                });
+    return HeldLock.await(schedule.acquire())
+        ? Optional.of(new HeldLock(configuration, schedule))
+        : Optional.empty();
   }
 
   /**
-   * Ends its thread. What is still locked stays so until it is unlocked, or the lease provider is
-   * closed, which is to be closed after this one.
+   * Rejects new locks. Existing ones can still be extended and unlocked. The daemon thread {@code
+   * shedlock-timer} stops when the last of them ends or the lease provider closes.
    */
   @Override
   public void close() {
-    closeTimer.run();
+    if (closed.compareAndSet(false, true)) {
+      releaseTimer();
+    }
+  }
+
+  private void releaseTimer() {
+    if (timerUsers.decrementAndGet() == 0) {
+      closeTimer.run();
+    }
   }
 }

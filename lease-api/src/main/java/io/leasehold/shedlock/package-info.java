@@ -2,8 +2,7 @@
  * ShedLock on leases: scheduled tasks that run on one node at a time.
  *
  * <pre>{@code
- * LockProvider locks =
- *     new LeaseLockProvider(leases, LeaseSettings.of("shedlock", "pod-7", Duration.ofSeconds(10)));
+ * LockProvider locks = new LeaseLockProvider(leases, "pod-7");
  *
  * new DefaultLockingTaskExecutor(locks)
  *     .executeWithLock(

@@ -1,12 +1,18 @@
 package io.leasehold.shedlock;
 
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.Lease;
 import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.LeaseInspector;
+import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
+import io.leasehold.Subscription;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.memory.InMemoryLeases;
 import io.leasehold.time.VirtualTime;
@@ -16,6 +22,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -59,9 +68,7 @@ final class LeaseLockProviderTest {
     List<String> sent = new ArrayList<>();
     Runnable report = () -> sent.add("report");
     try (LeaseProvider leases = InMemoryLeases.create();
-        LeaseLockProvider provider =
-            new LeaseLockProvider(
-                leases, LeaseSettings.of("shedlock", "pod-7", Duration.ofSeconds(10)))) {
+        LeaseLockProvider provider = new LeaseLockProvider(leases, "pod-7")) {
       new DefaultLockingTaskExecutor(provider)
           .executeWithLock(
               report,
@@ -180,6 +187,145 @@ final class LeaseLockProviderTest {
     time.advance(TTL);
 
     assertThat(other.lock(report(AT_MOST, Duration.ZERO))).isPresent();
+  }
+
+  private void assertFreeAfter(Duration duration) {
+    time.advance(duration.minus(NANO));
+    assertThat(stored()).as("just before %s", duration).isPresent();
+    time.advance(NANO);
+    assertThat(stored()).as("after %s", duration).isEmpty();
+  }
+
+  @Test
+  void closeInsideLockAtLeastForKeepsTheLockUntilThen() {
+    lock(locks, AT_MOST, AT_LEAST).unlock();
+    time.advance(ofSeconds(1));
+
+    locks.close();
+    cluster.node("n1").close();
+
+    assertFreeAfter(AT_LEAST.minusSeconds(1));
+  }
+
+  @Test
+  void closeDuringTheTaskKeepsTheLockUntilLockAtMostFor() {
+    SimpleLock lock = lock(locks, AT_MOST, Duration.ZERO);
+    time.advance(ofSeconds(15));
+
+    locks.close();
+    cluster.node("n1").close();
+    lock.unlock();
+
+    assertFreeAfter(AT_MOST.minusSeconds(15));
+  }
+
+  @Test
+  void crashNeverKeepsTheLockBeyondLockAtMostFor() {
+    lock(locks, ofSeconds(7), ofSeconds(7));
+    time.advance(ofSeconds(6));
+
+    cluster.crash("n1");
+
+    assertFreeAfter(ofSeconds(1));
+  }
+
+  @Test
+  void extendedLockAtLeastForSurvivesACrash() {
+    assertThat(lock(locks, AT_MOST, Duration.ZERO).extend(AT_MOST, ofSeconds(30))).isPresent();
+
+    cluster.crash("n1");
+
+    assertFreeAfter(ofSeconds(30));
+  }
+
+  @Test
+  void standardProviderKeepsAPartitionedNodesLockUntilLockAtMostFor() {
+    try (LeaseLockProvider standard = new LeaseLockProvider(cluster.node("n1"), "app")) {
+      SimpleLock lock = lock(standard, Duration.ofHours(5), Duration.ZERO);
+      cluster.disconnect("n1");
+
+      time.advance(Duration.ofMinutes(299));
+      assertThat(stored()).isPresent();
+      time.advance(Duration.ofMinutes(1));
+      assertThat(stored()).isEmpty();
+      cluster.reconnect("n1");
+      lock.unlock();
+    }
+  }
+
+  @Test
+  void lockLongerThanTheStoreLimitIsAdvanced() {
+    lock(locks, Duration.ofDays(3), Duration.ofDays(2)).unlock();
+
+    assertFreeAfter(Duration.ofDays(2));
+  }
+
+  @Test
+  void unlockAfterTheLockProviderClosedTakesEffect() {
+    AtomicBoolean timerClosed = new AtomicBoolean();
+    LeaseLockProvider closing =
+        new LeaseLockProvider(
+            cluster.node("n1"),
+            LeaseSettings.of("shedlock", "app", TTL),
+            time,
+            (delay, task) -> timerClosed.get() ? () -> {} : time.schedule(delay, task),
+            () -> timerClosed.set(true));
+    SimpleLock lock = lock(closing, AT_MOST, AT_LEAST);
+
+    closing.close();
+    lock.unlock();
+
+    assertFreeAfter(AT_LEAST);
+    assertThat(timerClosed).isTrue();
+    assertThatThrownBy(() -> closing.lock(report(AT_MOST, AT_LEAST)))
+        .isInstanceOf(LockException.class);
+  }
+
+  @Test
+  void storeWithoutTimedLeasesKeepsBothDurationsWhileTheNodeRuns() {
+    LeaseLockProvider plain = withoutTimedLeases(TTL);
+
+    lock(plain, AT_MOST, AT_LEAST).unlock();
+    assertFreeAfter(AT_LEAST);
+    lock(plain, AT_MOST, AT_LEAST);
+    assertFreeAfter(AT_MOST);
+  }
+
+  @Test
+  void storeWithoutTimedLeasesLeavesTheLockToExpireOnClose() {
+    lock(withoutTimedLeases(LeaseLimits.TTL_MAX), AT_MOST, AT_LEAST);
+
+    cluster.node("n1").close();
+
+    assertFreeAfter(AT_MOST);
+  }
+
+  private LeaseLockProvider withoutTimedLeases(Duration ttl) {
+    LeaseProvider leases = cluster.node("n1");
+    LeaseProvider plain =
+        new LeaseProvider() {
+          @Override
+          public Lease lease(LeaseSettings settings) {
+            return leases.lease(settings);
+          }
+
+          @Override
+          public LeaseInspector inspector() {
+            return leases.inspector();
+          }
+
+          @Override
+          public Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop) {
+            return leases.beforeClose(stop);
+          }
+
+          @Override
+          public void close() {
+            leases.close();
+          }
+        };
+    return new LeaseLockProvider(
+        plain, LeaseSettings.of("shedlock", "app", ttl), time, time, () -> {});
   }
 
   @Test
