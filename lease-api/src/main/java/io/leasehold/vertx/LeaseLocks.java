@@ -9,7 +9,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -19,6 +18,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Each lock has an owner of its own, {@code OWNER/vertx-N}: two calls in one process exclude
  * each other like those of two, and are served first come, first served. Futures complete on the
  * caller's context, nothing blocks. Safe for many threads.
+ *
+ * <p>Closing Vert.x or undeploying the calling verticle cancels a pending request. A lock that the
+ * caller already has is released only by the caller; if the provider closes first, it is left to
+ * expire.
  */
 public final class LeaseLocks {
 
@@ -62,15 +65,7 @@ public final class LeaseLocks {
             template
                 .withName(name)
                 .withOwner(template.owner() + "/vertx-" + LOCKS.incrementAndGet()));
-    return Future.fromCompletionStage(
-            lease.acquire(Duration.ofMillis(Math.max(0, timeoutMillis))), context)
-        .compose(granted -> lock(lease, granted));
-  }
-
-  private static Future<LeasedLock> lock(Lease lease, boolean granted) {
-    OptionalLong token = lease.fencingToken();
-    return granted && token.isPresent()
-        ? Future.succeededFuture(new LeasedLock(lease, token.getAsLong()))
-        : Future.failedFuture("Timed out waiting to get lock " + lease.settings().name());
+    lease.expireOnClose();
+    return new LockRequest(lease, context).start(Duration.ofMillis(Math.max(0, timeoutMillis)));
   }
 }

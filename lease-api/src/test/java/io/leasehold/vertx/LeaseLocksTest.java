@@ -65,6 +65,65 @@ final class LeaseLocksTest {
   }
 
   @Test
+  void closingVertxCancelsAWaitingRequest() throws Exception {
+    Lock held = await(other.getLock("report"));
+    Vertx closing = Vertx.vertx();
+    Future<LeasedLock> waiting =
+        new LeaseLocks(closing, cluster.node("n1"), TEMPLATE).getLock("report");
+
+    closing.close().await(30, TimeUnit.SECONDS);
+    held.release();
+
+    assertThat(isLocked()).isFalse();
+    assertThat(waiting.cause()).isInstanceOf(LeaseUnavailableException.class);
+  }
+
+  @Test
+  void requestOnAClosedVertxLeavesNothingLocked() throws Exception {
+    Vertx closed = Vertx.vertx();
+    closed.close().await(30, TimeUnit.SECONDS);
+
+    Future<LeasedLock> late =
+        new LeaseLocks(closed, cluster.node("n1"), TEMPLATE).getLock("report");
+
+    assertThat(isLocked()).isFalse();
+    assertThat(late.cause()).isInstanceOf(LeaseUnavailableException.class);
+  }
+
+  @Test
+  void undeployingAVerticleCancelsItsWaitingRequest() throws Exception {
+    Lock held = await(other.getLock("report"));
+    String id =
+        VERTX
+            .deployVerticle(context -> Future.succeededFuture(locks.getLock("report")))
+            .await(30, TimeUnit.SECONDS);
+
+    VERTX.undeploy(id).await(30, TimeUnit.SECONDS);
+    held.release();
+
+    assertThat(isLocked()).isFalse();
+  }
+
+  @Test
+  void deliveredLockSurvivesClosingVertxAndTheProviderUntilItExpires() throws Exception {
+    Vertx closing = Vertx.vertx();
+    LeasedLock lock =
+        await(new LeaseLocks(closing, cluster.node("n1"), TEMPLATE).getLock("report"));
+
+    closing.close().await(30, TimeUnit.SECONDS);
+    assertThat(lock.checkAlive()).isTrue();
+    cluster.node("n1").close();
+
+    assertThat(isLocked()).isTrue();
+    time.advance(TTL);
+    assertThat(isLocked()).isFalse();
+  }
+
+  private boolean isLocked() {
+    return cluster.node("n2").inspector().find("report").toCompletableFuture().join().isPresent();
+  }
+
+  @Test
   void lockExcludesOtherProcessesUntilItIsReleased() throws Exception {
     Lock lock = await(locks.getLock("report"));
     Future<LeasedLock> waiting = other.getLock("report");
