@@ -98,7 +98,7 @@ final class LossCallbacks {
       receiver.accept(
           Optional.of(
               new LeaseException(
-                  "%s: lease '%s' of '%s', fencing token %d: %s"
+                  "%s: lease '%s' of '%s', fencing token %s: %s"
                       .formatted(
                           lost.reason(),
                           lost.lease(),

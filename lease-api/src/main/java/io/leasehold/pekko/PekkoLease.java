@@ -1,5 +1,7 @@
 package io.leasehold.pekko;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.leasehold.Lease;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
@@ -30,16 +32,28 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   private final LeaseSettings pekko;
   private final PekkoSettings settings;
   private final SystemLeases system;
+  private final ExtendedActorSystem actors;
+  private final Optional<ResolverLease> resolver;
   private final Lease lease;
   private final LossCallbacks losses;
   private volatile CompletionStage<Boolean> lastRelease = CompletableFuture.completedStage(true);
+
+  /** Completes when the last release has been passed to the provider. */
+  private volatile CompletionStage<?> releaseSent = CompletableFuture.completedStage(true);
 
   /** The parameters are those that Pekko's LeaseProvider looks for. */
   PekkoLease(LeaseSettings pekko, ExtendedActorSystem system) {
     this.pekko = pekko;
     this.settings = PekkoSettings.of(pekko, system.settings().config());
     this.system = SystemLeases.of(system);
-    this.lease = this.system.lease(settings.lease());
+    this.actors = system;
+    this.resolver = ResolverLease.named(pekko.leaseName(), system);
+    this.lease =
+        this.system.lease(
+            resolver.isPresent()
+                ? resolver.get().adjust(settings.lease(), system.uid())
+                : settings.lease());
+    lease.expireOnClose();
     this.losses = new LossCallbacks(lease, system.log());
   }
 
@@ -79,6 +93,10 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
    *     after the returned stage
    */
   private CompletionStage<Boolean> acquireHolding(Predicate<CompletionStage<?>> holds) {
+    if (!releaseSent.toCompletableFuture().isDone()) {
+      // The previous singleton is still stopping, and its release would undo this acquire.
+      return completedFuture(false);
+    }
     system.use(this);
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     CompletableFuture<Void> told = new CompletableFuture<>();
@@ -99,7 +117,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   }
 
   /**
-   * Releases the lease.
+   * Releases the lease; a cluster singleton's lease only once the singleton has stopped.
    *
    * @return true: this owner has it no more, also when it had it no more before. Fails with a
    *     {@link LeaseTimeoutException} when it is not known whether the store has freed it, in which
@@ -110,6 +128,19 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
     losses.clear();
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     lastRelease = answer;
+    if (lease.checkAlive()) {
+      CompletableFuture<?> stopped =
+          SingletonWatcher.whenStopped(pekko.leaseName(), actors).toCompletableFuture();
+      if (!stopped.isDone()) {
+        releaseSent = stopped.thenRun(() -> sendRelease(answer));
+        return answer;
+      }
+    }
+    sendRelease(answer);
+    return answer;
+  }
+
+  private void sendRelease(CompletableFuture<Boolean> answer) {
     CompletableFuture<Boolean> unusedAnswered =
         inTime(lease.release().thenApply(done -> true).toCompletableFuture())
             .whenComplete(
@@ -120,7 +151,6 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
                     answer.complete(released);
                   }
                 });
-    return answer;
   }
 
   /** Whether this owner certainly has the lease: local, without blocking. */
@@ -134,10 +164,19 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
     return lastRelease;
   }
 
+  /** Whether actors may be working under this lease. */
+  boolean guardsActors() {
+    return resolver.isEmpty() && lease.checkAlive();
+  }
+
   /** The actor system has ended. */
   void end() {
     losses.close();
-    CompletionStage<Void> unusedGoesOn = lease.release();
+    if (resolver.isPresent() && lease.checkAlive()) {
+      resolver.get().releaseLater(lease);
+    } else {
+      CompletionStage<Void> unusedGoesOn = lease.release();
+    }
   }
 
   private CompletableFuture<Boolean> inTime(CompletableFuture<Boolean> operation) {

@@ -1,6 +1,7 @@
 package io.leasehold.pekko;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseSettings;
 import io.leasehold.time.DurationText;
@@ -55,12 +56,25 @@ record PekkoSettings(LeaseSettings lease, Duration acquireWait, Duration operati
   }
 
   private static Duration acquireWait(Config config, Duration operationTimeout) {
-    Duration wait = config.getDuration("acquire-wait");
+    Duration wait = duration(config, "acquire-wait");
     if (wait.isNegative() || wait.compareTo(operationTimeout) >= 0) {
       throw new IllegalArgumentException(
           "acquire-wait must be at least 0 and less than the lease-operation-timeout of %s: %s"
               .formatted(DurationText.of(operationTimeout), DurationText.of(wait)));
     }
     return wait;
+  }
+
+  /** Accepts HOCON's notation and that of {@link DurationText#parse}. */
+  private static Duration duration(Config config, String key) {
+    try {
+      return config.getDuration(key);
+    } catch (ConfigException.BadValue notHocon) {
+      try {
+        return DurationText.parse(config.getString(key));
+      } catch (IllegalArgumentException invalid) {
+        throw new IllegalArgumentException(key + " " + invalid.getMessage(), invalid);
+      }
+    }
   }
 }

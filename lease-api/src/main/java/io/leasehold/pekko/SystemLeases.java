@@ -1,12 +1,17 @@
 package io.leasehold.pekko;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.Subscription;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.AbstractExtensionId;
@@ -26,6 +31,7 @@ final class SystemLeases implements Extension {
 
   private final LeaseProvider leases;
   private final Set<PekkoLease> used = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   private SystemLeases(LeaseProvider leases) {
     this.leases = leases;
@@ -36,7 +42,15 @@ final class SystemLeases implements Extension {
   }
 
   Lease lease(LeaseSettings settings) {
-    return leases.lease(settings);
+    try {
+      return leases.lease(settings);
+    } catch (InvalidLeaseArgumentException rejected) {
+      if (!rejected.field().equals("reclaim")) {
+        throw rejected;
+      }
+      // Reclaim only shortens a restart. Without it, the new process waits for the TTL.
+      return leases.lease(settings.withReclaim(false));
+    }
   }
 
   /** A lease is about to be acquired. */
@@ -57,8 +71,46 @@ final class SystemLeases implements Extension {
   }
 
   /** The provider may live on, and would renew for ever what no actor has any more. */
-  private void end() {
-    used.forEach(PekkoLease::end);
+  private synchronized void end() {
+    if (!ended.isDone()) {
+      used.forEach(PekkoLease::end);
+      ended.complete(null);
+    }
+  }
+
+  /**
+   * Keeps a provider that is closed during coordinated shutdown renewing until the actors have
+   * stopped. The wait is bounded because the shutdown may itself be waiting for the provider.
+   * Leases that are still held afterwards are left to expire.
+   */
+  private CompletionStage<Void> awaitActors(CoordinatedShutdown shutdown) {
+    if (shutdown.getShutdownReason().isEmpty()
+        || used.stream().noneMatch(PekkoLease::guardsActors)) {
+      return completedFuture(null);
+    }
+    long limitMillis =
+        shutdown.timeout(CoordinatedShutdown.PhaseBeforeActorSystemTerminate()).toMillis()
+            + shutdown.timeout(CoordinatedShutdown.PhaseActorSystemTerminate()).toMillis();
+    return ended.copy().completeOnTimeout(null, limitMillis, TimeUnit.MILLISECONDS);
+  }
+
+  private void register(ExtendedActorSystem system) {
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
+        "await-lease-releases",
+        this::awaitReleases);
+    system.registerOnTermination(this::end);
+    Subscription beforeClose =
+        leases.beforeClose(
+            () -> {
+              // The application's termination callback may close the provider before ours runs.
+              if (system.provider().terminationFuture().isCompleted()) {
+                end();
+              }
+              return awaitActors(shutdown);
+            });
+    var unused = ended.thenRun(beforeClose::close);
   }
 
   private static final class Id extends AbstractExtensionId<SystemLeases> {
@@ -77,12 +129,7 @@ final class SystemLeases implements Extension {
                           "Create the ActorSystem with LeaseholdSetup.of(leases), which says whose"
                               + " leases Pekko is to use"));
       SystemLeases made = new SystemLeases(leases);
-      CoordinatedShutdown.get(system)
-          .addTask(
-              CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
-              "await-lease-releases",
-              made::awaitReleases);
-      system.registerOnTermination(made::end);
+      made.register(system);
       return made;
     }
   }

@@ -4,22 +4,13 @@
  * then leases of an {@link io.leasehold.LeaseProvider}. {@code pekko-coordination} comes with your
  * application.
  *
- * <p>Create the actor system with the provider, and close the provider when the cluster has shut
- * down:
+ * <p>Create the actor system with the provider, and close the provider when the system has
+ * terminated:
  *
  * <pre>{@code
  * ActorSystem system =
  *     ActorSystem.create("shop", BootstrapSetup.create(config).and(LeaseholdSetup.of(leases)));
- * CoordinatedShutdown.get(system)
- *     .addTask(
- *         CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
- *         "close-leases",
- *         () ->
- *             CompletableFuture.supplyAsync(
- *                 () -> {
- *                   leases.close();
- *                   return Done.getInstance();
- *                 }));
+ * system.registerOnTermination(leases::close);
  * }</pre>
  *
  * <p>Then name the path {@code leasehold.pekko}, which this library's {@code reference.conf}
@@ -50,18 +41,20 @@
  * paused, so no other one comes up with its address on the same machine. Turn it off where an
  * address may move to another machine while its former process is merely paused or cut off: until
  * that one notices, both would believe that they hold, and only fencing tokens tell them apart.
+ * Stores without reclaim (etcd, Kubernetes) ignore the key.
  *
  * <p><b>Fencing tokens.</b> Pekko's interface has none. A handle for the same name and owner shows
  * the same hold: {@code leases.lease(LeaseSettings.of(name, owner, ttl)).fencingToken()}, where the
  * owner is {@code Cluster.get(system).selfAddress().hostPort()}, and the name {@code
  * "shop-singleton-pekko://shop/user/orders"} for the singleton of the manager {@code orders}.
  *
- * <p><b>Ending.</b> Coordinated shutdown waits for the releases that Pekko has asked for; what an
- * actor system still holds when it has ended is released, should the provider live on. Do not have
- * the provider closed by a shutdown hook of its own: it would run beside Pekko's, while actors
- * still rely on their leases. A split brain resolver that has decided keeps its lease when it
- * stops, so that no other side gets it before the time to live is over; closing the provider frees
- * this one, too.
+ * <p><b>Shutdown.</b> A lease is released only after its actors have stopped. If the provider
+ * closes before that, the lease is left to expire. Do not close the provider from a separate
+ * shutdown hook, which would race with Pekko's.
+ *
+ * <p><b>Split brain resolver.</b> Its lease is kept for at least {@code release-after} when the
+ * system terminates. An embedded store is no arbiter once its own majority is gone: no side gets
+ * the lease, and every side downs itself.
  */
 @NullMarked
 package io.leasehold.pekko;

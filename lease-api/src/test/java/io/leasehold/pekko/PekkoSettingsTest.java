@@ -8,6 +8,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.leasehold.LeaseSettings;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.apache.pekko.coordination.lease.TimeoutSettings;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,15 @@ final class PekkoSettingsTest {
                     .withReclaim(true),
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(5)));
+  }
+
+  @Test
+  void acquireWaitAcceptsCommonNotations() {
+    for (String text : List.of("2S", "PT2S", "1s1000ms", "2 seconds", "2000")) {
+      assertThat(settings(SINGLETON, NODE, "acquire-wait = " + text).acquireWait()).hasSeconds(2);
+    }
+    assertThatThrownBy(() -> settings(SINGLETON, NODE, "acquire-wait = soon"))
+        .hasMessageContainingAll("acquire-wait must be", "soon");
   }
 
   @Test

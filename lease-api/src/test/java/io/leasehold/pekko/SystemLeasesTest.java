@@ -1,12 +1,15 @@
 package io.leasehold.pekko;
 
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseStatus;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.time.VirtualTime;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +28,8 @@ final class SystemLeasesTest {
 
   private static final String A = "shop@10.0.0.1:17355";
 
-  private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(new VirtualTime());
+  private final VirtualTime time = new VirtualTime();
+  private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
 
   private static <T> T join(CompletionStage<T> stage) {
     return stage.toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
@@ -81,6 +85,64 @@ final class SystemLeasesTest {
   }
 
   @Test
+  void terminationCallbackThatRunsBeforeOursReleasesToo() {
+    LeaseProvider leases = cluster.node("n1");
+    PekkoNode node = PekkoNode.start(leases, "");
+    assertThat(join(node.lease("printer", A).acquire())).isTrue();
+    node.system().registerOnTermination(leases::close);
+
+    join(node.shutDown());
+
+    assertThat(stored()).isEmpty();
+  }
+
+  @Test
+  void providerClosedUnderARunningSystemLeavesItsLeasesToExpire() {
+    try (PekkoNode node = PekkoNode.start(cluster.node("n1"), "")) {
+      List<Object> losses = new CopyOnWriteArrayList<>();
+      assertThat(join(node.lease("printer", A).acquire(losses::add))).isTrue();
+
+      cluster.node("n1").close();
+
+      assertThat(stored()).containsExactly("printer");
+      assertThat(losses).hasSize(1);
+    }
+  }
+
+  @Test
+  void resolverLeaseOutlastsACloseByReleaseAfterDespiteAShortTtl() {
+    String config =
+        """
+        leasehold.pekko { heartbeat-timeout = 3s, heartbeat-interval = 1s }
+        pekko.cluster.split-brain-resolver.lease-majority.lease-name = arbiter
+        """;
+    try (PekkoNode node = PekkoNode.start(cluster.node("n1"), config)) {
+      assertThat(join(node.lease("arbiter", A).acquire())).isTrue();
+    }
+    cluster.node("n1").close();
+
+    time.advance(ofSeconds(40));
+    assertThat(stored()).containsExactly("arbiter");
+    time.advance(ofSeconds(1));
+    assertThat(stored()).isEmpty();
+  }
+
+  @Test
+  void resolverLeaseIsReleasedAfterReleaseAfterIfTheProviderStaysOpen() {
+    PekkoNode node =
+        PekkoNode.start(
+            cluster.node("n1"),
+            "pekko.cluster.split-brain-resolver.lease-majority.release-after = 1s");
+    assertThat(join(node.lease("shop-pekko-sbr", A).acquire())).isTrue();
+    long closedNanos = System.nanoTime();
+
+    node.close();
+
+    await().atMost(ofSeconds(30)).until(() -> stored().isEmpty());
+    assertThat(Duration.ofNanos(System.nanoTime() - closedNanos)).isGreaterThan(ofSeconds(1));
+  }
+
+  @Test
   void applicationClosesItsProviderWhenTheClusterHasShutDown() {
     LeaseProvider leases = cluster.node("n1");
     Config config = PekkoNode.quiet("");
@@ -88,16 +150,7 @@ final class SystemLeasesTest {
     // The lines of package-info.
     ActorSystem system =
         ActorSystem.create("shop", BootstrapSetup.create(config).and(LeaseholdSetup.of(leases)));
-    CoordinatedShutdown.get(system)
-        .addTask(
-            CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
-            "close-leases",
-            () ->
-                CompletableFuture.supplyAsync(
-                    () -> {
-                      leases.close();
-                      return Done.getInstance();
-                    }));
+    system.registerOnTermination(leases::close);
     Lease lease =
         org.apache.pekko.coordination.lease.javadsl.LeaseProvider.get(system)
             .getLease("printer", "leasehold.pekko", A);

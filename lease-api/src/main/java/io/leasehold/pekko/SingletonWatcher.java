@@ -1,0 +1,81 @@
+package io.leasehold.pekko;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorRefWithCell;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.Terminated;
+
+/**
+ * Reports when a cluster singleton has stopped. Pekko's singleton manager releases its lease as
+ * soon as it stops being the oldest member, while the singleton may still be processing messages.
+ */
+final class SingletonWatcher extends AbstractActor {
+
+  private final ActorRef singleton;
+  private final CompletableFuture<Void> stopped;
+
+  private SingletonWatcher(ActorRef singleton, CompletableFuture<Void> stopped) {
+    this.singleton = singleton;
+    this.stopped = stopped;
+  }
+
+  /** Completes when no singleton runs under the named lease; immediately for other leases. */
+  static CompletionStage<?> whenStopped(String leaseName, ExtendedActorSystem system) {
+    Optional<ActorRef> singleton = find(leaseName, system);
+    if (singleton.isEmpty()) {
+      return completedFuture(null);
+    }
+    CompletableFuture<Void> stopped = new CompletableFuture<>();
+    try {
+      system.systemActorOf(
+          Props.create(
+              SingletonWatcher.class, () -> new SingletonWatcher(singleton.get(), stopped)),
+          "leasehold-singleton-watcher-" + UUID.randomUUID());
+      return stopped;
+    } catch (IllegalStateException terminating) {
+      return system.getWhenTerminated();
+    }
+  }
+
+  /** The lease name ends with the manager's path; the singleton is its only named child. */
+  private static Optional<ActorRef> find(String leaseName, ExtendedActorSystem system) {
+    String prefix = system.name() + "-singleton-";
+    // An actor selection would not do: a busy singleton does not respond to Identify.
+    if (leaseName.startsWith(prefix)
+        && system.provider().resolveActorRef(leaseName.substring(prefix.length()))
+            instanceof ActorRefWithCell manager) {
+      for (var children = manager.children().iterator(); children.hasNext(); ) {
+        ActorRef child = children.next();
+        if (!child.path().name().startsWith("$")) {
+          return Optional.of(child);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  @Override
+  public void preStart() {
+    getContext().watch(singleton);
+  }
+
+  @Override
+  public Receive createReceive() {
+    return receiveBuilder()
+        .match(
+            Terminated.class,
+            terminated -> {
+              stopped.complete(null);
+              getContext().stop(getSelf());
+            })
+        .build();
+  }
+}
