@@ -85,6 +85,7 @@ final class LocalLock {
   }
 
   private boolean acquire(Lease lease, Duration maxWait) throws InterruptedException {
+    lease.expireOnClose(); // The locking thread may outlive the provider.
     CompletableFuture<Boolean> asked = lease.acquire(maxWait).toCompletableFuture();
     try {
       if (!asked.get()) {

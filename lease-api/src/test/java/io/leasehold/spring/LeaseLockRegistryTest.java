@@ -80,6 +80,36 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
+  void lockHeldWhenItsProviderClosesIsLeftToExpire() {
+    var closing = cluster.node("closing");
+    FencedLock held = new LeaseLockRegistry(closing, SETTINGS).obtain("printer");
+    held.lock();
+
+    closing.close();
+
+    assertThat(held.checkAlive()).isFalse();
+    time.advance(TTL.minusSeconds(1));
+    assertThat(other.tryLock()).isFalse();
+    time.advance(Duration.ofSeconds(2));
+    assertThat(other.tryLock()).isTrue();
+  }
+
+  @Test
+  void registriesOfBothSpringIntegrationVersionsExcludeEachOther() {
+    BasicLeaseLockRegistry version6 = new BasicLeaseLockRegistry(cluster.node("n3"), SETTINGS);
+    BasicFencedLock basic = version6.obtain("printer");
+    basic.lock();
+    long token = basic.fencingToken().orElseThrow();
+    version6.renewLock("printer");
+
+    assertThat(lock.tryLock()).isFalse();
+    basic.unlock();
+    assertThat(lock.tryLock()).isTrue();
+    assertThat(lock.fencingToken().orElseThrow()).isGreaterThan(token);
+    assertThat(basic.tryLock()).isFalse();
+  }
+
+  @Test
   void excludesOtherProcesses() {
     lock.lock();
 
