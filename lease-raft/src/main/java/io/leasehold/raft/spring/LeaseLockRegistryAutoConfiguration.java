@@ -3,18 +3,19 @@ package io.leasehold.raft.spring;
 import io.leasehold.LeaseProvider;
 import io.leasehold.spring.LeaseLockRegistry;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Locks for Spring Integration, where it and a provider of leases are there. */
+/** Configures a lock registry for Spring Integration 7. */
 @AutoConfiguration(after = LeaseholdAutoConfiguration.class)
-@ConditionalOnBooleanProperty(name = "leasehold.enabled", matchIfMissing = true)
-@ConditionalOnClass(LockRegistry.class)
+@ConditionalOnProperty(name = "leasehold.enabled", havingValue = "true", matchIfMissing = true)
+@ConditionalOnClass(DistributedLock.class)
 @ConditionalOnSingleCandidate(LeaseProvider.class)
 @EnableConfigurationProperties(LeaseholdProperties.class)
 public final class LeaseLockRegistryAutoConfiguration {

@@ -11,10 +11,10 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 
 /**
- * This process as a node of a cluster, where {@code leasehold.members} is set or {@code
- * leasehold.enabled} is true.
+ * Starts a node if a node property is set or {@code leasehold.enabled} is true.
  *
  * <p>It is closed as any bean is: after everything with a life cycle has been stopped, and after
  * the beans that it was injected into. So they may release what they hold when they are destroyed.
@@ -27,8 +27,8 @@ public final class LeaseholdAutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean
-  RaftLeasesConfig raftLeasesConfig(LeaseholdProperties properties) {
-    return properties.config();
+  RaftLeasesConfig raftLeasesConfig(LeaseholdProperties properties, Environment environment) {
+    return properties.config(MembersProperty.read(environment));
   }
 
   /**

@@ -11,9 +11,13 @@ final class LeaseholdFailureAnalyzer extends AbstractFailureAnalyzer<RuntimeExce
   @Override
   protected @Nullable FailureAnalysis analyze(Throwable root, RuntimeException any) {
     Throwable cause = findCause(root, LeaseholdPropertyException.class);
-    if (cause == null) {
-      cause = findCause(root, StoreStartException.class);
+    if (cause != null) {
+      return new FailureAnalysis(
+          cause.getMessage(),
+          "Correct the property, or set leasehold.enabled=false to run without a node.",
+          cause);
     }
+    cause = findCause(root, StoreStartException.class);
     return cause == null ? null : new FailureAnalysis(cause.getMessage(), null, cause);
   }
 }

@@ -5,156 +5,242 @@ import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
+import io.leasehold.store.TlsIdentity;
+import io.leasehold.store.TlsPassword;
+import io.leasehold.time.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.convert.DurationStyle;
 
 /**
- * What an application says about its node.
+ * The {@code leasehold.*} properties, except for the members: see {@link MembersProperty}.
+ * Durations are bound as text, because a converter would apply to the whole application.
  *
  * @param cluster Name of the cluster, the same on all its members.
  * @param id Which of the members this node is.
- * @param members All members of the cluster and where the others reach them, as id=host:port.
- * @param dir Folder in which this node keeps its state: its own, on a disk that stays.
- * @param bindHost Address this node listens on; that of its own member unless set.
- * @param insecureNetwork Whether this node starts without TLS on other addresses than loopback
- *     ones.
- * @param tls The files for TLS with the other members.
- * @param listener Whether this node, once it is added, never counts for a majority.
- * @param margin Part of each ttl that a holder gives up early, from 0.01 to 0.9.
- * @param requestTimeout How long an acquire, a release or a read may go unanswered.
- * @param sessionTtl How long the store remembers this process when it holds nothing and is silent.
+ * @param dir Data directory of this node, on a persistent disk.
+ * @param bindHost Address to listen on. Defaults to this node's host in the member list.
+ * @param bindPort Port to listen on. Defaults to this node's port in the member list.
+ * @param insecureNetwork Whether to allow plaintext on addresses other than loopback.
+ * @param tls TLS between the members.
+ * @param listener Whether this node joins as a non-voting member.
+ * @param margin Fraction of each TTL that a holder gives up early, from 0.01 to 0.9.
+ * @param requestTimeout Timeout of an acquire, a release or a read.
+ * @param sessionTtl How long the store keeps an idle session that holds no lease.
  * @param closeTimeout How long closing waits for the store to confirm the releases.
- * @param electionTimeoutMin How long a member waits at least, without a word from the leader,
- *     before it wants to lead.
- * @param electionTimeoutMax How long a member waits at most.
- * @param metersByLease Whether acquires, releases, losses and hand-overs are told for each lease:
- *     for applications with few names.
- * @param locks The lock registry for Spring Integration.
+ * @param callsMax Number of pending commands above which acquires are rejected.
+ * @param electionTimeoutMin Lower bound of the Raft election timeout.
+ * @param electionTimeoutMax Upper bound of the Raft election timeout.
+ * @param readTimeout How long a read waits for the local replica to catch up.
+ * @param storeCloseTimeout How long a closing leader waits to transfer its leadership.
+ * @param snapshotLogBytes Growth of the Raft log, in bytes, that triggers a snapshot.
+ * @param allowUnsupportedRatis Whether to start with an unsupported version of Apache Ratis.
+ * @param metersByLease Whether to tag meters with the lease name. Use only with few names.
+ * @param locks Locks for Spring Integration and ShedLock.
  */
 @ConfigurationProperties("leasehold")
 record LeaseholdProperties(
     @Nullable String cluster,
     @Nullable String id,
-    @DefaultValue List<String> members,
     @Nullable String dir,
     @Nullable String bindHost,
+    @Nullable Integer bindPort,
     @DefaultValue("false") boolean insecureNetwork,
     @DefaultValue Tls tls,
     @DefaultValue("false") boolean listener,
     @DefaultValue("0.2") double margin,
-    @DefaultValue("5s") Duration requestTimeout,
-    @DefaultValue("30s") Duration sessionTtl,
-    @DefaultValue("2s") Duration closeTimeout,
-    @DefaultValue("500ms") Duration electionTimeoutMin,
-    @DefaultValue("1s") Duration electionTimeoutMax,
+    @DefaultValue("5s") String requestTimeout,
+    @DefaultValue("30s") String sessionTtl,
+    @DefaultValue("2s") String closeTimeout,
+    @DefaultValue("100000") int callsMax,
+    @DefaultValue("500ms") String electionTimeoutMin,
+    @DefaultValue("1s") String electionTimeoutMax,
+    @DefaultValue("5s") String readTimeout,
+    @DefaultValue("1s") String storeCloseTimeout,
+    @DefaultValue("16777216") long snapshotLogBytes,
+    @DefaultValue("false") boolean allowUnsupportedRatis,
     @DefaultValue("false") boolean metersByLease,
     @DefaultValue Locks locks) {
 
+  private static final Duration LOCK_TTL = Duration.ofSeconds(10);
+
   /**
-   * Files in PEM form; all of them, or none.
+   * TLS is on if any of these is set.
    *
-   * @param key This node's private key.
-   * @param certificates Its certificate, then those between it and a trusted one.
-   * @param trusted Whose certificates are believed.
+   * @param key File with this node's private key, PEM or PKCS12.
+   * @param certificates File with this node's certificate chain. Defaults to the key's file.
+   * @param trusted File with the trusted CA certificates.
+   * @param password Password of the key.
+   * @param passwordFile File with the password of the key.
+   * @param trustedPassword Password of the trust store.
+   * @param trustedPasswordFile File with the password of the trust store.
+   * @param identity Mapping from member ids to certificate names, such as dns:{id}.shop.example.
    */
-  record Tls(@Nullable String key, @Nullable String certificates, @Nullable String trusted) {
+  record Tls(
+      @Nullable String key,
+      @Nullable String certificates,
+      @Nullable String trusted,
+      @Nullable String password,
+      @Nullable String passwordFile,
+      @Nullable String trustedPassword,
+      @Nullable String trustedPasswordFile,
+      @Nullable String identity) {
 
     private boolean isSet() {
-      return key != null || certificates != null || trusted != null;
+      return Stream.of(
+              key,
+              certificates,
+              trusted,
+              password,
+              passwordFile,
+              trustedPassword,
+              trustedPasswordFile,
+              identity)
+          .anyMatch(Objects::nonNull);
     }
 
     private TlsFiles files() {
-      return new TlsFiles(
-          Path.of(required("tls.key", key, "the node's private key, a file in PEM form")),
-          Path.of(required("tls.certificates", certificates, "the node's certificate, a file")),
-          Path.of(required("tls.trusted", trusted, "whose certificates are believed, a file")));
+      Path keyFile = Path.of(required("tls.key", key, "the file with the node's private key"));
+      TlsFiles files =
+          new TlsFiles(
+              keyFile,
+              text(certificates).map(Path::of).orElse(keyFile),
+              Path.of(
+                  required("tls.trusted", trusted, "the file with the trusted CA certificates")));
+      files = secret("tls.password", password, passwordFile).map(files::withPassword).orElse(files);
+      files =
+          secret("tls.trusted-password", trustedPassword, trustedPasswordFile)
+              .map(files::withTrustedPassword)
+              .orElse(files);
+      return checked("leasehold.tls.identity", () -> text(identity).map(TlsIdentity::parse))
+          .map(files::withIdentity)
+          .orElse(files);
+    }
+
+    private static Optional<TlsPassword> secret(
+        String name, @Nullable String value, @Nullable String file) {
+      if (text(value).isPresent() && text(file).isPresent()) {
+        throw new LeaseholdPropertyException(
+            "Both leasehold.%s and leasehold.%s-file are set; remove one".formatted(name, name),
+            null);
+      }
+      return text(value)
+          .map(TlsPassword::of)
+          .or(() -> text(file).map(Path::of).map(TlsPassword::fromFile));
+    }
+
+    /** Omits the passwords. */
+    @Override
+    public String toString() {
+      return "Tls[key=%s, certificates=%s, trusted=%s]".formatted(key, certificates, trusted);
     }
   }
 
   /**
-   * The registry's part.
+   * Settings of the leases behind locks.
    *
-   * @param prefix What stands before a lock's key in the name of its lease.
-   * @param owner Owner of the leases, for people to read; the node's id unless set.
-   * @param ttl How long a lock outlives its holder.
+   * @param prefix Prefix of the lease names of the lock registry.
+   * @param owner Owner shown for registry and ShedLock locks. Defaults to the node's id.
+   * @param ttl How long a registry lock outlives its holder.
    */
   record Locks(
       @DefaultValue("locks/") String prefix,
       @Nullable String owner,
-      @DefaultValue("10s") Duration ttl) {}
+      @DefaultValue("10s") String ttl) {}
 
   /**
-   * @throws LeaseholdPropertyException if one is missing or out of its limits
+   * @throws LeaseholdPropertyException if a property is missing or invalid
    */
-  RaftLeasesConfig config() {
-    StoreConfig own = storeConfig();
-    return checked(
-        "leasehold.*",
-        () ->
-            RaftLeasesConfig.of(own.cluster(), own.nodeId(), own.members(), own.folder())
-                .withStore(own)
-                .withMargin(margin)
-                .withRequestTimeout(requestTimeout)
-                .withSessionTtl(sessionTtl)
-                .withCloseTimeout(closeTimeout));
-  }
-
-  private StoreConfig storeConfig() {
+  RaftLeasesConfig config(String members) {
     String name = required("cluster", cluster, "the cluster's name, the same on all its members");
     String self = required("id", id, "which of leasehold.members this node is");
-    String folder = required("dir", dir, "the folder for this node's state, on a disk that stays");
-    if (members.isEmpty()) {
-      throw missing("members", "all of them, as n1=host:port,n2=host:port,n3=host:port");
-    }
-    List<Member> all =
-        checked("leasehold.members", () -> members.stream().map(Member::parse).toList());
+    String list =
+        required("members", members, "all members, as n1=host:port,n2=host:port,n3=host:port");
+    String directory = required("dir", dir, "this node's data directory, on a persistent disk");
+    List<Member> all = checked("leasehold.members", () -> Member.parseAll(list));
     return checked(
-        "leasehold.*",
-        () -> {
-          StoreConfig made =
-              StoreConfig.of(name, self, all, Path.of(folder))
-                  .withElectionTimeout(electionTimeoutMin, electionTimeoutMax);
-          StoreConfig bound = bindHost == null ? made : made.withBindHost(bindHost);
-          StoreConfig open = insecureNetwork ? bound.withInsecureNetwork() : bound;
-          StoreConfig closed = tls.isSet() ? open.withTls(tls.files()) : open;
-          return listener ? closed.asListener() : closed;
-        });
+        "leasehold.*", () -> applyTo(RaftLeasesConfig.of(name, self, all, Path.of(directory))));
+  }
+
+  private RaftLeasesConfig applyTo(RaftLeasesConfig defaults) {
+    return defaults
+        .withStore(applyTo(defaults.store()))
+        .withMargin(margin)
+        .withRequestTimeout(duration("request-timeout", requestTimeout, defaults.requestTimeout()))
+        .withSessionTtl(duration("session-ttl", sessionTtl, defaults.sessionTtl()))
+        .withCloseTimeout(duration("close-timeout", closeTimeout, defaults.closeTimeout()))
+        .withCallsMax(callsMax);
+  }
+
+  private StoreConfig applyTo(StoreConfig defaults) {
+    StoreConfig store =
+        defaults
+            .withElectionTimeout(
+                duration("election-timeout-min", electionTimeoutMin, defaults.electionTimeoutMin()),
+                duration("election-timeout-max", electionTimeoutMax, defaults.electionTimeoutMax()))
+            .withReadTimeout(duration("read-timeout", readTimeout, defaults.readTimeout()))
+            .withCloseTimeout(
+                duration("store-close-timeout", storeCloseTimeout, defaults.closeTimeout()))
+            .withSnapshotLogBytes(snapshotLogBytes)
+            .withAllowUnsupportedRatis(allowUnsupportedRatis);
+    store = text(bindHost).map(store::withBindHost).orElse(store);
+    store = bindPort == null ? store : store.withBindPort(bindPort);
+    store = insecureNetwork ? store.withInsecureNetwork() : store;
+    store = tls.isSet() ? store.withTls(tls.files()) : store;
+    return listener ? store.asListener() : store;
   }
 
   /**
-   * @throws LeaseholdPropertyException if one is missing or out of its limits
+   * @throws LeaseholdPropertyException if a property is invalid
    */
   LeaseSettings lockSettings() {
-    String owner =
-        locks.owner() != null
-            ? locks.owner()
-            : required("id", id, "the owner of this node's locks");
-    return checked("leasehold.locks.*", () -> LeaseSettings.of(locks.prefix(), owner, locks.ttl()));
+    Duration ttl = duration("locks.ttl", locks.ttl(), LOCK_TTL);
+    return checked("leasehold.locks.*", () -> LeaseSettings.of(locks.prefix(), lockOwner(), ttl));
+  }
+
+  /** Falls back to a random name: an application with its own provider need not set an id. */
+  String lockOwner() {
+    return text(locks.owner()).or(() -> text(id)).orElseGet(() -> UUID.randomUUID().toString());
+  }
+
+  /** Accepts Spring Boot's notation, in which a bare number is milliseconds, and Leasehold's. */
+  private static Duration duration(String name, String value, Duration ifBlank) {
+    if (value.isBlank()) {
+      return ifBlank;
+    }
+    try {
+      return DurationStyle.detectAndParse(value);
+    } catch (IllegalArgumentException notBootNotation) {
+      return checked("leasehold." + name, () -> DurationText.parse(value));
+    }
+  }
+
+  private static Optional<String> text(@Nullable String value) {
+    return Optional.ofNullable(value).filter(text -> !text.isBlank());
   }
 
   private static String required(String name, @Nullable String value, String meaning) {
-    if (value == null || value.isBlank()) {
-      throw missing(name, meaning);
-    }
-    return value;
+    return text(value)
+        .orElseThrow(
+            () ->
+                new LeaseholdPropertyException(
+                    "The property leasehold.%s must be set: %s".formatted(name, meaning), null));
   }
 
-  private static LeaseholdPropertyException missing(String name, String meaning) {
-    return new LeaseholdPropertyException(
-        "The property leasehold.%s must be set: %s".formatted(name, meaning), null);
-  }
-
-  private static <T> T checked(String names, Supplier<T> made) {
+  private static <T> T checked(String name, Supplier<T> value) {
     try {
-      return made.get();
+      return value.get();
     } catch (IllegalArgumentException e) {
-      throw new LeaseholdPropertyException(
-          "The properties %s are refused: %s".formatted(names, e.getMessage()), e);
+      throw new LeaseholdPropertyException("Invalid %s: %s".formatted(name, e.getMessage()), e);
     }
   }
 }

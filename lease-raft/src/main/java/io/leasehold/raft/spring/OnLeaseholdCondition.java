@@ -1,29 +1,49 @@
 package io.leasehold.raft.spring;
 
-import java.util.List;
+import java.util.stream.Stream;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Whether this process is to be a node: by {@code leasehold.enabled}, else if it has members. */
+/**
+ * Matches if this process is a node: as {@code leasehold.enabled} says, or else if any node
+ * property is set. An incomplete configuration therefore fails the start.
+ */
 final class OnLeaseholdCondition extends SpringBootCondition {
 
   @Override
   public ConditionOutcome getMatchOutcome(
       ConditionContext context, AnnotatedTypeMetadata annotated) {
-    Binder properties = Binder.get(context.getEnvironment());
-    List<String> members =
-        properties.bind("leasehold.members", Bindable.listOf(String.class)).orElse(List.of());
-    return properties
+    Environment environment = context.getEnvironment();
+    return Binder.get(environment)
         .bind("leasehold.enabled", Boolean.class)
         .map(enabled -> new ConditionOutcome(enabled, "leasehold.enabled is " + enabled))
         .orElseGet(
             () ->
-                members.isEmpty()
-                    ? ConditionOutcome.noMatch("leasehold.members is not set")
-                    : ConditionOutcome.match("leasehold.members is set"));
+                hasNodeProperty(environment)
+                    ? ConditionOutcome.match("a leasehold node property is set")
+                    : ConditionOutcome.noMatch("no leasehold node property is set"));
+  }
+
+  /**
+   * Only known names count, because Kubernetes sets variables such as LEASEHOLD_PORT for a service
+   * of that name. The lock properties apply to any provider.
+   */
+  private static boolean hasNodeProperty(Environment environment) {
+    Binder binder = Binder.get(environment);
+    return !MembersProperty.read(environment).isBlank()
+        || Stream.concat(
+                names("leasehold.", LeaseholdProperties.class),
+                names("leasehold.tls.", LeaseholdProperties.Tls.class))
+            .anyMatch(name -> !binder.bind(name, String.class).orElseGet(() -> "").isBlank());
+  }
+
+  private static Stream<String> names(String prefix, Class<? extends Record> properties) {
+    return Stream.of(properties.getRecordComponents())
+        .map(component -> prefix + DataObjectPropertyName.toDashedForm(component.getName()));
   }
 }

@@ -1,8 +1,6 @@
 /**
- * A node of a cluster of leases as a bean of Spring Boot 4. Without Spring Boot on the class path
- * nothing here is loaded. With it, these properties are enough for a {@link
- * io.leasehold.raft.RaftLeases} that starts with the application and is closed after all that uses
- * it:
+ * Auto-configuration for Spring Boot 3.4 and later, including 4.x. These properties start a {@link
+ * io.leasehold.raft.RaftLeases} bean:
  *
  * <pre>
  * leasehold.cluster = shop
@@ -14,19 +12,9 @@
  * leasehold.tls.trusted = /etc/shop/ca.crt
  * </pre>
  *
- * <ul>
- *   <li>Where Spring Integration 7 is there, too, so is a {@link
- *       io.leasehold.spring.LeaseLockRegistry}, on whichever {@link io.leasehold.LeaseProvider} the
- *       application has.
- *   <li>Where the actuator is there, {@code /actuator/health} says under {@code leasehold} whether
- *       this node can serve, and if not, why. That depends on the other members: good for a
- *       readiness probe, by {@code management.endpoint.health.group.readiness.include =
- *       readinessState,leasehold}, and bad for a liveness probe.
- *   <li>Where there is one {@code MeterRegistry}, or a primary one, the node is measured into it.
- *   <li>Whatever the application defines itself, of {@link io.leasehold.LeaseProvider}, {@link
- *       io.leasehold.raft.RaftLeasesConfig} or {@code LockRegistry}, is used instead; for tests,
- *       {@link io.leasehold.memory.InMemoryLeases}.
- * </ul>
+ * <p>A health indicator, meters, a Spring Integration lock registry and a ShedLock provider are
+ * added if their libraries are present. The application's own beans take precedence. See
+ * docs/spring.md.
  */
 @NullMarked
 package io.leasehold.raft.spring;

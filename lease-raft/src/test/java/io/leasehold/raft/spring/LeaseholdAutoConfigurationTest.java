@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.LeaseProvider;
 import io.leasehold.memory.InMemoryLeases;
 import io.leasehold.raft.RaftLeases;
+import io.leasehold.shedlock.LeaseLockProvider;
 import io.leasehold.spring.FencedLock;
 import io.leasehold.spring.LeaseLockRegistry;
 import io.leasehold.store.StoreStartException;
@@ -14,8 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -77,9 +82,10 @@ final class LeaseholdAutoConfigurationTest {
   }
 
   @Test
-  void applicationWithoutMembersIsLeftAlone() {
+  void applicationWithoutNodePropertiesIsLeftAlone() {
     application
-        .withPropertyValues("leasehold.cluster=shop", "leasehold.id=n1", "leasehold.members=")
+        .withPropertyValues(
+            "leasehold.port=tcp://127.0.0.1:80", "leasehold.locks.ttl=3s", "leasehold.members=")
         .run(
             context ->
                 assertThat(context)
@@ -87,6 +93,42 @@ final class LeaseholdAutoConfigurationTest {
                     .doesNotHaveBean(LeaseProvider.class)
                     .doesNotHaveBean(LockRegistry.class)
                     .doesNotHaveBean(HealthIndicator.class));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "cluster=shop",
+        "id=n1",
+        "dir=data",
+        "members.n1=127.0.0.1:7101",
+        "bindPort=7101",
+        "tls.key=n1.key"
+      })
+  void incompletePropertiesFailTheStart(String property) {
+    application
+        .withPropertyValues("leasehold." + property)
+        .run(
+            context -> {
+              assertThat(context).hasFailed();
+              FailureAnalysis analysis = analysisOf(requireNonNull(context.getStartupFailure()));
+              assertThat(analysis.getDescription()).contains("must be set");
+              assertThat(analysis.getAction()).contains("leasehold.enabled=false");
+            });
+  }
+
+  @Test
+  void shedLockProviderNeedsNoProperties() {
+    application
+        .withBean(LeaseProvider.class, InMemoryLeases::create)
+        .run(context -> assertThat(context).hasSingleBean(LeaseLockProvider.class));
+  }
+
+  @Test
+  void applicationsOwnShedLockProviderIsUsed() {
+    withLeases
+        .withBean(LockProvider.class, () -> configuration -> Optional.empty())
+        .run(context -> assertThat(context).doesNotHaveBean(LeaseLockProvider.class));
   }
 
   @Test
@@ -166,11 +208,17 @@ final class LeaseholdAutoConfigurationTest {
   @Test
   void applicationWithoutSpringIntegrationOrActuatorHasLeasesAlone() {
     withLeases
-        .withClassLoader(new FilteredClassLoader(LockRegistry.class, HealthIndicator.class))
+        .withClassLoader(
+            new FilteredClassLoader(
+                LockRegistry.class.getPackageName(),
+                HealthIndicator.class.getPackageName(),
+                LockProvider.class.getPackageName()))
         .run(
             context -> {
               assertThat(context).hasNotFailed().hasSingleBean(LeaseProvider.class);
-              assertThat(context).doesNotHaveBean("leaseLockRegistry");
+              assertThat(context)
+                  .doesNotHaveBean("leaseLockRegistry")
+                  .doesNotHaveBean("leaseholdLockProvider");
               assertThat(context).doesNotHaveBean("leaseholdHealthIndicator");
             });
   }

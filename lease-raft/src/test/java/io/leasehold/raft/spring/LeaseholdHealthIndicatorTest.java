@@ -62,6 +62,7 @@ final class LeaseholdHealthIndicatorTest {
     assertThat(health.getStatus()).isEqualTo(Status.DOWN);
     assertThat(health.getDetails())
         .containsEntry("node", "n1")
+        .containsEntry("needsRestart", false)
         .containsEntry("reason", "no leader is known");
   }
 

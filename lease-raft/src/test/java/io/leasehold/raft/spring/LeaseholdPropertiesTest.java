@@ -19,12 +19,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
 final class LeaseholdPropertiesTest {
 
-  private static final List<Member> MEMBERS = Member.parseAll("n1=10.0.0.1:7101,n2=10.0.0.2:7101");
+  private static final String LIST = "n1=10.0.0.1:7101,n2=10.0.0.2:7101";
+  private static final List<Member> MEMBERS = Member.parseAll(LIST);
   private static final Path DIR = Path.of("/data/n1");
 
   private static LeaseholdProperties with(Map<String, String> more) {
@@ -33,7 +36,6 @@ final class LeaseholdPropertiesTest {
             Map.of(
                 "leasehold.cluster", "shop",
                 "leasehold.id", "n1",
-                "leasehold.members", "n1=10.0.0.1:7101, n2=10.0.0.2:7101",
                 "leasehold.dir", DIR.toString()));
     all.putAll(more);
     return new Binder(new MapConfigurationPropertySource(all))
@@ -45,7 +47,7 @@ final class LeaseholdPropertiesTest {
   void whatIsNotSetIsAsInTheApi() {
     LeaseholdProperties properties = with(Map.of());
 
-    assertThat(properties.config()).isEqualTo(RaftLeasesConfig.of("shop", "n1", MEMBERS, DIR));
+    assertThat(properties.config(LIST)).isEqualTo(RaftLeasesConfig.of("shop", "n1", MEMBERS, DIR));
     assertThat(properties.lockSettings())
         .isEqualTo(LeaseSettings.of("locks/", "n1", Duration.ofSeconds(10)));
   }
@@ -81,7 +83,7 @@ final class LeaseholdPropertiesTest {
                 new TlsFiles(
                     Path.of("/tls/key.pem"), Path.of("/tls/chain.pem"), Path.of("/tls/ca.pem")))
             .asListener();
-    assertThat(properties.config())
+    assertThat(properties.config(LIST))
         .isEqualTo(
             RaftLeasesConfig.of("shop", "n1", MEMBERS, DIR)
                 .withStore(store)
@@ -94,37 +96,107 @@ final class LeaseholdPropertiesTest {
     assertThat(properties.metersByLease()).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({"10S,10000", "PT10S,10000", "10 s,10000", "1.5s,1500", "1m30s,90000", "2500,2500"})
+  void durationsAcceptBothNotations(String text, long millis) {
+    LeaseholdProperties properties =
+        with(Map.of("leasehold.request-timeout", text, "leasehold.locks.ttl", text));
+
+    assertThat(properties.config(LIST).requestTimeout()).hasMillis(millis);
+    assertThat(properties.lockSettings().ttl()).hasMillis(millis);
+  }
+
+  @Test
+  void emptyDurationIsTheDefaultAndMalformedOneIsNamed() {
+    assertThat(with(Map.of("leasehold.session-ttl", "")).config(LIST).sessionTtl()).hasSeconds(30);
+    assertThatThrownBy(() -> with(Map.of("leasehold.session-ttl", "soon")).config(LIST))
+        .hasMessageContainingAll("leasehold.session-ttl", "soon");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "bind-port,7200",
+    "calls-max,50",
+    "read-timeout,7s",
+    "store-close-timeout,3s",
+    "snapshot-log-bytes,33554432",
+    "allow-unsupported-ratis,true",
+    "tls.password,hunter2",
+    "tls.password-file,/tls/password",
+    "tls.trusted-password,hunter2",
+    "tls.trusted-password-file,/tls/password",
+    "tls.identity,dns:{id}.shop.example"
+  })
+  void propertyMeansTheSameAsWithoutSpring(String name, String value) {
+    Map<String, String> all =
+        Map.of(
+            "leasehold.cluster",
+            "shop",
+            "leasehold.id",
+            "n1",
+            "leasehold.members",
+            LIST,
+            "leasehold.dir",
+            DIR.toString(),
+            "leasehold.tls.key",
+            "/tls/n1.p12",
+            "leasehold.tls.trusted",
+            "/tls/ca.p12",
+            "leasehold." + name,
+            value);
+
+    assertThat(with(all).config(LIST)).isEqualTo(RaftLeasesConfig.fromProperties(all));
+    assertThat(with(all).toString()).doesNotContain("hunter2");
+  }
+
+  @Test
+  void passwordAndPasswordFileExcludeEachOther() {
+    LeaseholdProperties properties =
+        with(
+            Map.of(
+                "leasehold.tls.key",
+                "n1.p12",
+                "leasehold.tls.trusted",
+                "ca.pem",
+                "leasehold.tls.password",
+                "hunter2",
+                "leasehold.tls.password-file",
+                "password"));
+
+    assertThatThrownBy(() -> properties.config(LIST))
+        .hasMessage(
+            "Both leasehold.tls.password and leasehold.tls.password-file are set; remove one");
+  }
+
   @Test
   void whatIsMissingIsNamed() {
     assertMissing("cluster", "the cluster's name, the same on all its members");
     assertMissing("id", "which of leasehold.members this node is");
-    assertMissing("members", "all of them, as n1=host:port,n2=host:port,n3=host:port");
-    assertMissing("dir", "the folder for this node's state, on a disk that stays");
-    assertThatThrownBy(() -> with(Map.of("leasehold.tls.key", "/tls/key.pem")).config())
-        .hasMessageStartingWith("The property leasehold.tls.certificates must be set");
-    assertThatThrownBy(() -> with(Map.of("leasehold.id", "")).lockSettings())
-        .hasMessage("The property leasehold.id must be set: the owner of this node's locks");
+    assertMissing("dir", "this node's data directory, on a persistent disk");
+    assertThatThrownBy(() -> with(Map.of()).config(""))
+        .hasMessageStartingWith("The property leasehold.members must be set");
+    assertThatThrownBy(() -> with(Map.of("leasehold.tls.key", "/tls/key.pem")).config(LIST))
+        .hasMessageStartingWith("The property leasehold.tls.trusted must be set");
   }
 
   private static void assertMissing(String name, String meaning) {
-    assertThatThrownBy(() -> with(Map.of("leasehold." + name, "")).config())
+    assertThatThrownBy(() -> with(Map.of("leasehold." + name, "")).config(LIST))
         .isInstanceOf(LeaseholdPropertyException.class)
         .hasMessage("The property leasehold.%s must be set: %s", name, meaning);
   }
 
   @Test
   void valueThatIsRefusedIsToldWithTheReason() {
-    assertThatThrownBy(() -> with(Map.of("leasehold.members", "n1@host")).config())
+    assertThatThrownBy(() -> with(Map.of()).config("n1@host"))
         .isInstanceOf(LeaseholdPropertyException.class)
-        .hasMessageStartingWith("The properties leasehold.members are refused: a member is written")
-        .hasMessageContaining("'n1@host'");
-    assertThatThrownBy(() -> with(Map.of("leasehold.id", "n9")).config())
+        .hasMessageStartingWith("Invalid leasehold.members: ")
+        .hasMessageContaining("n1@host");
+    assertThatThrownBy(() -> with(Map.of("leasehold.id", "n9")).config(LIST))
         .hasMessageEndingWith("nodeId must be one of the members [n1, n2]: n9");
-    assertThatThrownBy(() -> with(Map.of("leasehold.margin", "2")).config())
-        .hasMessage("The properties leasehold.* are refused: margin must be from 0.01 to 0.9: 2.0");
+    assertThatThrownBy(() -> with(Map.of("leasehold.margin", "2")).config(LIST))
+        .hasMessage("Invalid leasehold.*: margin must be from 0.01 to 0.9: 2.0");
     assertThatThrownBy(() -> with(Map.of("leasehold.locks.ttl", "1ms")).lockSettings())
-        .hasMessageStartingWith(
-            "The properties leasehold.locks.* are refused: ttl must be between");
+        .hasMessageStartingWith("Invalid leasehold.locks.*: ttl must be between");
   }
 
   /** Editors complete and explain them. */
@@ -140,11 +212,12 @@ final class LeaseholdPropertiesTest {
             .filter(name -> !name.equals("locks") && !name.equals("tls"))
             .toList();
     assertThat(names)
-        .hasSize(14)
+        .hasSize(19)
         .allSatisfy(name -> assertThat(metadata).contains("\"leasehold." + name + "\""));
     assertThat(metadata)
         .contains(
             "\"leasehold.enabled\"",
+            "\"leasehold.members\"",
             "\"leasehold.locks.ttl\"",
             "\"leasehold.tls.key\"",
             "Which of the members")

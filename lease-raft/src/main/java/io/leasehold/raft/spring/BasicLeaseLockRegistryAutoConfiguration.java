@@ -1,0 +1,29 @@
+package io.leasehold.raft.spring;
+
+import io.leasehold.LeaseProvider;
+import io.leasehold.spring.BasicLeaseLockRegistry;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/** Configures a lock registry for Spring Integration 6, which has no {@code DistributedLock}. */
+@AutoConfiguration(after = LeaseholdAutoConfiguration.class)
+@ConditionalOnProperty(name = "leasehold.enabled", havingValue = "true", matchIfMissing = true)
+@ConditionalOnClass(LockRegistry.class)
+@ConditionalOnMissingClass("org.springframework.integration.support.locks.DistributedLock")
+@ConditionalOnSingleCandidate(LeaseProvider.class)
+@EnableConfigurationProperties(LeaseholdProperties.class)
+public final class BasicLeaseLockRegistryAutoConfiguration {
+
+  @Bean
+  @ConditionalOnMissingBean(LockRegistry.class)
+  BasicLeaseLockRegistry leaseLockRegistry(LeaseProvider leases, LeaseholdProperties properties) {
+    return new BasicLeaseLockRegistry(leases, properties.lockSettings());
+  }
+}

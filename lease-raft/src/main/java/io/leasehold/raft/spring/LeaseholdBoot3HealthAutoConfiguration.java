@@ -1,0 +1,26 @@
+package io.leasehold.raft.spring;
+
+import io.leasehold.raft.RaftLeases;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
+
+/** Configures the node's health indicator on Spring Boot 3, whose health API Boot 4 moved. */
+@AutoConfiguration(after = LeaseholdAutoConfiguration.class)
+@ConditionalOnClass(HealthIndicator.class)
+@ConditionalOnMissingClass("org.springframework.boot.health.contributor.HealthIndicator")
+@ConditionalOnSingleCandidate(RaftLeases.class)
+@Conditional(OnHealthEnabledCondition.class)
+public final class LeaseholdBoot3HealthAutoConfiguration {
+
+  @Bean
+  @ConditionalOnMissingBean(name = "leaseholdHealthIndicator")
+  HealthIndicator leaseholdHealthIndicator(RaftLeases leases) {
+    return new Boot3HealthIndicator(leases::health);
+  }
+}

@@ -1,0 +1,33 @@
+package io.leasehold.raft.spring;
+
+import io.leasehold.LeaseProvider;
+import io.leasehold.shedlock.LeaseLockProvider;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
+
+/**
+ * Configures a ShedLock provider. Runs last, so that a provider from another auto-configuration is
+ * kept: instances that lock in different stores would not exclude each other.
+ */
+@AutoConfiguration(after = LeaseholdAutoConfiguration.class)
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@ConditionalOnProperty(name = "leasehold.enabled", havingValue = "true", matchIfMissing = true)
+@ConditionalOnClass(LockProvider.class)
+@ConditionalOnSingleCandidate(LeaseProvider.class)
+@EnableConfigurationProperties(LeaseholdProperties.class)
+public final class LeaseholdShedLockAutoConfiguration {
+
+  @Bean
+  @ConditionalOnMissingBean(LockProvider.class)
+  LeaseLockProvider leaseholdLockProvider(LeaseProvider leases, LeaseholdProperties properties) {
+    return new LeaseLockProvider(leases, properties.lockOwner());
+  }
+}
