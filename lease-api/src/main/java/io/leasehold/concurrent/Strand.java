@@ -61,7 +61,7 @@ public final class Strand implements Executor {
   private void run(Runnable task) {
     try {
       task.run();
-    } catch (RuntimeException | Error failure) {
+    } catch (Throwable failure) { // other JVM languages throw checked exceptions, too
       tell(failure);
     }
   }
@@ -69,8 +69,8 @@ public final class Strand implements Executor {
   private void tell(Throwable failure) {
     try {
       failures.accept(failure);
-    } catch (RuntimeException | Error e) {
-      failure.addSuppressed(e); // with no memory left even that may fail
+    } catch (Throwable ignored) {
+      // Reporting this could fail as well, and anything thrown here would block the strand forever.
     }
   }
 }

@@ -7,6 +7,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * Real time: runs tasks on one daemon thread of its own. A task should be short, for the others
@@ -16,23 +18,50 @@ import java.util.concurrent.TimeUnit;
 public final class ExecutorTimer implements Timer, AutoCloseable {
 
   private static final System.Logger LOGGER = System.getLogger(ExecutorTimer.class.getName());
+  private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
 
   private final ScheduledThreadPoolExecutor executor;
+  private final Consumer<Throwable> onError;
 
   /**
    * @param threadName the name of its thread
    */
   public ExecutorTimer(String threadName) {
+    this(threadName, error -> {});
+  }
+
+  /**
+   * @param threadName the name of its thread
+   * @param onError receives a task's {@link Error} and anything that ends the thread, which is then
+   *     replaced. It should not allocate, since the heap may be exhausted
+   */
+  public ExecutorTimer(String threadName, Consumer<Throwable> onError) {
     requireNonNull(threadName, "threadName");
+    this.onError = requireNonNull(onError, "onError");
     executor =
         new ScheduledThreadPoolExecutor(
             1,
             work -> {
               Thread thread = new Thread(work, threadName);
               thread.setDaemon(true);
+              thread.setUncaughtExceptionHandler((ended, failure) -> replaceThread(failure));
               return thread;
             });
     executor.setRemoveOnCancelPolicy(true);
+    LockSupport.parkNanos(0); // links the call now, which takes memory
+  }
+
+  /** The executor tries only once to replace its thread, which fails while the heap is full. */
+  private void replaceThread(Throwable failure) {
+    onError.accept(failure);
+    while (true) {
+      try {
+        executor.prestartCoreThread();
+        return;
+      } catch (Error e) {
+        LockSupport.parkNanos(RETRY_NANOS);
+      }
+    }
   }
 
   @Override
@@ -53,10 +82,13 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
     executor.shutdownNow();
   }
 
-  private static void runLogged(Runnable task) {
+  private void runLogged(Runnable task) {
     try {
       task.run();
     } catch (RuntimeException | Error failure) {
+      if (failure instanceof Error) {
+        onError.accept(failure);
+      }
       LOGGER.log(System.Logger.Level.ERROR, "a timed task failed", failure);
     }
   }

@@ -117,7 +117,12 @@ final class CallbackExecutor implements Executor, AutoCloseable {
   /** For when the last thread had looked for more to do just before there was more. */
   private void retryLater() {
     if (!pool.isShutdown() && retrying.compareAndSet(false, true)) {
-      Timer.Cancellable unused = timer.schedule(RETRY, this::retry);
+      try {
+        Timer.Cancellable unused = timer.schedule(RETRY, this::retry);
+      } catch (Error e) {
+        retrying.set(false);
+        throw e;
+      }
     }
   }
 
@@ -149,7 +154,7 @@ final class CallbackExecutor implements Executor, AutoCloseable {
   static void run(Runnable task) {
     try {
       task.run();
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) {
       LOG.warn("A callback failed", e);
     }
   }

@@ -64,7 +64,12 @@ final class HealthCheck {
         return running;
       }
       if (underWay.compareAndSet(running, mine)) {
-        begin(mine);
+        try {
+          begin(mine);
+        } catch (RuntimeException | Error e) {
+          underWay.set(null); // later checks must not wait for a probe that never started
+          mine.complete(Optional.of("the health check failed: " + e));
+        }
         return mine;
       }
     }

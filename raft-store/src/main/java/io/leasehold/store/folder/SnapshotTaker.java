@@ -52,6 +52,8 @@ public final class SnapshotTaker implements AutoCloseable {
   /** That the table itself is damaged; empty while that is not known. */
   private volatile Optional<String> warning = Optional.empty();
 
+  private volatile Optional<String> lastFailure = Optional.empty();
+
   /**
    * @param table to be copied; may throw while there is none
    * @param files where the copies go
@@ -108,6 +110,11 @@ public final class SnapshotTaker implements AutoCloseable {
     return warning;
   }
 
+  /** Returns why the latest snapshot failed or is overdue; empty again once one succeeds. */
+  public Optional<String> lastFailure() {
+    return lastFailure;
+  }
+
   /**
    * Takes one, or joins in the one under way.
    *
@@ -131,18 +138,32 @@ public final class SnapshotTaker implements AutoCloseable {
       thread = taking;
       schedule.begun();
     }
-    Timer.Cancellable limit =
-        timer.schedule(
-            LIMIT,
-            () -> refuse(taken, "no snapshot was taken within " + DurationText.of(LIMIT), null));
+    Timer.Cancellable limit = timer.schedule(LIMIT, () -> overdue(taken));
     var unused = taken.whenComplete((index, e) -> limit.cancel());
     return taken;
+  }
+
+  private void overdue(CompletableFuture<Long> taken) {
+    String why = "no snapshot was taken within " + DurationText.of(LIMIT);
+    synchronized (lock) {
+      if (underWay == taken) {
+        degrade(why + "; check the disk for stalls or high latency");
+      }
+    }
+    refuse(taken, why, null);
+  }
+
+  private void degrade(String why) {
+    if (lastFailure.isEmpty()) {
+      LOG.warn("node {}: {}", nodeId, why);
+    }
+    lastFailure = Optional.of(why);
   }
 
   private void take(CompletableFuture<Long> taken, long replacements) {
     try {
       long index = takeNow();
-      end();
+      endWithoutFailure();
       if (index > 0) {
         taken.complete(index);
       } else {
@@ -154,6 +175,7 @@ public final class SnapshotTaker implements AutoCloseable {
     } catch (IOException | RuntimeException | Error e) {
       boolean stopping = end();
       if (stopping || files.replacements() != replacements) {
+        lastFailure = Optional.empty();
         LOG.debug("the table that was to be copied is gone", e);
         refuse(taken, "no snapshot can be taken now", e);
       } else {
@@ -169,6 +191,13 @@ public final class SnapshotTaker implements AutoCloseable {
 
   private static void refuse(CompletableFuture<Long> taken, String why, @Nullable Throwable cause) {
     taken.completeExceptionally(new ProposeException(why, true, cause));
+  }
+
+  private void endWithoutFailure() {
+    synchronized (lock) {
+      underWay = null;
+      lastFailure = Optional.empty();
+    }
   }
 
   /** Returns whether this has been closed meanwhile. */
@@ -187,12 +216,25 @@ public final class SnapshotTaker implements AutoCloseable {
       TermIndex at = replaces && warning.isEmpty() ? copySound(current) : copy(current);
       awaitOnDisk(at.getIndex());
       if (files.publish(at)) {
+        requireListed(at);
         schedule.taken();
         LOG.info("snapshot taken at index {}", at.getIndex());
       }
     }
     files.retain(log.sharedIndex()).ifPresent(log::purge);
     return files.latest().map(TermIndex::getIndex).orElse(0L);
+  }
+
+  /** A snapshot that cannot be found again never allows the log to be purged. */
+  private void requireListed(TermIndex at) {
+    if (files.latest().map(TermIndex::getIndex).orElse(0L) < at.getIndex()) {
+      String why =
+          "the snapshot at index "
+              + at.getIndex()
+              + " was written but cannot be found, so the log keeps growing; check that no other program changes the data directory";
+      degrade(why);
+      throw new ProposeException(why, true, null);
+    }
   }
 
   private TermIndex copy(RocksLeaseTable current) throws IOException {

@@ -41,9 +41,13 @@ final class Departure {
 
   /** It cannot go on. */
   void fail(String what, Throwable cause) {
+    abort(folder.explain(what, cause), cause);
+  }
+
+  /** Like {@link #fail}, with a complete explanation. */
+  void abort(String why, Throwable cause) {
     because(
         () -> {
-          String why = folder.explain(what, cause);
           LOG.error("{}", why, cause);
           return why;
         });
@@ -62,9 +66,7 @@ final class Departure {
   /** Its server has stopped, and nobody has said why. */
   void stopped() {
     because(
-        () ->
-            "the Raft server has stopped: see this node's log and the disk of %s, and start it again"
-                .formatted(folder.root()));
+        () -> "the Raft server has stopped: see this node's log for the cause, and start it again");
   }
 
   private void because(Supplier<String> sentence) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -35,8 +36,13 @@ final class LogAppenders {
 
   private final Set<Appender> appenders = ConcurrentHashMap.newKeySet();
   private final UnreadableLog unreadable;
+  private final Consumer<Throwable> fatal;
 
-  LogAppenders(UnreadableLog unreadable) {
+  /**
+   * @param fatal receives failures that restarting an appender does not repair
+   */
+  LogAppenders(UnreadableLog unreadable, Consumer<Throwable> fatal) {
+    this.fatal = fatal;
     this.unreadable = unreadable;
   }
 
@@ -91,7 +97,21 @@ final class LogAppenders {
           unreadable.readFailed(e);
         }
         throw e;
+      } catch (IllegalStateException e) {
+        if (isFromDeadTimer(e)) {
+          fatal.accept(e);
+        }
+        throw e;
+      } catch (Error e) {
+        fatal.accept(e);
+        throw e;
       }
+    }
+
+    /** Ratis' JVM-wide request timers reject all tasks once their thread has died. */
+    private static boolean isFromDeadTimer(IllegalStateException e) {
+      StackTraceElement[] frames = e.getStackTrace();
+      return frames.length > 0 && frames[0].getClassName().equals("java.util.Timer");
     }
 
     void tell() {

@@ -7,6 +7,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,19 +21,24 @@ final class NodeTimer implements Timer, Executor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeTimer.class);
 
   private final ScheduledThreadPoolExecutor thread;
+  private final Consumer<Throwable> fatal;
 
-  NodeTimer(String name) {
+  /**
+   * @param fatal receives a task's {@link Error} and anything that ends the thread
+   */
+  NodeTimer(String name, Consumer<Throwable> fatal) {
+    this.fatal = fatal;
     thread =
         new ScheduledThreadPoolExecutor(
             1,
             task -> {
               Thread created = new Thread(task, name);
               created.setDaemon(true);
+              created.setUncaughtExceptionHandler((ended, e) -> fatal.accept(e));
               return created;
             });
     thread.setRemoveOnCancelPolicy(true);
     thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    thread.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
   }
 
   @Override
@@ -50,9 +56,14 @@ final class NodeTimer implements Timer, Executor, AutoCloseable {
 
   /** Runs a task again and again, with this pause between. */
   void repeat(Duration pause, Runnable task) {
+    // Not a periodic task of the executor, which silently drops one that it fails to requeue.
     var unused =
-        thread.scheduleWithFixedDelay(
-            guarded(task), pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
+        schedule(
+            pause,
+            () -> {
+              runLogged(task);
+              repeat(pause, task);
+            });
   }
 
   @Override
@@ -64,14 +75,22 @@ final class NodeTimer implements Timer, Executor, AutoCloseable {
     }
   }
 
-  private static Runnable guarded(Runnable task) {
+  private Runnable guarded(Runnable task) {
     return () -> {
       try {
-        task.run();
-      } catch (RuntimeException | Error e) {
-        LOG.error("a task of the node has failed", e);
+        runLogged(task);
+      } catch (Throwable e) {
+        fatal.accept(e);
       }
     };
+  }
+
+  private static void runLogged(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException e) {
+      LOG.error("a task of the node has failed", e);
+    }
   }
 
   /** Drops what is to happen later and waits a moment for what is happening. */

@@ -87,6 +87,9 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private final StoreConfig config;
   private final NodeFolder folder;
   private final Clock wallClock;
+  private final Supervisor supervisor;
+  private final EventLoops eventLoops = new EventLoops();
+  private final RatisThreads ratisThreads;
   private final NodeTimer timer;
   private final Roster roster;
   private final LocalServer local;
@@ -127,7 +130,8 @@ public final class Replica implements LeaseStore, AutoCloseable {
     this.config = config;
     this.folder = folder;
     this.wallClock = wallClock;
-    this.timer = new NodeTimer("leasehold-" + config.nodeId());
+    this.supervisor = new Supervisor(config.nodeId(), this::checkThreads, this::stopAborted);
+    this.timer = new NodeTimer("leasehold-" + config.nodeId(), supervisor::abort);
     this.snapshotSchedule =
         new SnapshotSchedule(config.snapshotLogBytes(), SNAPSHOT_INTERVAL, ticker);
     RaftPeerId self = folder.identity().peer();
@@ -145,6 +149,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
         };
     this.roster = new Roster(config, self, folder.identity()::addressOf, connect);
     this.local = new LocalServer(roster::peer);
+    this.ratisThreads = new RatisThreads(local);
     this.awake = new Awake(config.nodeId(), ticker);
     this.membership =
         new Membership(
@@ -191,7 +196,8 @@ public final class Replica implements LeaseStore, AutoCloseable {
     this.appenders =
         new LogAppenders(
             new UnreadableLog(
-                ticker, e -> stateMachine.departure().fail("this member cannot read its log", e)));
+                ticker, e -> stateMachine.departure().fail("this member cannot read its log", e)),
+            supervisor::abort);
     this.server =
         server(
             new CallerGuard(
@@ -219,6 +225,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
             snapshotSchedule,
             snapshots,
             new DiskMeasure(config.nodeId(), folder, ticker),
+            supervisor,
             closed::get);
     this.watchdog = new Watchdog(config, local, roster, awake, ticker, timer);
   }
@@ -311,6 +318,24 @@ public final class Replica implements LeaseStore, AutoCloseable {
     membership.start(server);
     tls.ifPresent(MemberTls::start);
     timer.repeat(TICK, this::tick);
+    supervisor.start();
+  }
+
+  private void checkThreads() {
+    if (!report.isOver()) {
+      eventLoops.check();
+      ratisThreads.check();
+    }
+  }
+
+  /** Stops this replica permanently, without blocking or allocating. */
+  public void abort(Throwable cause) {
+    supervisor.abort(cause);
+  }
+
+  private void stopAborted(String why, Throwable cause) {
+    stateMachine.departure().abort(why, cause);
+    stateMachine.departure().reason().ifPresent(this::stop); // an earlier attempt may have failed
   }
 
   /**
@@ -391,12 +416,17 @@ public final class Replica implements LeaseStore, AutoCloseable {
     if (!stopped.compareAndSet(false, true)) {
       return;
     }
-    LOG.error("node {} leaves its group: {}", config.nodeId(), why);
-    reads.close(why);
-    watchers.stopped(why);
-    Thread stopping = new Thread(this::stopServer, "leasehold-" + config.nodeId() + "-stop");
-    stopping.setDaemon(true);
-    stopping.start();
+    try {
+      LOG.error("node {} leaves its group: {}", config.nodeId(), why);
+      reads.close(why);
+      watchers.stopped(why);
+      Thread stopping = new Thread(this::stopServer, "leasehold-" + config.nodeId() + "-stop");
+      stopping.setDaemon(true);
+      stopping.start();
+    } catch (Error e) {
+      stopped.set(false);
+      supervisor.abort(e); // retries
+    }
   }
 
   private void stopServer() {
@@ -639,6 +669,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
+      supervisor.close();
       handOver();
       new ServerClosing("leasehold-" + config.nodeId() + "-close", this::closeAll).run();
     }

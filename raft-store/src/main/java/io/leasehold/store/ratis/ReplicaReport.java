@@ -28,6 +28,7 @@ final class ReplicaReport {
   private final SnapshotSchedule snapshotSchedule;
   private final SnapshotTaker snapshots;
   private final DiskMeasure diskMeasure;
+  private final Supervisor supervisor;
   private final BooleanSupplier closed;
 
   /**
@@ -44,6 +45,7 @@ final class ReplicaReport {
       SnapshotSchedule snapshotSchedule,
       SnapshotTaker snapshots,
       DiskMeasure diskMeasure,
+      Supervisor supervisor,
       BooleanSupplier closed) {
     this.config = config;
     this.local = local;
@@ -55,6 +57,7 @@ final class ReplicaReport {
     this.snapshotSchedule = snapshotSchedule;
     this.snapshots = snapshots;
     this.diskMeasure = diskMeasure;
+    this.supervisor = supervisor;
     this.closed = closed;
   }
 
@@ -65,16 +68,14 @@ final class ReplicaReport {
 
   /** Whether it takes no part in its group any more. */
   boolean isOver() {
-    return closed.getAsBoolean()
-        || stateMachine.departure().reason().isPresent()
-        || !local.isAlive();
+    return failure().isPresent() || !local.isAlive();
   }
 
   /** Why this replica has stopped for good, or soon will have; empty while it serves. */
   Optional<String> failure() {
     return closed.getAsBoolean()
         ? Optional.of("the node is closed")
-        : stateMachine.departure().reason();
+        : stateMachine.departure().reason().or(supervisor::failure);
   }
 
   /** Why it does not serve yet, or for a moment, and what to do; empty while it serves. */
@@ -112,6 +113,7 @@ final class ReplicaReport {
     return snapshots
         .warning()
         .or(slowDisk::warning)
+        .or(snapshots::lastFailure)
         .or(diskMeasure::warning)
         .or(() -> tls.flatMap(MemberTls::warning))
         .or(() -> Membership.warning(behind));
