@@ -80,7 +80,7 @@ public record NodeHealth(State state, List<String> reasons, StoreStatus status) 
     }
     if (now.leader().isEmpty()) {
       return Optional.of(
-          "no leader is known: %s waits for a majority of its %d members; see that they run and can be reached"
+          "no leader is known: %s waits for a majority of its %s members; see that they run and can be reached"
               .formatted(now.node(), now.members().size()));
     }
     return Optional.empty();

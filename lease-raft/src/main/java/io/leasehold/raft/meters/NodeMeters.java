@@ -57,7 +57,7 @@ public final class NodeMeters implements AutoCloseable {
           Tags.empty(),
           () -> seconds(Duration.ofNanos(ticker.nanos() - begunNanos)));
       return new NodeMeters(shelf, holder, store.watch(counts));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       shelf.close();
       throw e;
     }

@@ -1,5 +1,6 @@
 package io.leasehold.store.meters;
 
+import io.leasehold.Subscription;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Metrics;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.function.Consumer;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
+import org.apache.ratis.server.metrics.LogAppenderMetrics;
 import org.apache.ratis.util.TimeDuration;
 
 /**
@@ -22,12 +24,15 @@ import org.apache.ratis.util.TimeDuration;
  * Safe for many threads.
  *
  * <p>A meter is called {@code ratis.COMPONENT.NAME} and has the tag {@code member}, the node and
- * its group. It is removed when the node closes.
+ * its group. Ratis unregisters meters that it still uses, as when a leader steps down, and never
+ * unregisters others. So a node {@linkplain #retainGlobally retains} its meters until it closes.
+ * Any other Ratis server in the JVM keeps Ratis' behavior.
  */
 public final class MicrometerRegistries extends MetricRegistries {
 
   private final MeterRegistry meters;
   private final Map<MetricRegistryInfo, Shared> registries = new HashMap<>();
+  private final Map<Object, String> retainedPeers = new HashMap<>();
 
   /** Used by Ratis. */
   public MicrometerRegistries() {
@@ -38,10 +43,51 @@ public final class MicrometerRegistries extends MetricRegistries {
     this.meters = meters;
   }
 
+  /**
+   * Keeps a peer's meters registered until the result is closed, and then removes all of them. Has
+   * no effect if Ratis has loaded another metrics implementation.
+   */
+  public static Subscription retainGlobally(String peer) {
+    return global() instanceof MicrometerRegistries ours ? ours.retain(peer) : () -> {};
+  }
+
+  synchronized Subscription retain(String peer) {
+    Object key = new Object();
+    retainedPeers.put(key, peer);
+    return () -> release(key);
+  }
+
+  private synchronized void release(Object key) {
+    String peer = retainedPeers.remove(key);
+    Map.copyOf(registries)
+        .forEach(
+            (info, shared) -> {
+              if (peer != null && belongsTo(info, peer) && !isRetained(info)) {
+                registries.remove(info);
+                shared.registry.close();
+              }
+            });
+  }
+
+  private boolean isRetained(MetricRegistryInfo info) {
+    return retainedPeers.values().stream().anyMatch(peer -> belongsTo(info, peer));
+  }
+
+  private static boolean belongsTo(MetricRegistryInfo info, String peer) {
+    return info.getPrefix().equals(peer) || info.getPrefix().startsWith(peer + "@group-");
+  }
+
+  /** These gauges describe the followers during one term as leader. */
+  private static boolean endsWithLeadership(MetricRegistryInfo info) {
+    return info.getApplicationName().equals(LogAppenderMetrics.RATIS_APPLICATION_NAME_METRICS)
+        && info.getMetricsComponentName().equals(LogAppenderMetrics.RATIS_LOG_APPENDER_METRICS);
+  }
+
   @Override
   public synchronized RatisMetricRegistry create(MetricRegistryInfo info) {
     Shared shared =
-        registries.computeIfAbsent(info, key -> new Shared(new MicrometerRegistry(meters, key)));
+        registries.computeIfAbsent(
+            info, key -> new Shared(new MicrometerRegistry(meters, key, isRetained(key))));
     shared.users++;
     return shared.registry;
   }
@@ -49,17 +95,23 @@ public final class MicrometerRegistries extends MetricRegistries {
   @Override
   public synchronized boolean remove(MetricRegistryInfo info) {
     Shared shared = registries.get(info);
+    if (shared != null && isRetained(info)) {
+      if (endsWithLeadership(info)) {
+        shared.registry.detachGauges();
+      }
+      return false;
+    }
     if (shared == null || --shared.users > 0) {
       return false;
     }
     registries.remove(info);
-    shared.registry.clear();
+    shared.registry.close();
     return true;
   }
 
   @Override
   public synchronized void clear() {
-    registries.values().forEach(shared -> shared.registry.clear());
+    registries.values().forEach(shared -> shared.registry.close());
     registries.clear();
   }
 

@@ -24,8 +24,15 @@ final class MicrometerRegistry implements RatisMetricRegistry {
   private final Map<String, Timekeeper> timers = new ConcurrentHashMap<>();
   private final Map<String, LongCounter> counters = new ConcurrentHashMap<>();
   private final Map<String, Meter> known = new ConcurrentHashMap<>();
+  private final Map<String, Supplier<?>> gaugeSources = new ConcurrentHashMap<>();
+  private final boolean retained;
+  private volatile boolean closed;
 
-  MicrometerRegistry(MeterRegistry meters, MetricRegistryInfo info) {
+  /**
+   * @param retained whether a gauge that Ratis removes stays registered, without a value
+   */
+  MicrometerRegistry(MeterRegistry meters, MetricRegistryInfo info, boolean retained) {
+    this.retained = retained;
     this.meters = meters;
     this.info = info;
     this.tags = Tags.of("member", info.getPrefix());
@@ -38,7 +45,7 @@ final class MicrometerRegistry implements RatisMetricRegistry {
 
   private Timekeeper newTimer(String name) {
     Timer timer = Timer.builder(fullName(name)).tags(tags).register(meters);
-    known.put(name, timer);
+    track(name, timer);
     return () -> {
       long startNanos = System.nanoTime();
       return () -> {
@@ -57,7 +64,7 @@ final class MicrometerRegistry implements RatisMetricRegistry {
 
   private LongCounter newCounter(String name) {
     AtomicLong count = new AtomicLong();
-    known.put(name, gaugeOf(name, count::get));
+    track(name, gaugeOf(name, count::get));
     return new LongCounter() {
       @Override
       public void inc(long n) {
@@ -79,9 +86,22 @@ final class MicrometerRegistry implements RatisMetricRegistry {
   /** A value that is no number, or cannot be told now, shows as none. */
   @Override
   public <T> void gauge(String name, Supplier<Supplier<T>> value) {
-    Supplier<T> told = value.get();
-    known.computeIfAbsent(
-        name, key -> gaugeOf(key, () -> told.get() instanceof Number number ? number : Double.NaN));
+    gaugeSources.put(name, value.get()); // each term as leader brings new sources
+    if (!known.containsKey(name)) {
+      track(name, gaugeOf(name, () -> read(name)));
+    }
+  }
+
+  private Number read(String name) {
+    Supplier<?> source = gaugeSources.get(name);
+    return source != null && source.get() instanceof Number number ? number : Double.NaN;
+  }
+
+  private void track(String name, Meter meter) {
+    known.put(name, meter);
+    if (closed) { // Ratis creates meters lazily, even for responses that arrive after the close
+      unregister(name);
+    }
   }
 
   private Gauge gaugeOf(String name, Supplier<Number> value) {
@@ -94,14 +114,28 @@ final class MicrometerRegistry implements RatisMetricRegistry {
 
   @Override
   public boolean remove(String name) {
+    boolean wasGauge = gaugeSources.remove(name) != null;
+    if (retained) {
+      return wasGauge;
+    }
     timers.remove(name);
     counters.remove(name);
+    return unregister(name);
+  }
+
+  private boolean unregister(String name) {
     Meter meter = known.remove(name);
     return meter != null && meters.remove(meter) != null;
   }
 
-  void clear() {
-    known.keySet().forEach(this::remove);
+  /** Makes all gauges report no value until Ratis provides them again. */
+  void detachGauges() {
+    gaugeSources.clear();
+  }
+
+  void close() {
+    closed = true;
+    known.keySet().forEach(this::unregister);
   }
 
   @Override

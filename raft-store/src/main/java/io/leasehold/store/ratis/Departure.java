@@ -58,15 +58,18 @@ final class Departure {
     because(
         () -> {
           dismissed = true;
-          return "it is not a member of its cluster any more, for it was taken out: stop it; for it to come back, empty its folder %s, start it, and add it on another member"
-              .formatted(folder.root());
+          return "it is not a member of its cluster any more, for it was taken out: stop it; to rejoin, start it with a new data directory and add it on another member";
         });
   }
 
   /** Its server has stopped, and nobody has said why. */
   void stopped() {
     because(
-        () -> "the Raft server has stopped: see this node's log for the cause, and start it again");
+        () ->
+            folder.explain(
+                "the Raft server has stopped",
+                new IllegalStateException(
+                    "see this node's log for the cause, and start it again")));
   }
 
   private void because(Supplier<String> sentence) {

@@ -24,9 +24,10 @@ final class RatisThreads {
   /** A starting server reports that it runs before it has started all of its threads. */
   private static final int MISSES_AT_START_MAX = 120;
 
+  static final String CACHE_EVICTION = "-cacheEviction";
   private static final String LOG_WORKER = "-SegmentedRaftLogWorker";
   private static final List<String> PERMANENT =
-      List.of(LOG_WORKER, "-StateMachineUpdater", "-cacheEviction");
+      List.of(LOG_WORKER, "-StateMachineUpdater", CACHE_EVICTION);
   private static final List<String> OF_ROLES =
       List.of("-FollowerState", "-LeaderElection", "-LeaderStateImpl");
 

@@ -39,6 +39,7 @@ import io.leasehold.store.members.Membership;
 import io.leasehold.store.members.MembershipChange;
 import io.leasehold.store.members.Roster;
 import io.leasehold.store.members.Watchdog;
+import io.leasehold.store.meters.MicrometerRegistries;
 import io.leasehold.store.rocks.TableException;
 import io.leasehold.store.rocks.TableReader;
 import io.leasehold.time.Ticker;
@@ -46,6 +47,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +62,7 @@ import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -114,6 +118,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private final RefusalLog refusals;
   private final Optional<MemberTls> tls;
   private final ReplicaReport report;
+  private final Subscription ratisMeters;
   private final AtomicBoolean closed = new AtomicBoolean();
   private final AtomicBoolean stopped = new AtomicBoolean();
   private final Object closingLock = new Object();
@@ -125,22 +130,30 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private final Object leaderLock = new Object();
   private Optional<String> toldLeader = Optional.empty();
 
-  private Replica(StoreConfig config, NodeFolder folder, Ticker ticker, Clock wallClock)
+  /**
+   * @param opened collects the steps that undo a construction that fails halfway
+   */
+  private Replica(
+      StoreConfig config, NodeFolder folder, Ticker ticker, Clock wallClock, Deque<Runnable> opened)
       throws IOException {
     this.config = config;
     this.folder = folder;
     this.wallClock = wallClock;
     this.supervisor = new Supervisor(config.nodeId(), this::checkThreads, this::stopAborted);
     this.timer = new NodeTimer("leasehold-" + config.nodeId(), supervisor::abort);
+    opened.push(timer::close);
     this.snapshotSchedule =
         new SnapshotSchedule(config.snapshotLogBytes(), SNAPSHOT_INTERVAL, ticker);
     RaftPeerId self = folder.identity().peer();
+    this.ratisMeters = MicrometerRegistries.retainGlobally(self.toString());
+    opened.push(ratisMeters::close);
     this.refusals = new RefusalLog(config.nodeId(), ticker);
     AddressBook addresses = new AddressBook(this::groupMembers);
     this.tls =
         config
             .tls()
             .map(files -> MemberTls.open(config, files, addresses, refusals, ticker, wallClock));
+    tls.ifPresent(own -> opened.push(own::close));
     MemberChannels channels = new MemberChannels(self.toString(), tls.map(MemberTls::forCalling));
     Function<Member, MemberLink> connect =
         member -> {
@@ -148,6 +161,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
           return new MemberLink(member, channels, ticker, timer);
         };
     this.roster = new Roster(config, self, folder.identity()::addressOf, connect);
+    opened.push(roster::close);
     this.local = new LocalServer(roster::peer);
     this.ratisThreads = new RatisThreads(local);
     this.awake = new Awake(config.nodeId(), ticker);
@@ -198,14 +212,6 @@ public final class Replica implements LeaseStore, AutoCloseable {
             new UnreadableLog(
                 ticker, e -> stateMachine.departure().fail("this member cannot read its log", e)),
             supervisor::abort);
-    this.server =
-        server(
-            new CallerGuard(
-                config,
-                self,
-                new KnownGroup(folder.identity(), local, roster, addresses),
-                refusals),
-            ticker);
     Candidacy candidacy = new Candidacy(local, roster);
     this.leaderWatch =
         new LeaderWatch(
@@ -228,6 +234,15 @@ public final class Replica implements LeaseStore, AutoCloseable {
             supervisor,
             closed::get);
     this.watchdog = new Watchdog(config, local, roster, awake, ticker, timer);
+    // Last, because only a server that was started can be closed.
+    this.server =
+        server(
+            new CallerGuard(
+                config,
+                self,
+                new KnownGroup(folder.identity(), local, roster, addresses),
+                refusals),
+            ticker);
   }
 
   private List<Command> look(Function<ExpiryView, List<Command>> question) {
@@ -259,7 +274,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
     if (identity.hasGroup()) {
       builder.setGroup(identity.groupToStart());
     }
-    return builder.build();
+    return ServerStart.asDaemon(config.nodeId(), builder::build);
   }
 
   /** Anybody may ask a server of Ratis to take part in another group, too. */
@@ -280,36 +295,39 @@ public final class Replica implements LeaseStore, AutoCloseable {
    * @throws StoreStartException with a sentence that says what to do
    */
   public static Replica start(StoreConfig config, Ticker ticker, Clock wallClock) {
-    Embedding.tame();
-    Exposure.of(config)
-        .ifPresent(
-            why -> {
-              throw new StoreStartException(why, null);
-            });
-    NodeFolder folder = NodeFolder.open(config);
-    Replica replica = null;
+    Deque<Runnable> opened = new ArrayDeque<>();
     try {
+      StartChecks.run(config);
+      Embedding.tame();
+      Exposure.of(config)
+          .ifPresent(
+              why -> {
+                throw new StoreStartException(why, null);
+              });
+      NodeFolder folder = NodeFolder.open(config);
+      opened.push(folder::close);
       StartFailures.requireRoom(config);
       StartFailures.requireFreePort(config);
-      replica = new Replica(config, folder, ticker, wallClock);
-      replica.start();
-      return replica;
-    } catch (IOException | RuntimeException e) {
-      try {
-        if (replica == null) {
-          folder.close();
-        } else {
-          replica.close();
+      Replica replica = new Replica(config, folder, ticker, wallClock, opened);
+      opened.clear();
+      opened.push(replica::close);
+      return ServerStart.asDaemon(config.nodeId(), replica::start);
+    } catch (IOException | RuntimeException | Error e) {
+      for (Runnable close : opened) {
+        try {
+          close.run();
+        } catch (RuntimeException | Error alsoFailed) {
+          if (alsoFailed != e) {
+            e.addSuppressed(alsoFailed);
+          }
         }
-      } catch (RuntimeException alsoFailed) {
-        e.addSuppressed(alsoFailed);
       }
       throw StartFailures.explain(config, e);
     }
   }
 
-  private void start() throws IOException {
-    startServer();
+  private Replica start() throws IOException {
+    ServerStart.start(server);
     LOG.info(
         "node {} of cluster {} started on {}",
         config.nodeId(),
@@ -319,6 +337,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
     tls.ifPresent(MemberTls::start);
     timer.repeat(TICK, this::tick);
     supervisor.start();
+    return this;
   }
 
   private void checkThreads() {
@@ -336,23 +355,6 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private void stopAborted(String why, Throwable cause) {
     stateMachine.departure().abort(why, cause);
     stateMachine.departure().reason().ifPresent(this::stop); // an earlier attempt may have failed
-  }
-
-  /**
-   * What of Ratis' server has never been started it never closes, either, and gRPC's threads, which
-   * the process shares, would stay for ever.
-   */
-  private void startServer() throws IOException {
-    try {
-      server.start();
-    } catch (IOException | RuntimeException e) {
-      try {
-        server.getServerRpc().start();
-      } catch (IOException | RuntimeException alsoFailed) {
-        e.addSuppressed(alsoFailed);
-      }
-      throw e;
-    }
   }
 
   private void tick() {
@@ -431,6 +433,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   private void stopServer() {
     new ServerClosing("leasehold-" + config.nodeId() + "-stop", this::closeServer).run();
+    supervisor.close();
     roster.close();
   }
 
@@ -549,6 +552,14 @@ public final class Replica implements LeaseStore, AutoCloseable {
         expiry.lead(view);
       }
       tellLeader(Optional.of(config.nodeId()));
+      timer.execute(this::commitTokenFloor);
+    }
+
+    /** Only restored members know the token floor, so it must be in the log before others join. */
+    private void commitTokenFloor() {
+      if (folder.identity().origin().tokenFloor() > stateMachine.appliedState().lastToken()) {
+        var unused = proposer.proposeHere(Batch.ofStore(List.of())); // The next leader retries.
+      }
     }
 
     @Override
@@ -638,17 +649,27 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   @Override
   public CompletionStage<Long> backup(Path file) {
+    return backup(file, false);
+  }
+
+  /** Writes a backup, including the unapplied log unless a majority has confirmed the table. */
+  public CompletionStage<Long> backup(Path file, boolean confirmed) {
     return serving(
         () ->
             CompletableFuture.supplyAsync(
-                () -> backupNow(file),
+                () -> backupNow(file, confirmed),
                 backup -> new Thread(backup, "leasehold-" + config.nodeId() + "-backup").start()));
   }
 
-  private long backupNow(Path file) {
+  private long backupNow(Path file, boolean confirmed) {
     try {
-      return new BackupFile(file)
-          .write(config.cluster(), stateMachine.table(), folder.unfinishedBackup(), wallClock);
+      BackupFile.Source source =
+          new BackupFile.Source(
+              config.cluster(),
+              folder.identity().origin().tokenFloor(),
+              stateMachine.table(),
+              confirmed ? Optional.empty() : Optional.of(local.division().getRaftLog()));
+      return new BackupFile(file).write(source, folder.unfinishedBackup(), wallClock);
     } catch (IOException | TableException | IllegalStateException e) {
       throw new ProposeException(
           "no backup was written to %s: %s".formatted(file, e.getMessage()), true, e);
@@ -670,8 +691,12 @@ public final class Replica implements LeaseStore, AutoCloseable {
   public void close() {
     if (closed.compareAndSet(false, true)) {
       supervisor.close();
-      handOver();
-      new ServerClosing("leasehold-" + config.nodeId() + "-close", this::closeAll).run();
+      try {
+        handOver();
+      } finally {
+        new ServerClosing("leasehold-" + config.nodeId() + "-close", this::closeAll).run();
+        ratisMeters.close();
+      }
     }
   }
 
@@ -706,10 +731,14 @@ public final class Replica implements LeaseStore, AutoCloseable {
         if (local.isBound()) {
           folder.keepTerm(local.term());
         }
-      } catch (IOException | RuntimeException e) {
+      } catch (IOException | RuntimeException | Error e) {
         LOG.warn("the Raft server of node {} has not closed cleanly", config.nodeId(), e);
       }
       local.endStrays();
+      if (!local.isBound() && folder.identity().hasGroup()) {
+        ServerStart.releaseRemains(
+            RaftGroupMemberId.valueOf(server.getId(), folder.identity().groupId()));
+      }
       snapshots.close();
     }
   }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The usual cause is an exhausted heap, when nothing can be logged or closed. So {@link #abort}
  * only stores the cause, and a dedicated thread stops the replica once memory is available again.
  * That thread uses no executor or {@code java.util.concurrent} lock, since those allocate to wait.
+ * It inherits the daemon status of the thread that starts the node, and so keeps the JVM running.
  */
 final class Supervisor implements AutoCloseable {
 
@@ -35,7 +36,6 @@ final class Supervisor implements AutoCloseable {
     this.check = check;
     this.stop = stop;
     thread = new Thread(this::run, "leasehold-" + nodeId + "-supervisor");
-    thread.setDaemon(true);
   }
 
   void start() {

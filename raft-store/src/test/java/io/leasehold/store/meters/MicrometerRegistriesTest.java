@@ -91,6 +91,36 @@ class MicrometerRegistriesTest {
     assertThat(registry.remove("never was")).isFalse();
   }
 
+  @Test
+  void retainedGaugeHasNoValueBetweenTwoTermsAsLeader() {
+    var unused = registries.retain("n1");
+    MetricRegistryInfo info = info("n1@group-A", "log_appender");
+    registries.create(info).gauge("next", () -> () -> 1);
+
+    registries.remove(info);
+    assertThat(meters.get("ratis.log_appender.next").gauge().value()).isNaN();
+
+    registries.create(info).gauge("next", () -> () -> 2);
+    assertThat(meters.get("ratis.log_appender.next").gauge().value()).isEqualTo(2);
+  }
+
+  @Test
+  void releaseRemovesOnlyThatPeersMetersIncludingLateOnes() {
+    var retained = registries.retain("n1");
+    RatisMetricRegistry registry = registries.create(info("n1@group-A", "server"));
+    registry.counter("early").inc();
+    registries.create(info("n1", "messages")).counter("calls").inc();
+    registries.create(info("n10@group-A", "server")).counter("other").inc();
+
+    retained.close();
+    registry.counter("late").inc();
+    registry.timer("later").time().stop();
+
+    assertThat(meters.getMeters())
+        .extracting(meter -> meter.getId().getName())
+        .containsExactly("ratis.server.other");
+  }
+
   private static MetricRegistryInfo info(String member, String component) {
     return new MetricRegistryInfo(member, "ratis", component, "for the test");
   }
