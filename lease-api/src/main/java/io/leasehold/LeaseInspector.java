@@ -1,5 +1,8 @@
 package io.leasehold;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -14,8 +17,53 @@ import java.util.function.Consumer;
  */
 public interface LeaseInspector {
 
-  /** Every lease that is held or queued for, in the order of their names. */
+  /** The largest page that {@link #list(String, int)} returns. */
+  int PAGE_SIZE_MAX = 10_000;
+
+  /** The order of lease names across pages: by their UTF-8 bytes. */
+  Comparator<String> NAME_ORDER =
+      Comparator.comparing(name -> name.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
+
+  /**
+   * Every lease that is held or queued for, in the order of their names. The whole list is built in
+   * memory; use {@link #list(String, int)} for a large store.
+   */
   CompletionStage<List<LeaseStatus>> list();
+
+  /**
+   * Returns one page of leases in {@link #NAME_ORDER}. Each page is a separate linearizable read. A
+   * lease that is held throughout a listing appears exactly once.
+   *
+   * @param after the last name of the previous page, or the empty string for the first page
+   * @param limit the page size, from 1 to {@link #PAGE_SIZE_MAX}; a shorter page is the last
+   */
+  default CompletionStage<List<LeaseStatus>> list(String after, int limit) {
+    checkPage(after, limit);
+    return list()
+        .thenApply(
+            all ->
+                all.stream()
+                    .filter(lease -> NAME_ORDER.compare(lease.name(), after) > 0)
+                    .sorted(Comparator.comparing(LeaseStatus::name, NAME_ORDER))
+                    .limit(limit)
+                    .toList());
+  }
+
+  /**
+   * Validates the arguments of {@link #list(String, int)}, for implementations that override it.
+   *
+   * @throws InvalidLeaseArgumentException if one is invalid
+   */
+  static void checkPage(String after, int limit) {
+    if (after == null) {
+      throw new InvalidLeaseArgumentException(
+          "after", "must not be null; pass an empty string for the first page");
+    }
+    if (limit < 1 || limit > PAGE_SIZE_MAX) {
+      throw new InvalidLeaseArgumentException(
+          "limit", "must be from 1 to " + PAGE_SIZE_MAX + ", but is " + limit);
+    }
+  }
 
   /** One lease; empty when it is free. */
   CompletionStage<Optional<LeaseStatus>> find(String name);

@@ -1,9 +1,14 @@
 package io.leasehold.store;
 
+import io.leasehold.LeaseInspector;
 import io.leasehold.Subscription;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Claim;
+import io.leasehold.store.core.ClaimPage;
 import io.leasehold.store.core.Event;
+import io.leasehold.store.core.HeldLease;
+import io.leasehold.store.core.SessionId;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -114,13 +119,28 @@ public interface LeaseStore {
   CompletionStage<TableDigest> digestAt(long index);
 
   /**
-   * Writes all that this replica holds into a file, from which {@link StoreNode#restore} makes a
-   * new cluster.
+   * Writes this replica's table and the rest of its log, committed or not, to a file, from which
+   * {@link StoreNode#restore} makes a new cluster.
    *
    * @param file which must not be there yet; it is, whole and on disk, when this completes
    * @return completes with the index of the last entry in it; fails with {@link ProposeException}
    */
   CompletionStage<Long> backup(Path file);
+
+  /**
+   * Like {@link #backup}, for a caller that has just committed a batch and seen this replica apply
+   * it. Omits unapplied log entries and records that a majority confirmed the backup.
+   */
+  default CompletionStage<Long> backupConfirmed(Path file) {
+    return backup(file);
+  }
+
+  /**
+   * Stops this replica permanently because a failure has left the node in an unknown state; {@link
+   * #status} then reports it. Neither blocks nor allocates, so it works while the heap is
+   * exhausted. The default does nothing.
+   */
+  default void abort(Throwable cause) {}
 
   /** Is told what a replica applies. */
   interface Watcher {
@@ -157,6 +177,33 @@ public interface LeaseStore {
 
     /** Returns one lease; none when it is free. */
     Moment find(String name);
+
+    /**
+     * Returns one page of leases in {@link LeaseInspector#NAME_ORDER}.
+     *
+     * @param after the last name of the previous page; empty for the first page
+     * @param limit the page size, at least 1; a shorter page is the last
+     */
+    default Moment page(String after, int limit) {
+      Moment all = all();
+      return new Moment(
+          all.index(),
+          all.leases().stream()
+              .filter(each -> LeaseInspector.NAME_ORDER.compare(each.lease().name(), after) > 0)
+              .limit(limit)
+              .toList());
+    }
+
+    /**
+     * Returns one page of a session's claims.
+     *
+     * @param after the cursor of the previous page; empty for the first page
+     * @param limit the page size, at least 1
+     */
+    default ClaimPage claims(SessionId session, Optional<Claim> after, int limit) {
+      List<HeldLease> leases = all().leases().stream().map(LeaseReading::lease).toList();
+      return ClaimPage.select(leases, session, after, limit);
+    }
   }
 
   /**

@@ -80,7 +80,7 @@ public final class BatchCodec {
     Fields.requireKnown(proto);
     if (proto.getCommandsCount() > limits.commandsPerBatch()) {
       throw new MalformedFieldException(
-          "it has %d commands, more than %d"
+          "it has %s commands, more than %s"
               .formatted(proto.getCommandsCount(), limits.commandsPerBatch()));
     }
     List<Command> commands = new ArrayList<>(proto.getCommandsCount());

@@ -3,6 +3,7 @@ package io.leasehold.store.codec;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.LeaseLimits;
+import io.leasehold.store.codec.proto.AbandonSessionProto;
 import io.leasehold.store.codec.proto.AcquireProto;
 import io.leasehold.store.codec.proto.CloseSessionProto;
 import io.leasehold.store.codec.proto.CommandProto;
@@ -29,7 +30,7 @@ final class CommandFields {
    */
   static int format(Command command) {
     requireNonNull(command, "command");
-    return 1; // so far there are those of the first version only
+    return command instanceof Command.AbandonSession ? 2 : 1;
   }
 
   static CommandProto toProto(Command command) {
@@ -66,6 +67,8 @@ final class CommandFields {
           OpenSessionProto.newBuilder().setNode(open.node()).setTtlNanos(open.ttlNanos()));
     } else if (command instanceof Command.CloseSession) {
       proto.setCloseSession(CloseSessionProto.getDefaultInstance());
+    } else if (command instanceof Command.AbandonSession) {
+      proto.setAbandonSession(AbandonSessionProto.getDefaultInstance());
     } else {
       throw new IllegalStateException("no bytes are defined for " + command);
     }
@@ -90,6 +93,10 @@ final class CommandFields {
       case CLOSE_SESSION -> {
         Fields.requireKnown(proto.getCloseSession());
         yield new Command.CloseSession();
+      }
+      case ABANDON_SESSION -> {
+        Fields.requireKnown(proto.getAbandonSession());
+        yield new Command.AbandonSession();
       }
       case ACQUIRE -> acquire(proto.getAcquire());
       case CONFIRM -> confirm(proto.getConfirm());

@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
 public final class EntryCodec {
 
   /** The newest format that this version reads and, where a command needs it, writes. */
-  public static final int FORMAT = 1;
+  public static final int FORMAT = 2;
 
   private final BatchCodec batches;
 
@@ -69,7 +69,7 @@ public final class EntryCodec {
       Fields.require(proto.hasFormat(), "format");
       if (Integer.compareUnsigned(proto.getFormat(), FORMAT) > 0) {
         throw new UnreadableEntryException(
-            ("log entry %d was written by a newer version (format %s, this node reads %d):"
+            ("log entry %s was written by a newer version (format %s, this node reads %s):"
                     + " upgrade this node")
                 .formatted(index, Integer.toUnsignedString(proto.getFormat()), FORMAT),
             null);
@@ -80,7 +80,7 @@ public final class EntryCodec {
         | MalformedBatchException
         | IllegalArgumentException e) {
       throw new UnreadableEntryException(
-          "log entry %d is corrupt: %s".formatted(index, e.getMessage()), e);
+          "log entry %s is corrupt: %s".formatted(index, e.getMessage()), e);
     }
   }
 

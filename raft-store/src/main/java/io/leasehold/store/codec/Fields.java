@@ -41,13 +41,13 @@ final class Fields {
         || (text.length() * 3 > bytesMax
             && text.getBytes(StandardCharsets.UTF_8).length > bytesMax)) {
       throw new MalformedFieldException(
-          "%s has more than %d bytes of UTF-8".formatted(field, bytesMax));
+          "%s has more than %s bytes of UTF-8".formatted(field, bytesMax));
     }
   }
 
   static void requireChars(String field, String text, int charsMax) {
     if (text.length() > charsMax) {
-      throw new MalformedFieldException("%s has more than %d chars".formatted(field, charsMax));
+      throw new MalformedFieldException("%s has more than %s chars".formatted(field, charsMax));
     }
   }
 

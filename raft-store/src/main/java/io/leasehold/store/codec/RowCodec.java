@@ -131,8 +131,11 @@ public final class RowCodec {
   }
 
   public byte[] encode(Session session) {
-    return SessionRowProto.newBuilder()
-        .setNode(session.node())
+    SessionRowProto.Builder row = SessionRowProto.newBuilder();
+    if (session.isClosed()) {
+      row.setClosed(true);
+    }
+    return row.setNode(session.node())
         .setTtlNanos(session.ttlNanos())
         .setOrdinal(session.ordinal())
         .setRenewedNanos(session.renewedNanos())

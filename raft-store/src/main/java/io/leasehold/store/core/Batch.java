@@ -52,6 +52,10 @@ public record Batch(Optional<Origin> origin, List<Command> commands) {
     }
   }
 
+  boolean abandonsSession() {
+    return commands.size() == 1 && commands.get(0) instanceof Command.AbandonSession;
+  }
+
   boolean opensSession() {
     return commands.size() == 1 && commands.get(0) instanceof Command.OpenSession;
   }

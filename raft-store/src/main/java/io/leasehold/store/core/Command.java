@@ -20,8 +20,14 @@ public sealed interface Command {
     }
   }
 
-  /** Ends the batch's session and frees everything it holds. */
+  /** Ends the batch's session and frees all its leases in one entry. For small sessions only. */
   record CloseSession() implements Command {}
+
+  /**
+   * Closes the batch's session in constant time. All its claims become due, and the leader ends
+   * them in later entries. Must be the only command of its batch. Requires entry format 2.
+   */
+  record AbandonSession() implements Command {}
 
   /**
    * Asks for a lease.
@@ -63,7 +69,7 @@ public sealed interface Command {
     }
   }
 
-  /** Asks for all that the batch's session holds and waits for. */
+  /** Lists all claims of the batch's session in one reply. For small sessions only. */
   record Reconcile() implements Command {}
 
   /**

@@ -12,7 +12,8 @@ public final class Expiry {
   private Expiry() {}
 
   /**
-   * Returns commands for a batch of the store's own; none when nothing is due.
+   * Returns commands for a batch of the store's own; none when nothing is due. Sessions share the
+   * limit, so that a large one does not delay the expiry of the others.
    *
    * @param view the table at a moment
    * @param leaseTimeNanos the leader's reading of lease time, at least the table's
@@ -25,27 +26,28 @@ public final class Expiry {
         due.add(expire(revoked.claim()));
       }
     }
-    for (Session session : view.sessions()) {
-      if (due.size() >= limit) {
-        break;
-      }
-      addDue(due, session, view, leaseTimeNanos, limit);
+    List<Session> sessions =
+        view.sessions().stream()
+            .filter(session -> !dueOf(session, view, leaseTimeNanos, 1).isEmpty())
+            .limit(Math.max(0, limit - due.size()))
+            .toList();
+    int sessionsLeft = sessions.size();
+    for (Session session : sessions) {
+      int share = 1 + (limit - due.size() - 1) / sessionsLeft--;
+      due.addAll(dueOf(session, view, leaseTimeNanos, share));
     }
     return due;
   }
 
-  private static void addDue(
-      List<Command> due, Session session, ExpiryView view, long leaseTimeNanos, int limit) {
-    long silentNanos = leaseTimeNanos - session.renewedNanos();
-    for (Claim claim : view.claimsUpTo(session.id(), silentNanos, limit - due.size())) {
-      due.add(expire(claim));
-    }
-    // Refused while it has claims; its own proposal comes once they have ended.
-    if (due.size() < limit
-        && !session.outlives(session.ttlNanos(), leaseTimeNanos)
+  private static List<Command> dueOf(
+      Session session, ExpiryView view, long leaseTimeNanos, int limit) {
+    // A session ends only after its last claim.
+    if (!session.outlives(session.ttlNanos(), leaseTimeNanos)
         && view.claimsUpTo(session.id(), Long.MAX_VALUE, 1).isEmpty()) {
-      due.add(new Command.ExpireSession(session.id()));
+      return List.of(new Command.ExpireSession(session.id()));
     }
+    long silentNanos = leaseTimeNanos - session.renewedNanos();
+    return view.claimsUpTo(session.id(), silentNanos, limit).stream().map(Expiry::expire).toList();
   }
 
   private static Command expire(Claim claim) {

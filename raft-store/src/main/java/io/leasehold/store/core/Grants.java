@@ -137,6 +137,11 @@ final class Grants {
     return draft.leaseTimeNanos() >= lease.expiryNanos(renewedNanos(lease));
   }
 
+  /** Whether the holder has given the lease up by closing its session. */
+  boolean isAbandoned(HeldLease lease) {
+    return sessionOfClaim(lease.holder().session()).isClosed();
+  }
+
   private long renewedNanos(HeldLease lease) {
     return sessionOfClaim(lease.holder().session()).renewedNanos();
   }

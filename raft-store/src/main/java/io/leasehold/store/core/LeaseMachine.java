@@ -50,8 +50,13 @@ public final class LeaseMachine {
           : withoutEffect(draft, BatchReply.Status.SESSION_UNKNOWN, entry);
     }
     Session session = known.get();
+    if (session.isClosed()) {
+      return withoutEffect(draft, BatchReply.Status.SESSION_UNKNOWN, entry);
+    }
     if (origin.sequence() > session.sequence()) {
-      return applyNext(draft, batch, session, origin.sequence(), entry);
+      return batch.abandonsSession()
+          ? abandon(draft, session, entry)
+          : applyNext(draft, batch, session, origin.sequence(), entry);
     }
     BatchReply last = draft.lastReply(session.id()).orElseThrow();
     if (last.replies().equals(OPENED)) {
@@ -90,6 +95,15 @@ public final class LeaseMachine {
             replies,
             after.map(Session::heldDigest).orElse(0L));
     return draft.outcome(reply, after.map(Session::id));
+  }
+
+  private static Outcome abandon(Draft draft, Session session, Entry entry) {
+    draft.put(session.closed());
+    draft.putNews(session.id(), List.of());
+    List<Reply> closed = List.of(new Reply.SessionClosed());
+    return draft.outcome(
+        new BatchReply(BatchReply.Status.APPLIED, entry.index(), List.of(), false, closed, 0),
+        Optional.empty());
   }
 
   private Outcome applyStores(Draft draft, Batch batch, Entry entry) {
@@ -153,6 +167,8 @@ public final class LeaseMachine {
       return rules.revoke(revoke);
     } else if (command instanceof Command.CloseSession) {
       return rules.closeSession(session.id());
+    } else if (command instanceof Command.AbandonSession) {
+      return new Reply.Refused("AbandonSession must be the only command of its batch");
     } else if (command instanceof Command.OpenSession) {
       return new Reply.Refused("the session is open already");
     } else if (command instanceof Command.Expire || command instanceof Command.ExpireSession) {

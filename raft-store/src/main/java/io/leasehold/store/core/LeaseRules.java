@@ -114,6 +114,8 @@ final class LeaseRules {
         // grant needs a new token (CORRECTNESS.md, P6).
         grants.end(lease, released(lease), false);
       }
+    } else if (grants.isAbandoned(lease)) {
+      grants.end(lease, released(lease), false);
     } else if (grants.isDue(lease)) {
       boolean isWaitedFor = lease.queue().stream().anyMatch(grants::isLiving);
       grants.end(lease, isWaitedFor ? expired(lease) : takenOver(lease, asker), false);
@@ -191,22 +193,7 @@ final class LeaseRules {
   }
 
   Reply reconcile(SessionId session) {
-    List<Reply.Hold> holds = new ArrayList<>();
-    List<Long> waiting = new ArrayList<>();
-    for (Claim claim : draft.claims(session)) {
-      HeldLease lease = draft.lease(claim.name()).orElseThrow();
-      if (!lease.claim().equals(claim)) {
-        waiting.add(claim.acquisitionId());
-      } else if (!lease.isRevoked()) {
-        holds.add(asHold(lease));
-      }
-    }
-    return new Reply.Held(holds, waiting);
-  }
-
-  private static Reply.Hold asHold(HeldLease lease) {
-    return new Reply.Hold(
-        lease.name(), lease.holder().owner(), lease.token(), lease.acquisitionId());
+    return ClaimPage.resolve(draft.claims(session), draft::lease);
   }
 
   Reply revoke(Command.Revoke command) {
@@ -237,6 +224,10 @@ final class LeaseRules {
     }
     HeldLease lease = found.get();
     if (lease.isOf(command.session()) && lease.acquisitionId() == command.acquisitionId()) {
+      if (grants.isAbandoned(lease)) {
+        grants.end(lease, released(lease), false);
+        return;
+      }
       if (grants.isDue(lease)) {
         grants.end(lease, expired(lease), false);
       }

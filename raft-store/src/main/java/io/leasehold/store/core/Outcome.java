@@ -21,7 +21,13 @@ public record Outcome(BatchReply reply, List<Change> changes, List<Event> events
 
   /** Whether it has happened to a session that is not told by the reply. */
   public boolean concernsOthers() {
-    return changes.stream()
-        .anyMatch(change -> change instanceof Change.PutNews put && !put.news().isEmpty());
+    return changes.stream().anyMatch(Outcome::leavesEventsPending);
+  }
+
+  private static boolean leavesEventsPending(Change change) {
+    if (change instanceof Change.PutSession put) {
+      return put.session().newsLost();
+    }
+    return change instanceof Change.PutNews put && !put.news().isEmpty();
   }
 }

@@ -7,7 +7,7 @@ package io.leasehold.store.core;
  * @param node the node's name, for people
  * @param ttlNanos how long it outlives its last renewal when it holds nothing
  * @param ordinal its place in the order in which sessions were opened
- * @param renewedNanos lease time of its last renewal
+ * @param renewedNanos lease time of its last renewal; negative once it is closed
  * @param sequence the last batch of it that was applied; the log index of its opening before that
  * @param heldDigest digest of the tokens it holds, see {@link #digestWith}
  * @param newsLost whether more news was pending than is kept
@@ -22,14 +22,29 @@ public record Session(
     long heldDigest,
     boolean newsLost) {
 
+  /**
+   * Whether its node has sent {@link Command.AbandonSession}. A closed session is never renewed.
+   */
+  public boolean isClosed() {
+    return renewedNanos < 0;
+  }
+
+  /**
+   * Backdates the last renewal so that every TTL has elapsed at any lease time, and stops
+   * collecting events.
+   */
+  Session closed() {
+    return renewed(-LeaseRules.TTL_NANOS_MAX, sequence).withNewsLost(true);
+  }
+
   Session renewed(long leaseTimeNanos, long newSequence) {
     return new Session(
         id, node, ttlNanos, ordinal, leaseTimeNanos, newSequence, heldDigest, newsLost);
   }
 
-  /** The same, renewed at a lease time by nothing that it has sent. */
+  /** The same, renewed at a lease time without a batch. A closed session stays closed. */
   public Session renewedAt(long leaseTimeNanos) {
-    return renewed(leaseTimeNanos, sequence);
+    return isClosed() ? this : renewed(leaseTimeNanos, sequence);
   }
 
   Session withDigest(long newDigest) {

@@ -53,6 +53,7 @@ public final class Membership implements AutoCloseable {
   private final Map<String, Integer> formats = new ConcurrentHashMap<>();
   private String toldMembers = "";
   private volatile long askedNanos;
+  private volatile boolean wasLeader;
   private volatile boolean closed;
 
   /** What it needs of this node's server. */
@@ -240,10 +241,27 @@ public final class Membership implements AutoCloseable {
    * group: a listener that has been taken out is not told, nor is anybody who was away.
    */
   public void tick() {
+    boolean isLeader = local.leader().filter(config.nodeId()::equals).isPresent();
+    if (isLeader && !wasLeader) {
+      askFormats();
+    }
+    wasLeader = isLeader;
     if (ticker.nanos() - askedNanos < ASK_PAUSE.toNanos()) {
       return;
     }
     var unused = ask();
+  }
+
+  /** A new leader needs the formats before the next regular round, which also reports failures. */
+  private void askFormats() {
+    roster
+        .links()
+        .forEach(
+            (member, link) -> {
+              var unused =
+                  link.introduce(ANSWER_LIMIT)
+                      .thenAccept(answer -> formats.put(member, answer.entryFormat()));
+            });
   }
 
   /**

@@ -152,6 +152,19 @@ final class ExpiryIndex {
     return next == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(next);
   }
 
+  /**
+   * Whether a session that may have claims has not renewed under this leader, or has missed a
+   * renewal. A running node renews at least three times per session TTL.
+   */
+  boolean hasSilentHolder(long termStartNanos, long leaseTimeNanos) {
+    return rows.values().stream()
+        .filter(row -> row.ttlNanosMin != NO_CLAIM)
+        .anyMatch(
+            row ->
+                row.renewedNanos <= termStartNanos
+                    || leaseTimeNanos - row.renewedNanos > row.sessionTtlNanos / 2);
+  }
+
   /** Brings the head of the queue to where its renewals have moved it. */
   private void settle() {
     while (!queue.isEmpty() && queue.element().queuedNanos < queue.element().dueNanos()) {

@@ -1,6 +1,8 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.store.core.Event;
+import io.leasehold.time.Ticker;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells whose leases have expired: a line for each node and log entry, however many they were. One
- * thread says where to begin, and one applies.
+ * Logs expired leases: one line per holder node and entry, up to a limit per interval, and then one
+ * line with the count of the rest. Confined to the apply thread, except for {@link #beginAfter}.
  */
 final class ExpiryLog {
 
@@ -18,14 +20,26 @@ final class ExpiryLog {
 
   private static final long NOT_BEGUN = Long.MAX_VALUE;
 
+  private static final int LINES_MAX = 10;
+  private static final Duration INTERVAL = Duration.ofMinutes(1);
+
   private final String node;
+  private final Ticker ticker;
+  private long intervalStartNanos;
+  private int lines;
+  private long suppressed;
   private volatile long lastOldIndex = NOT_BEGUN;
 
   /**
    * @param node this node
    */
   ExpiryLog(String node) {
+    this(node, System::nanoTime);
+  }
+
+  ExpiryLog(String node, Ticker ticker) {
     this.node = node;
+    this.ticker = ticker;
   }
 
   /**
@@ -41,6 +55,7 @@ final class ExpiryLog {
 
   /** What has happened by one entry. */
   void applied(long index, List<Event> events) {
+    endIntervalIfDue();
     if (index <= lastOldIndex || events.isEmpty() || !LOG.isInfoEnabled()) {
       return;
     }
@@ -50,7 +65,29 @@ final class ExpiryLog {
         byHolder.computeIfAbsent(expired.holder().node(), unused -> new Expiries(expired)).count++;
       }
     }
-    byHolder.forEach((holder, expiries) -> LOG.info("node {}: {}", node, expiries.text(holder)));
+    byHolder.forEach(this::log);
+  }
+
+  private void log(String holder, Expiries expiries) {
+    if (lines == 0) {
+      intervalStartNanos = ticker.nanos();
+    }
+    if (lines < LINES_MAX) {
+      lines++;
+      LOG.info("node {}: {}", node, expiries.text(holder));
+    } else {
+      suppressed += expiries.count;
+    }
+  }
+
+  private void endIntervalIfDue() {
+    if (lines > 0 && ticker.nanos() - intervalStartNanos >= INTERVAL.toNanos()) {
+      if (suppressed > 0) {
+        LOG.info("node {}: {} more leases expired", node, suppressed);
+      }
+      lines = 0;
+      suppressed = 0;
+    }
   }
 
   private static final class Expiries {

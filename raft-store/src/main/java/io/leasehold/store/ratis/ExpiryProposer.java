@@ -36,6 +36,17 @@ final class ExpiryProposer {
   /** How soon it tries again what has failed, or what the index could not settle. */
   private static final Duration PAUSE = Duration.ofMillis(20);
 
+  /**
+   * A batch of at least this size is followed by a pause as long as the batch took. A mass expiry
+   * then uses about half of the apply thread, and followers keep up.
+   */
+  private static final int PACED_COMMANDS_MIN = 100;
+
+  private static final Duration PACING_MAX = Duration.ofMillis(100);
+
+  /** The most lease time that stays unrecorded while a holder is silent. */
+  private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
+
   private static final Logger LOG = LoggerFactory.getLogger(ExpiryProposer.class);
 
   private final LeaderClock clock;
@@ -62,6 +73,14 @@ final class ExpiryProposer {
 
   @GuardedBy("lock")
   private long wakeAtNanos;
+
+  /** The lease time at which this node became the leader. */
+  @GuardedBy("lock")
+  private long termStartNanos;
+
+  /** The lease time of the last applied entry. */
+  @GuardedBy("lock")
+  private long recordedNanos;
 
   /**
    * @param clock lease time
@@ -98,6 +117,8 @@ final class ExpiryProposer {
       view.revoked().forEach(revoked -> index.putRevoked(revoked.claim(), revoked.expiryNanos()));
       reign++;
       leading = true;
+      termStartNanos = view.state().leaseTimeNanos();
+      recordedNanos = termStartNanos;
       underWay = false;
       schedule();
     }
@@ -119,9 +140,38 @@ final class ExpiryProposer {
     synchronized (lock) {
       if (leading) {
         index.apply(changes);
+        for (Change change : changes) {
+          if (change instanceof Change.PutState put) {
+            recordedNanos = put.state().leaseTimeNanos();
+          }
+        }
         schedule();
       }
     }
+  }
+
+  /**
+   * Advances the leader's clock, and records lease time with an empty entry if a holder is silent
+   * and the log is idle. The next leader resumes from the last entry, so unrecorded time would
+   * extend a dead holder's leases. Called several times a second.
+   */
+  void tick() {
+    OptionalLong now;
+    long ofReign;
+    synchronized (lock) {
+      now = clock.tick();
+      if (!leading
+          || underWay
+          || now.isEmpty()
+          || now.getAsLong() - recordedNanos < CHECKPOINT_INTERVAL.toNanos()
+          || !index.hasSilentHolder(termStartNanos, now.getAsLong())) {
+        return;
+      }
+      cancelWake();
+      underWay = true;
+      ofReign = reign;
+    }
+    send(List.of(), now.getAsLong(), ofReign);
   }
 
   /** Sees to it that it wakes not later than anything can be due. */
@@ -178,7 +228,7 @@ final class ExpiryProposer {
       LOG.debug("the table is closed or being replaced; whoever leads then looks again", e);
       due = List.of();
     }
-    proposeDue(due, ofReign);
+    proposeDue(due, now, ofReign);
   }
 
   private List<Command> due(ExpiryView view, List<ExpiryIndex.Suspect> suspects, long now) {
@@ -204,7 +254,7 @@ final class ExpiryProposer {
     }
   }
 
-  private void proposeDue(List<Command> due, long ofReign) {
+  private void proposeDue(List<Command> due, long now, long ofReign) {
     synchronized (lock) {
       if (reign != ofReign || !leading) {
         return;
@@ -215,23 +265,30 @@ final class ExpiryProposer {
       }
       underWay = true;
     }
+    send(due, now, ofReign);
+  }
+
+  private void send(List<Command> due, long startNanos, long ofReign) {
     var unused =
         propose
             .apply(Batch.ofStore(due))
-            .whenComplete((reply, failure) -> proposed(failure, ofReign));
+            .whenComplete((reply, failure) -> proposed(failure, due.size(), startNanos, ofReign));
   }
 
-  private void proposed(@Nullable Throwable failure, long ofReign) {
+  private void proposed(@Nullable Throwable failure, int commands, long startNanos, long ofReign) {
     synchronized (lock) {
       if (reign != ofReign || !leading) {
         return;
       }
       underWay = false;
-      if (failure == null) {
-        scheduleSoon();
-      } else {
+      if (failure != null) {
         LOG.debug("an expiry was not committed and is proposed again", failure);
         wakeAt(Long.MIN_VALUE, PAUSE);
+      } else if (commands >= PACED_COMMANDS_MIN) {
+        long tookNanos = clock.tick().orElse(startNanos) - startNanos;
+        wakeAt(Long.MIN_VALUE, Duration.ofNanos(Math.min(tookNanos, PACING_MAX.toNanos())));
+      } else {
+        scheduleSoon();
       }
     }
   }

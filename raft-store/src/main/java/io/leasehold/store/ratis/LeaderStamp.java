@@ -73,7 +73,7 @@ final class LeaderStamp {
   private Batch batch(Message proposal, ByteString bytes) {
     if (bytes.size() > BatchCodec.BYTES_MAX) {
       throw new RefusedBatchException(
-          "a batch of %d bytes is over the limit of %d"
+          "a batch of %s bytes is over the limit of %s"
               .formatted(bytes.size(), BatchCodec.BYTES_MAX));
     }
     if (proposal instanceof ProposedMessage proposed) {
@@ -90,7 +90,7 @@ final class LeaderStamp {
     int format = batches.format(batch);
     if (format > sharedFormat.getAsInt()) {
       throw new RefusedBatchException(
-          "not every member understands it (it needs format %d, and one reads %d): upgrade all nodes, or wait until they have been asked"
+          "not every member understands it (it needs format %s, and one reads %s): upgrade all nodes, or wait until they have been asked"
               .formatted(format, sharedFormat.getAsInt()));
     }
     return format;

@@ -236,6 +236,11 @@ final class LeaseStateMachine extends BaseStateMachine {
             });
   }
 
+  @Override
+  public DataApi data() {
+    return folder.logEvents();
+  }
+
   // On the leader
 
   @Override

@@ -12,6 +12,8 @@ import io.leasehold.store.members.MemberLink;
 import io.leasehold.store.members.Roster;
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +40,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  */
 final class Proposer {
 
+  private static final int TRACKED_BATCHES_MAX = 1_024;
+
   private final String node;
   private final Supplier<RaftGroupId> group;
   private final RaftClientAsynchronousProtocol server;
@@ -49,12 +53,10 @@ final class Proposer {
   private final AtomicLong callIds = new AtomicLong();
   private final Object lock = new Object();
 
-  /** Which attempts there have been at the batch under way; a node has one at a time. */
+  /** The members already tried, for the most recently sent batches. */
   @GuardedBy("lock")
-  private Optional<Batch.Origin> attempted = Optional.empty();
-
-  @GuardedBy("lock")
-  private final Set<String> tried = new HashSet<>();
+  private final Map<Optional<Batch.Origin>, Set<String>> triedByBatch =
+      new LinkedHashMap<>(16, 0.75f, true);
 
   /** What a member has said of who leads, while this node's own server does not know. */
   @GuardedBy("lock")
@@ -126,7 +128,7 @@ final class Proposer {
   void leaderChanged(Optional<String> leader) {
     synchronized (lock) {
       suggestedLeader = Optional.empty();
-      tried.clear();
+      triedByBatch.clear();
     }
     leader.ifPresent(
         id ->
@@ -144,8 +146,11 @@ final class Proposer {
 
   @GuardedBy("lock")
   private Target choose(Batch batch, int attempt) {
-    if (attempt == 0 || !batch.origin().equals(attempted)) {
-      attempted = batch.origin();
+    Set<String> tried = triedByBatch.computeIfAbsent(batch.origin(), origin -> new HashSet<>());
+    if (triedByBatch.size() > TRACKED_BATCHES_MAX) {
+      triedByBatch.remove(triedByBatch.keySet().iterator().next());
+    }
+    if (attempt == 0) {
       tried.clear();
     }
     Optional<String> known = knownLeader.get();

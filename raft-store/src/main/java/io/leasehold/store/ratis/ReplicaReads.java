@@ -6,11 +6,15 @@ import io.leasehold.store.LeaseStore.Reading;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TableDigest;
+import io.leasehold.store.core.Claim;
+import io.leasehold.store.core.ClaimPage;
+import io.leasehold.store.core.SessionId;
 import io.leasehold.store.rocks.TableException;
 import io.leasehold.store.rocks.TableReader;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -78,7 +82,7 @@ final class ReplicaReads {
     waiting.forget(index, reached);
     reached.completeExceptionally(
         new ProposeException(
-            "this replica has not caught up to index %d within %s"
+            "this replica has not caught up to index %s within %s"
                 .formatted(index, DurationText.of(config.readTimeout())),
             true,
             null));
@@ -103,6 +107,21 @@ final class ReplicaReads {
     @Override
     public Moment find(String name) {
       return read(view -> view.find(name).stream().toList());
+    }
+
+    @Override
+    public Moment page(String after, int limit) {
+      return read(view -> view.leases(after, limit));
+    }
+
+    @Override
+    public ClaimPage claims(SessionId session, Optional<Claim> after, int limit) {
+      return reading(
+          () -> {
+            try (TableReader view = table.get()) {
+              return view.claims(session, after, limit);
+            }
+          });
     }
 
     private Moment read(Function<TableReader, List<LeaseReading>> question) {

@@ -127,6 +127,11 @@ final class KeyLayout {
     return Arrays.copyOf(next, last + 1);
   }
 
+  /** Returns the least key that is greater than this one. */
+  static byte[] successor(byte[] key) {
+    return Arrays.copyOf(key, key.length + 1);
+  }
+
   /** Names a row in a message for people. */
   static String describe(byte[] key) {
     return switch ((char) key[0]) {

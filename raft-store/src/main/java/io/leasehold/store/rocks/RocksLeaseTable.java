@@ -64,6 +64,9 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   @GuardedBy("lock")
   private final Unwritten unwritten = new Unwritten();
 
+  @GuardedBy("lock")
+  private final ClaimFloors floors = new ClaimFloors();
+
   /** While an entry or a batch is being taken, and for ever if that has failed. */
   @GuardedBy("lock")
   private boolean broken;
@@ -124,16 +127,18 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
 
   private static void requireKnownFormat(Database database, Optional<Integer> format) {
     if (format.isEmpty()) {
-      throw new TableException("the table in " + database.folder() + " does not say its format");
+      throw TableException.corrupt(
+          "the table in " + database.folder() + " does not say its format", null);
     } else if (format.get() > FORMAT) {
       throw new TableException(
-          ("the table in %s was written by a newer version (format %d, this node reads %d):"
+          ("the table in %s was written by a newer version (format %s, this node reads %s):"
                   + " upgrade this node")
               .formatted(database.folder(), format.get(), FORMAT));
     } else if (format.get() < 1) {
-      throw new TableException(
-          "the table in %s is corrupt: there is no format %d"
-              .formatted(database.folder(), format.get()));
+      throw TableException.corrupt(
+          "the table in %s is corrupt: there is no format %s"
+              .formatted(database.folder(), format.get()),
+          null);
     }
   }
 
@@ -188,7 +193,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   public List<Claim> claims(SessionId id) {
     synchronized (lock) {
       writeOut();
-      return rows.claims(id);
+      return rows.claims(id, floors.of(id), Long.MAX_VALUE, Integer.MAX_VALUE);
     }
   }
 
@@ -202,7 +207,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   public void write(List<Change> changes, long term, long index) {
     if (index <= applied.index()) {
       throw new IllegalStateException(
-          "entry %d comes after entry %d".formatted(index, applied.index()));
+          "entry %s comes after entry %s".formatted(index, applied.index()));
     }
     RowCodec.Applied after = new RowCodec.Applied(term, index);
     database.requireOpen();
@@ -210,8 +215,13 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
       requireIntact();
       broken = true;
       unwritten.add(changes, recent::isKnownFree);
+      List<SessionId> shrinking = floors.record(changes);
       applied = after;
       broken = false;
+      for (SessionId session : shrinking) {
+        writeOut();
+        floors.raise(session, rows);
+      }
       if (unwritten.weight() >= UNWRITTEN_MAX) {
         writeOut();
       }
@@ -272,7 +282,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   private void requireIntact() {
     if (broken) {
       throw new TableException(
-          "the table in %s has failed after entry %d: start this node again"
+          "the table in %s has failed after entry %s: start this node again"
               .formatted(database.folder(), applied.index()));
     }
   }
@@ -356,7 +366,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   public TableReader reader() {
     synchronized (lock) {
       writeOut();
-      return new TableReader(database);
+      return new TableReader(database, floors.copy());
     }
   }
 

@@ -69,16 +69,14 @@ final class Rows {
     return row(KeyLayout.lastReply(id), value -> REPLIES.decode(ByteBuffer.wrap(value)));
   }
 
-  List<Claim> claims(SessionId id) {
-    return claimsUpTo(id, Long.MAX_VALUE, Integer.MAX_VALUE);
-  }
-
-  List<Claim> claimsUpTo(SessionId id, long ttlNanos, int limit) {
+  /** Returns a session's claims with at most this TTL, in key order, starting at a key. */
+  List<Claim> claims(SessionId id, byte[] from, long ttlNanos, int limit) {
     List<Claim> claims = new ArrayList<>();
     if (limit > 0) {
       database.scan(
           view,
           KeyLayout.claims(id),
+          from,
           (key, value) -> {
             Claim claim = KeyLayout.claim(key);
             boolean within = claim.ttlNanos() <= ttlNanos;
@@ -91,11 +89,18 @@ final class Rows {
     return claims;
   }
 
-  /** Shows every lease in the order of their names' bytes, until the visitor has enough. */
   void leases(Predicate<HeldLease> visitor) {
+    leases("", visitor);
+  }
+
+  /**
+   * Shows the leases after a name in the order of their names' bytes, until the visitor has enough.
+   */
+  void leases(String after, Predicate<HeldLease> visitor) {
     database.scan(
         view,
         KeyLayout.LEASES,
+        KeyLayout.successor(KeyLayout.lease(after)),
         (key, value) ->
             visitor.test(decoded(key, value, v -> ROWS.lease(KeyLayout.leaseName(key), v))));
   }
@@ -143,7 +148,7 @@ final class Rows {
     try {
       return decoding.apply(value);
     } catch (MalformedRowException | MalformedReplyException | IllegalArgumentException e) {
-      throw new TableException(
+      throw TableException.corrupt(
           "the table in %s is corrupt: %s: %s"
               .formatted(database.folder(), KeyLayout.describe(key), e.getMessage()),
           e);

@@ -4,6 +4,7 @@ import io.leasehold.store.LeaseReading;
 import io.leasehold.store.TableDigest;
 import io.leasehold.store.codec.RowCodec;
 import io.leasehold.store.core.Claim;
+import io.leasehold.store.core.ClaimPage;
 import io.leasehold.store.core.ExpiryView;
 import io.leasehold.store.core.HeldLease;
 import io.leasehold.store.core.Session;
@@ -18,7 +19,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The table as one entry has left it, while further ones are applied. Reads then and there, on the
@@ -31,10 +31,12 @@ public final class TableReader implements ExpiryView, AutoCloseable {
   private final Database database;
   private final Database.View view;
   private final Rows rows;
+  private final ClaimFloors floors;
   private final RowCodec.Applied applied;
   private final StoreState state;
 
-  TableReader(Database database) {
+  TableReader(Database database, ClaimFloors floors) {
+    this.floors = floors;
     this.database = database;
     this.view = database.viewOfNow();
     this.rows = new Rows(database, view);
@@ -64,34 +66,43 @@ public final class TableReader implements ExpiryView, AutoCloseable {
 
   /** Returns every lease that is held, in the order of their names (as bytes of UTF-8). */
   public List<LeaseReading> leases() {
-    Map<SessionId, Long> renewals = new HashMap<>();
-    for (Session session : rows.sessions()) {
-      renewals.put(session.id(), session.renewedNanos());
-    }
-    List<LeaseReading> readings = new ArrayList<>(state.leases());
-    rows.leases(lease -> readings.add(reading(lease, renewals.get(lease.holder().session()))));
+    return leases("", Integer.MAX_VALUE);
+  }
+
+  /** Returns the leases whose names follow {@code after}, up to a positive limit. */
+  public List<LeaseReading> leases(String after, int limit) {
+    Map<SessionId, Optional<Session>> sessions = new HashMap<>();
+    List<LeaseReading> readings = new ArrayList<>();
+    rows.leases(
+        after,
+        lease -> {
+          readings.add(
+              reading(lease, sessions.computeIfAbsent(lease.holder().session(), rows::session)));
+          return readings.size() < limit;
+        });
     return readings;
+  }
+
+  /** Returns the claims of a session that follow a cursor, up to a positive limit. */
+  public ClaimPage claims(SessionId session, Optional<Claim> after, int limit) {
+    byte[] from =
+        after.map(claim -> KeyLayout.successor(KeyLayout.claim(claim))).orElse(floors.of(session));
+    return ClaimPage.of(rows.claims(session, from, Long.MAX_VALUE, limit), limit, rows::lease);
   }
 
   /** Returns one lease; empty when it is free. */
   public Optional<LeaseReading> find(String name) {
-    return rows.lease(name)
-        .map(
-            lease ->
-                reading(
-                    lease,
-                    rows.session(lease.holder().session())
-                        .map(Session::renewedNanos)
-                        .orElse(null)));
+    return rows.lease(name).map(lease -> reading(lease, rows.session(lease.holder().session())));
   }
 
-  private LeaseReading reading(HeldLease lease, @Nullable Long renewed) {
-    if (renewed == null) {
-      throw new TableException(
+  private LeaseReading reading(HeldLease lease, Optional<Session> session) {
+    if (session.isEmpty()) {
+      throw TableException.corrupt(
           "the table in %s is corrupt: lease \"%s\" is of session %s, which is not there"
-              .formatted(database.folder(), lease.name(), lease.holder().session()));
+              .formatted(database.folder(), lease.name(), lease.holder().session()),
+          null);
     }
-    long remainingNanos = lease.expiryNanos(renewed) - state.leaseTimeNanos();
+    long remainingNanos = lease.expiryNanos(session.get().renewedNanos()) - state.leaseTimeNanos();
     return new LeaseReading(lease, Math.max(0, remainingNanos));
   }
 
@@ -127,7 +138,7 @@ public final class TableReader implements ExpiryView, AutoCloseable {
 
   @Override
   public List<Claim> claimsUpTo(SessionId session, long ttlNanos, int limit) {
-    return rows.claimsUpTo(session, ttlNanos, limit);
+    return rows.claims(session, floors.of(session), ttlNanos, limit);
   }
 
   @Override

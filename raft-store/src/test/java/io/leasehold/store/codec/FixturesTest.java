@@ -2,6 +2,7 @@ package io.leasehold.store.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.HeldLease;
@@ -9,6 +10,7 @@ import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.Session;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +18,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What format 1 looks like. */
+/** The bytes of each format. */
 final class FixturesTest {
 
   private final BatchCodec batches = new BatchCodec(Limits.DEFAULT);
@@ -36,13 +38,36 @@ final class FixturesTest {
 
   @Test
   void entriesAreReadAndWritten() {
+    checkEntries("entries-1.txt", Samples.entries());
+  }
+
+  @Test
+  void formatTwoIsReadAndWritten() {
+    Batch abandon = Batch.of(Samples.A, 300, List.of(new Command.AbandonSession()));
+    checkEntries(
+        "entries-2.txt", Map.of("abandon-session", new StampedBatch(new Stamp(5, 12, 0), abandon)));
+    Fixtures.<Session>check(
+        getClass(),
+        "sessions-2.txt",
+        Map.of("closed", new Session(Samples.A, "n1", 30, 1, -86_400_000_000_000L, 300, 7, true)),
+        rows::encode,
+        bytes -> rows.session(Samples.A, bytes));
+  }
+
+  @Test
+  void releasedCommandsStayInFormatOne() {
+    assertThat(Samples.batches().values()).extracting(batches::format).containsOnly(1);
+  }
+
+  private void checkEntries(String file, Map<String, StampedBatch> samples) {
     Fixtures.check(
         getClass(),
-        "entries-1.txt",
-        Samples.entries(),
+        file,
+        samples,
         entry -> {
           byte[] batch = batches.encode(entry.batch());
-          byte[] header = entries.header(entry.stamp(), EntryCodec.FORMAT, batch.length);
+          byte[] header =
+              entries.header(entry.stamp(), batches.format(entry.batch()), batch.length);
           return ByteBuffer.allocate(header.length + batch.length).put(header).put(batch).array();
         },
         bytes -> entries.decode(1, ByteBuffer.wrap(bytes)));
@@ -105,7 +130,9 @@ final class FixturesTest {
 
   @Test
   void everyKindHasASample() {
-    assertCovers(Command.class, Samples.commands().values());
+    List<Command> commands = new ArrayList<>(Samples.commands().values());
+    commands.add(new Command.AbandonSession());
+    assertCovers(Command.class, commands);
     assertCovers(Event.class, Samples.events().values());
     assertCovers(Reply.class, Samples.commandReplies().values());
   }

@@ -298,13 +298,13 @@ final class MalformedBytesTest {
     return Stream.of(
         argumentSet(
             "newer",
-            entry().setFormat(2),
-            "log entry 17 was written by a newer version (format 2, this node reads 1):"
+            entry().setFormat(3),
+            "log entry 17 was written by a newer version (format 3, this node reads 2):"
                 + " upgrade this node"),
         argumentSet(
             "much newer",
             entry().setFormat(-1),
-            "log entry 17 was written by a newer version (format 4294967295, this node reads 1):"
+            "log entry 17 was written by a newer version (format 4294967295, this node reads 2):"
                 + " upgrade this node"),
         argumentSet("never", entry().setFormat(0), "log entry 17 is corrupt: there is no format 0"),
         argumentSet(

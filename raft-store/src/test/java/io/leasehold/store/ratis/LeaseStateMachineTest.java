@@ -264,7 +264,7 @@ final class LeaseStateMachineTest {
 
     assertThat(machine.departure().reason().orElseThrow())
         .contains("entry 1")
-        .contains("written by a newer version (format 99, this node reads 1): upgrade this node");
+        .contains("written by a newer version (format 99, this node reads 2): upgrade this node");
   }
 
   @Test
@@ -284,7 +284,7 @@ final class LeaseStateMachineTest {
 
     assertThat(told.news)
         .containsExactly(
-            "failed: this member cannot write its log (No space left on device): the disk of %s is full, make room on it and start this node again"
+            "failed: this member cannot write its log (No space left on device): fix this I/O error in %s and start this node again"
                 .formatted(root.resolve("n1")));
   }
 
@@ -809,7 +809,8 @@ final class LeaseStateMachineTest {
     assertThat(told.news).hasSize(2);
     assertThat(told.news.get(1))
         .startsWith("failed: this member cannot take a snapshot")
-        .contains("see to the disk of %s and start this node again".formatted(root.resolve("n1")));
+        .contains(
+            "fix this I/O error in %s and start this node again".formatted(root.resolve("n1")));
   }
 
   @Test

@@ -1,0 +1,71 @@
+package io.leasehold.store.rocks;
+
+import io.leasehold.store.core.Change;
+import io.leasehold.store.core.Claim;
+import io.leasehold.store.core.SessionId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tracks the first remaining claim of each session that is being emptied, so that scans start
+ * there.
+ *
+ * <p>RocksDB keeps a tombstone for each deleted key until compaction, and a seek steps over them
+ * one by one. Claims expire in key order, so each expiry batch would otherwise step over all
+ * earlier ones, and the entry that removes the session over all of them.
+ *
+ * <p>This is a cache: a session has no claim below its floor, so scan results do not depend on it.
+ * Not thread-safe.
+ */
+final class ClaimFloors {
+
+  /** A floor is raised after this many removals without a new claim in between. */
+  static final int REMOVALS_PER_STEP = 2_048;
+
+  private final Map<SessionId, byte[]> floors = new HashMap<>();
+  private final Map<SessionId, Integer> removals = new HashMap<>();
+
+  /** Records the changes of an entry, and returns the sessions whose floors should be raised. */
+  List<SessionId> record(List<Change> changes) {
+    List<SessionId> due = new ArrayList<>(0);
+    for (Change change : changes) {
+      if (change instanceof Change.PutClaim put) {
+        forget(put.claim().session());
+      } else if (change instanceof Change.RemoveSession remove) {
+        forget(remove.id());
+        due.remove(remove.id());
+      } else if (change instanceof Change.RemoveClaim remove
+          && removals.merge(remove.claim().session(), 1, Integer::sum) == REMOVALS_PER_STEP) {
+        due.add(remove.claim().session());
+      }
+    }
+    return due;
+  }
+
+  private void forget(SessionId session) {
+    floors.remove(session);
+    removals.remove(session);
+  }
+
+  /** Moves a floor to the session's first claim. The rows must include all recorded changes. */
+  void raise(SessionId session, Rows rows) {
+    List<Claim> first = rows.claims(session, of(session), Long.MAX_VALUE, 1);
+    Claim floor = first.isEmpty() ? new Claim(session, Long.MAX_VALUE, "", 0) : first.get(0);
+    floors.put(session, KeyLayout.claim(floor));
+    removals.remove(session);
+  }
+
+  /** Returns the key at which a scan of the session's claims starts. */
+  byte[] of(SessionId session) {
+    return floors.getOrDefault(session, KeyLayout.claims(session));
+  }
+
+  /** Returns the current floors, for a snapshot of the table that is taken at the same time. */
+  ClaimFloors copy() {
+    ClaimFloors copy = new ClaimFloors();
+    copy.floors.putAll(floors);
+    return copy;
+  }
+}
