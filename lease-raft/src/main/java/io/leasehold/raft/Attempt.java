@@ -352,7 +352,7 @@ final class Attempt {
   void providerClosed() {
     switch (state) {
       case QUEUED -> requireNonNull(place).providerClosed();
-      case ASKING -> fail(failures.stopped(LeaseNode.CLOSED, !withdrawQuestion()));
+      case ASKING -> fail(failures.stopped(LeaseNode.CLOSED, !withdraw()));
       case CONFIRMING, PAUSING -> fail(failures.stopped(LeaseNode.CLOSED, false));
       case ENDED -> {}
     }

@@ -14,8 +14,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One owner of one lease on this node: what all handles with that name and owner are views of. It
@@ -24,8 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Claimant {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Claimant.class);
-
   private final LeaseNode node;
   private final String name;
   private final String owner;
@@ -33,6 +29,7 @@ final class Claimant {
   private final Deque<Runnable> afterAttempt = new ArrayDeque<>();
 
   private volatile @Nullable Hold hold;
+  private volatile boolean expiresOnClose;
   private @Nullable Attempt attempt;
   private CompletableFuture<Void> lastRelease = CompletableFuture.completedFuture(null);
 
@@ -67,6 +64,15 @@ final class Claimant {
         node.claimants().keep(this); // another handler came between
       }
     };
+  }
+
+  /** Leaves the lease to expire when the provider closes. Safe on any thread. */
+  void expireOnClose() {
+    expiresOnClose = true;
+  }
+
+  boolean expiresOnClose() {
+    return expiresOnClose;
   }
 
   /** Returns the current hold, which may have ended. Safe on any thread. */
@@ -277,7 +283,7 @@ final class Claimant {
     }
     forget(lost);
     LeaseLost loss = new LeaseLost(name, owner, lost.token(), reason, message);
-    LOG.warn("Lost lease '{}' of '{}': {} ({})", name, owner, reason, message);
+    node.lossLog().lost(loss);
     node.meters().lost(name, reason);
     losses.tell(loss);
   }
@@ -314,7 +320,7 @@ final class Claimant {
             owner,
             ended.token(),
             LeaseLost.Reason.CLOSED,
-            "The provider was closed and the store did not confirm the release; the lease ends with its ttl"));
+            "The provider was closed without a confirmed release; the lease ends with its ttl"));
   }
 
   private void forget(Hold ended) {

@@ -12,6 +12,7 @@ import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +40,6 @@ final class Courier {
 
   private static final int FAILURES_REFUSED = Integer.MAX_VALUE / 2;
 
-  private final LeaseStore store;
   private final Ticker ticker;
   private final Timer timer;
   private final Strand strand;
@@ -53,14 +53,12 @@ final class Courier {
   private int attempts;
 
   Courier(
-      LeaseStore store,
       Ticker ticker,
       Timer timer,
       Strand strand,
       RenewalPace pace,
       Sender sender,
       HolderMeters meters) {
-    this.store = store;
     this.ticker = ticker;
     this.timer = timer;
     this.strand = strand;
@@ -69,8 +67,11 @@ final class Courier {
     this.meters = meters;
   }
 
-  /** Whose batches they are. Called on the strand, when nothing is in flight any more. */
+  /** Whose batches they are. Called on the strand. */
   interface Sender {
+
+    /** Sends one copy of a batch; see {@link LeaseStore#propose}. */
+    CompletionStage<BatchReply> propose(Batch batch, int attempt);
 
     /** Some copy has been answered. */
     void landed(Flight flown, BatchReply reply);
@@ -167,7 +168,7 @@ final class Courier {
     int attempt = attempts++;
     attemptAfter(pace.attemptNanos(flying.attempts++), flying);
     try {
-      store
+      sender
           .propose(flying.batch, attempt)
           .whenComplete((reply, error) -> strand.execute(() -> ended(flying, reply, error)));
     } catch (RuntimeException e) {

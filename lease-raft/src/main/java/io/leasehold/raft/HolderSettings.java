@@ -12,17 +12,36 @@ import java.time.Duration;
  * @param sessionTtl how long the store remembers a session that holds nothing and is silent
  * @param closeTimeout how long a shutdown waits for the store
  * @param callsMax how many commands may wait to be sent before acquires are refused
+ * @param batchSize the most commands in a batch, and the most rows in a page read from the replica
  */
 record HolderSettings(
     double margin,
     Duration requestTimeout,
     Duration sessionTtl,
     Duration closeTimeout,
-    int callsMax) {
+    int callsMax,
+    int batchSize) {
+
+  /** Large enough to amortize a log entry, small enough not to delay other sessions. */
+  static final int BATCH_SIZE = 500;
+
+  HolderSettings(
+      double margin,
+      Duration requestTimeout,
+      Duration sessionTtl,
+      Duration closeTimeout,
+      int callsMax) {
+    this(margin, requestTimeout, sessionTtl, closeTimeout, callsMax, BATCH_SIZE);
+  }
 
   HolderSettings {
     requireNonNull(requestTimeout, "requestTimeout");
     requireNonNull(sessionTtl, "sessionTtl");
     requireNonNull(closeTimeout, "closeTimeout");
+  }
+
+  /** The most claims of a session that is listed or closed by a single command. */
+  int smallSessionMax() {
+    return 2 * batchSize;
   }
 }

@@ -126,6 +126,12 @@ final class Holds {
     wakeUpInTime();
   }
 
+  /** Schedules the next deadline check again, in case an error has dropped it. */
+  void reschedule() {
+    stop();
+    woken();
+  }
+
   void stop() {
     if (wakeUp != null) {
       wakeUp.cancel();

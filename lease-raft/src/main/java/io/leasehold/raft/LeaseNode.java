@@ -15,6 +15,7 @@ import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,13 +49,10 @@ final class LeaseNode {
   private final Timer timer;
   private final Executor callbacks;
   private final HolderSettings settings;
-  private final Strand strand =
-      new Strand(
-          failure ->
-              // What it left undone ends by a deadline.
-              LOG.error("A task of the lease node failed; please report this", failure));
+  private final Strand strand = new Strand(this::taskFailed);
   private final RenewalPace pace;
   private final Holds holds;
+  private final LossLog lossLog;
   private final LeaseStore store;
   private final HolderMeters meters;
   private final StoreClient client;
@@ -83,21 +81,20 @@ final class LeaseNode {
     this.meters = meters;
     this.pace = new RenewalPace(settings.sessionTtl().dividedBy(3).toNanos());
     this.holds = new Holds(ticker, timer, strand, this::deadlinePassed, meters);
+    this.lossLog = new LossLog(ticker, this::after);
     SessionNews news = new SessionNews(this, settings.sessionTtl());
     this.client =
         new StoreClient(
-            store,
-            ticker,
-            timer,
-            strand,
-            newSessionIds,
-            settings.sessionTtl(),
-            pace,
-            holds,
-            news,
-            meters);
+            store, ticker, timer, strand, newSessionIds, settings, pace, holds, news, meters);
     this.events = store.watch(news);
     strand.execute(client::start);
+  }
+
+  private void taskFailed(Throwable failure) {
+    if (failure instanceof Error) {
+      store.abort(failure); // first, because logging needs memory
+    }
+    LOG.error("A task of the lease node failed", failure);
   }
 
   // --- for any thread
@@ -188,6 +185,18 @@ final class LeaseNode {
 
   Holds holds() {
     return holds;
+  }
+
+  LossLog lossLog() {
+    return lossLog;
+  }
+
+  int pageSize() {
+    return settings.batchSize();
+  }
+
+  int queuedAcquires() {
+    return waiting;
   }
 
   StoreClient client() {
@@ -332,48 +341,88 @@ final class LeaseNode {
   }
 
   /**
-   * Ends this node's part: no acquire begins any more, all holds end, and one command releases them
-   * together. Any thread.
+   * Ends this node's part: no acquire begins any more, all holds end, and the session is closed.
+   * Any thread.
    *
    * @return completes with whether the store has confirmed it, within the close timeout
    */
   CompletableFuture<Boolean> close() {
+    return close(true);
+  }
+
+  /**
+   * @param workStopped false if guarded work may still run; all leases are then left to expire
+   */
+  CompletableFuture<Boolean> close(boolean workStopped) {
     CompletableFuture<Boolean> closed = new CompletableFuture<>();
     if (closing.compareAndSet(false, true)) {
-      run(() -> close(closed));
+      run(() -> close(workStopped, closed));
     } else {
       closed.complete(true);
     }
     return closed;
   }
 
-  private void close(CompletableFuture<Boolean> closed) {
+  private void close(boolean workStopped, CompletableFuture<Boolean> closed) {
     holds.endOverdue(); // what was lost before is not given back in order
     claimants.forEach(Claimant::providerClosed);
     List<Hold> ended = new ArrayList<>();
+    List<Hold> toRelease = new ArrayList<>();
+    boolean keepSession = false;
     for (Hold hold : holds.all()) {
-      if (hold.claimant().endForClose(hold)) {
+      if (!hold.claimant().endForClose(hold)) {
+        toRelease.add(hold); // its release has not reached the strand yet
+      } else if (workStopped && !hold.claimant().expiresOnClose()) {
+        toRelease.add(hold);
         ended.add(hold);
+      } else {
+        keepSession = true;
+        releasing.add(hold.token()); // so that reconciliation does not release it
+        hold.claimant().lostByClose(hold);
       }
     }
-    Timer.Cancellable timeout = after(settings.closeTimeout(), () -> closed(ended, false, closed));
-    client.closeSession(
+    Set<Hold> released = new HashSet<>();
+    Iterator<Call> releases =
+        toRelease.stream().map(hold -> releaseOnClose(hold, released)).iterator();
+    Timer.Cancellable timeout =
+        after(settings.closeTimeout(), () -> closed(ended, released, false, closed));
+    Consumer<Boolean> done =
         confirmed -> {
           timeout.cancel();
-          closed(ended, confirmed, closed);
+          closed(ended, released, confirmed, closed);
+        };
+    if (keepSession) { // closing the session would free the leases that must expire
+      releases.forEachRemaining(client::send);
+      send(BARRIER, answer -> done.accept(!(answer instanceof Answer.Stopped)));
+    } else {
+      client.closeSession(releases, done);
+    }
+  }
+
+  private static Call releaseOnClose(Hold hold, Set<Hold> released) {
+    return new Call(
+        new Command.Release(hold.claimant().name(), hold.token()),
+        answer -> {
+          if (answer instanceof Answer.Applied) {
+            released.add(hold);
+          }
         });
   }
 
-  private void closed(List<Hold> ended, boolean confirmed, CompletableFuture<Boolean> closed) {
+  private void closed(
+      List<Hold> ended, Set<Hold> released, boolean confirmed, CompletableFuture<Boolean> closed) {
     if (stopped) {
       return; // stopping answers what is unanswered, the closing among it
     }
     stopped = true;
     if (!confirmed) {
-      ended.forEach(hold -> hold.claimant().lostByClose(hold));
+      ended.stream()
+          .filter(hold -> !released.contains(hold))
+          .forEach(hold -> hold.claimant().lostByClose(hold));
     }
     client.stop(CLOSED);
     holds.stop();
+    lossLog.flush();
     events.close();
     closed.complete(confirmed);
   }

@@ -3,8 +3,8 @@ package io.leasehold.raft;
 import io.leasehold.LeaseEvent;
 import io.leasehold.Subscription;
 import io.leasehold.raft.meters.HolderMeters.Reread;
-import io.leasehold.store.LeaseReading;
 import io.leasehold.store.LeaseStore;
+import io.leasehold.store.ProposeException;
 import io.leasehold.store.core.Event;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -41,13 +41,12 @@ final class ObserverFeed implements LeaseStore.Watcher {
   private final Deque<Indexed> sinceListening = new ArrayDeque<>();
   private final Deque<LeaseEvent> backlog = new ArrayDeque<>();
   private final Set<String> toldAsHeld = new HashSet<>();
-  private boolean synced;
   private boolean telling;
   private boolean closed;
   private long round;
 
-  /** What happened up to here was in the state that was told. */
-  private long toldIndex;
+  /** Null until the table has been read in this round. */
+  private @Nullable InitialState state;
 
   private Timer.@Nullable Cancellable retry;
 
@@ -100,7 +99,7 @@ final class ObserverFeed implements LeaseStore.Watcher {
     if (closed) {
       return;
     }
-    if (synced) {
+    if (state != null) {
       tellIfNew(heard);
     } else if (sinceListening.size() < BACKLOG_MAX) {
       sinceListening.add(heard);
@@ -113,7 +112,7 @@ final class ObserverFeed implements LeaseStore.Watcher {
     if (closed) {
       return;
     }
-    synced = false;
+    state = null;
     sinceListening.clear();
     backlog.clear();
     long thisRound = ++round;
@@ -133,40 +132,32 @@ final class ObserverFeed implements LeaseStore.Watcher {
       return;
     }
     if (reading == null) {
-      LOG.debug("A watch could not read the leases; trying again", failure);
-      retry = node.after(RETRY, this::begin);
+      retryLater(failure);
       return;
     }
-    LeaseStore.Moment moment = name.isPresent() ? reading.find(name.get()) : reading.all();
-    toldIndex = moment.index();
-    tellState(moment.leases());
-    synced = true;
+    try {
+      state = new InitialState(reading, name, node.pageSize(), toldAsHeld);
+    } catch (ProposeException e) {
+      retryLater(e);
+      return;
+    }
+    tellNext();
     while (!sinceListening.isEmpty()) {
       tellIfNew(sinceListening.remove());
     }
   }
 
-  /** The replica writes its table before it tells, so the state may be ahead of what is heard. */
-  private void tellIfNew(Indexed heard) {
-    if (heard.index() > toldIndex) {
-      tell(heard.event());
-    }
+  private void retryLater(@Nullable Throwable failure) {
+    LOG.debug("A watch could not read the leases; trying again", failure);
+    state = null;
+    retry = node.after(RETRY, this::begin);
   }
 
-  private void tellState(List<LeaseReading> held) {
-    Set<String> free = new HashSet<>(toldAsHeld);
-    name.ifPresent(free::add);
-    for (LeaseReading lease : held) {
-      free.remove(lease.lease().name());
-      tell(
-          new LeaseEvent(
-              LeaseEvent.Kind.CURRENT,
-              lease.lease().name(),
-              lease.lease().holder().owner(),
-              lease.lease().holder().node(),
-              lease.lease().token()));
+  /** The replica writes its table before it tells, so the state may be ahead of what is heard. */
+  private void tellIfNew(Indexed heard) {
+    if (state != null && !state.includes(heard.event().name(), heard.index())) {
+      tell(heard.event());
     }
-    free.forEach(gone -> tell(new LeaseEvent(LeaseEvent.Kind.FREE, gone, null, null, 0)));
   }
 
   private void tell(LeaseEvent event) {
@@ -182,12 +173,25 @@ final class ObserverFeed implements LeaseStore.Watcher {
     tellNext();
   }
 
+  private @Nullable LeaseEvent nextEvent() {
+    if (state == null) {
+      return null;
+    }
+    try {
+      LeaseEvent initial = state.next();
+      return initial != null ? initial : backlog.poll();
+    } catch (ProposeException e) {
+      retryLater(e);
+      return null;
+    }
+  }
+
   private void tellNext() {
-    if (telling || closed || backlog.isEmpty()) {
+    LeaseEvent next = telling || closed ? null : nextEvent();
+    if (next == null) {
       return;
     }
     telling = true;
-    LeaseEvent next = backlog.remove();
     // Only now, for what is in the backlog is forgotten when the feed begins anew.
     switch (next.kind()) {
       case CURRENT, GRANTED -> toldAsHeld.add(next.name());

@@ -42,6 +42,14 @@ final class RaftInspector implements LeaseInspector {
   }
 
   @Override
+  public CompletionStage<List<LeaseStatus>> list(String after, int limit) {
+    LeaseInspector.checkPage(after, limit);
+    return read(
+        reading ->
+            reading.page(after, limit).leases().stream().map(RaftInspector::status).toList());
+  }
+
+  @Override
   public CompletionStage<Optional<LeaseStatus>> find(String name) {
     checkName(name);
     return read(

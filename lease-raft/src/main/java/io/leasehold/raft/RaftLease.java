@@ -77,6 +77,11 @@ final class RaftLease implements Lease {
   }
 
   @Override
+  public void expireOnClose() {
+    claimant.expireOnClose();
+  }
+
+  @Override
   public boolean checkAlive() {
     Hold hold = claimant.hold();
     return hold != null && node.isAlive(hold);

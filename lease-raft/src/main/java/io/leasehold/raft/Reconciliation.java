@@ -1,16 +1,22 @@
 package io.leasehold.raft;
 
+import io.leasehold.concurrent.Strand;
 import io.leasehold.raft.StoreClient.SessionListener;
 import io.leasehold.raft.meters.HolderMeters;
 import io.leasehold.raft.meters.HolderMeters.RenewalOutcome;
+import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Reply;
+import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Ticker;
+import io.leasehold.time.Timer;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +24,10 @@ import org.slf4j.LoggerFactory;
  * Brings what this node takes for held into line with each reply of the store, in the one order
  * that is safe: what has ended is told, then what is left is renewed, then what has begun is told.
  * Where both do not agree after that, nothing is renewed until the store has been asked for all
- * that it holds. Confined to the strand.
+ * that it holds.
+ *
+ * <p>A small session asks with {@link Command.Reconcile}. A large one uses the local replica: the
+ * {@link ReplicaJournal} if that is complete, and a paged scan otherwise. Confined to the strand.
  */
 final class Reconciliation {
 
@@ -26,40 +35,108 @@ final class Reconciliation {
 
   private final Holds holds;
   private final SessionListener listener;
-  private final Consumer<Call> sender;
+  private final Sender sender;
+  private final LeaseStore store;
   private final Ticker ticker;
+  private final Strand strand;
   private final HolderMeters meters;
+  private final ClaimScanner scanner;
+  private final int smallSessionMax;
   private final GrantLedger ledger = new GrantLedger();
+  private final ReplicaJournal journal = new ReplicaJournal();
+  private @Nullable CompletableFuture<Reply.Held> scan;
   private boolean reconciling;
 
-  /**
-   * @param sender sends a command in the session
-   */
+  /** Whether events were lost that no comparison has made up for yet. */
+  private boolean eventsMissing;
+
   Reconciliation(
+      LeaseStore store,
+      Ticker ticker,
+      Timer timer,
+      Strand strand,
+      HolderSettings settings,
       Holds holds,
       SessionListener listener,
-      Consumer<Call> sender,
-      Ticker ticker,
+      Sender sender,
       HolderMeters meters) {
+    this.store = store;
+    this.ticker = ticker;
+    this.strand = strand;
     this.holds = holds;
     this.listener = listener;
     this.sender = sender;
-    this.ticker = ticker;
     this.meters = meters;
+    this.scanner = new ClaimScanner(store, timer, settings.batchSize());
+    this.smallSessionMax = settings.smallSessionMax();
+  }
+
+  /** Sends the session's batches. */
+  interface Sender {
+
+    void send(Call call);
+
+    /** Continues sending after a scan. */
+    void resume();
+
+    boolean isClosing();
   }
 
   /** A session begins, or has gone: nothing is held in it. */
   void clear() {
     ledger.clear();
+    journal.clear();
+    eventsMissing = false;
+    cancelScan();
+  }
+
+  ReplicaJournal journal() {
+    return journal;
+  }
+
+  /** Whether the session may have too many claims to list or end in one entry. */
+  boolean isLarge() {
+    return ledger.size() + journal.size() + listener.queuedAcquires() > smallSessionMax;
+  }
+
+  /** Whether a scan is running. The session must not send a batch meanwhile. */
+  boolean isScanning() {
+    return scan != null;
+  }
+
+  void cancelScan() {
+    CompletableFuture<Reply.Held> cancelled = scan;
+    scan = null;
+    if (cancelled != null) {
+      cancelled.cancel(false);
+    }
+  }
+
+  /**
+   * Delays a response whose events were dropped until the journal has them, or until the read from
+   * the replica times out. Safe on any thread.
+   */
+  CompletionStage<BatchReply> awaitJournal(BatchReply reply) {
+    if (!reply.newsLost()) {
+      return CompletableFuture.completedFuture(reply);
+    }
+    long previous = reply.index() - 1;
+    return store
+        .readAt(previous)
+        .thenRun(() -> strand.execute(() -> journal.caughtUp(previous)))
+        .handle((caughtUp, failure) -> reply);
   }
 
   /**
    * @param renewed the session that the batch was sent in
    */
-  void applied(Courier.Flight flown, BatchReply reply, LiveSession renewed) {
+  void applied(Courier.Flight flown, BatchReply received, LiveSession renewed) {
+    BatchReply reply = journal.restore(received);
+    eventsMissing |= reply.newsLost();
     // A renewal that comes late revives nothing.
     holds.endOverdue();
     if (heldIn(reply).isPresent()) {
+      eventsMissing = false;
       reconciling = false; // also where an error keeps its answer from being given below
     }
     // The ledger last: if an error leaves some end untold it does not agree, and nothing is renewed
@@ -80,8 +157,8 @@ final class Reconciliation {
       flown.calls.get(i).answer(new Answer.Applied(reply.replies().get(i), reply.index()));
     }
     heldIn(reply).ifPresent(held -> listener.held(held, reply.index()));
-    if (reply.newsLost() || !agreed) {
-      reconcile(reply);
+    if (eventsMissing || !agreed) {
+      reconcile(renewed.id(), reply.index());
     }
   }
 
@@ -91,12 +168,12 @@ final class Reconciliation {
         listener.ended(event);
       }
     }
-    heldIn(reply)
-        .ifPresent(
-            held ->
-                listener.endedUnless(
-                    held.holds().stream().map(Reply.Hold::token).collect(Collectors.toSet()),
-                    reply.index()));
+    heldIn(reply).ifPresent(held -> endAllBut(held, reply.index()));
+  }
+
+  private void endAllBut(Reply.Held held, long index) {
+    listener.endedUnless(
+        held.holds().stream().map(Reply.Hold::token).collect(Collectors.toSet()), index);
   }
 
   private void tellGranted(BatchReply reply) {
@@ -114,16 +191,53 @@ final class Reconciliation {
         .findFirst();
   }
 
-  private void reconcile(BatchReply reply) {
-    if (reconciling) {
+  private void reconcile(SessionId session, long index) {
+    if (reconciling || sender.isClosing()) {
       return;
     }
-    if (!reply.newsLost()) {
+    if (!eventsMissing) {
       LOG.warn(
-          "This node and the store disagree about what it holds at index {}; comparing",
-          reply.index());
+          "This node and the store disagree about what it holds at index {}; comparing", index);
+      eventsMissing = true;
     }
-    reconciling = true;
-    sender.accept(new Call(new Command.Reconcile(), answer -> reconciling = false));
+    if (isLarge()) {
+      CompletableFuture<Reply.Held> started = scanner.scan(session, index);
+      scan = started;
+      var unused =
+          started.whenComplete(
+              (held, failure) -> strand.execute(() -> scanned(started, held, failure, index)));
+    } else {
+      reconciling = true;
+      sender.send(new Call(new Command.Reconcile(), answer -> reconciling = false));
+    }
+  }
+
+  /**
+   * The pages show different moments from {@code index} on. The session has sent nothing since, so
+   * all those changes are events of the next response, and the ledger ignores the ones it already
+   * has. Only that response renews, if its digest matches.
+   */
+  private void scanned(
+      CompletableFuture<Reply.Held> finished,
+      Reply.@Nullable Held held,
+      @Nullable Throwable failure,
+      long index) {
+    if (scan != finished) {
+      return;
+    }
+    try {
+      if (held == null) {
+        LOG.debug("Cannot read this session's claims; retrying after the next response", failure);
+        return;
+      }
+      endAllBut(held, index);
+      ledger.note(held);
+      listener.held(held, index + 1); // the scan also covers acquires queued by that entry
+      eventsMissing = false;
+      sender.send(new Call(LeaseNode.BARRIER, answer -> {}));
+    } finally {
+      scan = null;
+      sender.resume();
+    }
   }
 }

@@ -2,7 +2,6 @@ package io.leasehold.raft;
 
 import io.leasehold.LeaseLost;
 import io.leasehold.store.LeaseStore;
-import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
@@ -79,6 +78,11 @@ final class SessionNews implements StoreClient.SessionListener, LeaseStore.Watch
     node.claimants().forEach(claimant -> claimant.queuedOnlyIf(waiting, index));
   }
 
+  @Override
+  public int queuedAcquires() {
+    return node.queuedAcquires();
+  }
+
   // --- from the replica, on its thread
 
   @Override
@@ -97,7 +101,11 @@ final class SessionNews implements StoreClient.SessionListener, LeaseStore.Watch
   @Override
   public void replaced(long index) {
     // What was skipped is told by the next reply.
-    node.run(() -> node.send(new Command.Reconcile(), answer -> {}));
+    node.run(
+        () -> {
+          node.client().journal().snapshotInstalled(index);
+          node.send(LeaseNode.BARRIER, answer -> {});
+        });
   }
 
   @Override
@@ -113,6 +121,7 @@ final class SessionNews implements StoreClient.SessionListener, LeaseStore.Watch
    */
   @Override
   public void stopped(String why) {
+    node.run(node.holds()::reschedule);
     node.run(
         () -> {
           node.client().stop(why);
@@ -135,6 +144,7 @@ final class SessionNews implements StoreClient.SessionListener, LeaseStore.Watch
     if (current == null || !current.id().equals(event.holder().session())) {
       return;
     }
+    node.client().journal().add(index, event);
     if (event instanceof Event.Granted granted) {
       Claimant claimant = node.claimants().find(granted.name(), granted.holder().owner());
       if (claimant != null && index > node.client().answeredIndex()) {

@@ -13,8 +13,10 @@ import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,12 +38,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the strand.
  */
-final class StoreClient implements Courier.Sender {
+final class StoreClient implements Courier.Sender, Reconciliation.Sender {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreClient.class);
-
-  /** Enough to fill an entry without making a single one slow for everybody. */
-  private static final int COMMANDS_PER_BATCH = 500;
 
   private final LeaseStore store;
   private final Ticker ticker;
@@ -49,6 +48,7 @@ final class StoreClient implements Courier.Sender {
   private final Strand strand;
   private final Supplier<SessionId> newIds;
   private final long sessionTtlNanos;
+  private final int batchSize;
   private final RenewalPace pace;
   private final SessionListener listener;
   private final HolderMeters meters;
@@ -60,6 +60,7 @@ final class StoreClient implements Courier.Sender {
   private @Nullable LiveSession session;
   private volatile @Nullable SessionId sessionId;
   private Timer.@Nullable Cancellable wakeUp;
+  private @Nullable LargeSessionClose largeClose;
   private long sequence;
   private long lastHandedNanos;
   private long answeredIndex;
@@ -76,7 +77,7 @@ final class StoreClient implements Courier.Sender {
       Timer timer,
       Strand strand,
       Supplier<SessionId> newIds,
-      Duration sessionTtl,
+      HolderSettings settings,
       RenewalPace pace,
       Holds holds,
       SessionListener listener,
@@ -86,13 +87,15 @@ final class StoreClient implements Courier.Sender {
     this.timer = timer;
     this.strand = strand;
     this.newIds = newIds;
-    this.sessionTtlNanos = sessionTtl.toNanos();
+    this.sessionTtlNanos = settings.sessionTtl().toNanos();
+    this.batchSize = settings.batchSize();
     this.pace = pace;
     this.listener = listener;
     this.meters = meters;
-    this.reconciliation = new Reconciliation(holds, listener, this::send, ticker, meters);
+    this.reconciliation =
+        new Reconciliation(store, ticker, timer, strand, settings, holds, listener, this, meters);
     this.gathering = new Gathering(ticker);
-    this.courier = new Courier(store, ticker, timer, strand, pace, this, meters);
+    this.courier = new Courier(ticker, timer, strand, pace, this, meters);
   }
 
   /**
@@ -115,6 +118,9 @@ final class StoreClient implements Courier.Sender {
 
     /** The session is gone in the store, and all holds with it. */
     void sessionLost(LiveSession lost);
+
+    /** Returns the number of acquires that have a position in a queue. */
+    int queuedAcquires();
   }
 
   /** A caller has been answered, and may call again. */
@@ -161,6 +167,20 @@ final class StoreClient implements Courier.Sender {
     return answeredIndex;
   }
 
+  ReplicaJournal journal() {
+    return reconciliation.journal();
+  }
+
+  @Override
+  public boolean isClosing() {
+    return closing;
+  }
+
+  @Override
+  public void resume() {
+    pump();
+  }
+
   int waiting() {
     return outbox.size();
   }
@@ -169,7 +189,8 @@ final class StoreClient implements Courier.Sender {
    * Sends a command as soon as nothing else is in flight. It is answered exactly once, unless it is
    * withdrawn.
    */
-  void send(Call call) {
+  @Override
+  public void send(Call call) {
     String why = stoppedBecause;
     if (why != null) {
       call.answer(new Answer.Stopped(why, false));
@@ -183,13 +204,18 @@ final class StoreClient implements Courier.Sender {
   /**
    * Ends the session, after what waits to be sent; no other one is opened.
    *
+   * @param releases one call per held lease, used only if a large session cannot be abandoned
    * @param onClosed told whether the store has confirmed that nothing is held any more
    */
-  void closeSession(Consumer<Boolean> onClosed) {
+  void closeSession(Iterator<Call> releases, Consumer<Boolean> onClosed) {
     closing = true;
     if (session == null && !courier.isBusy()) {
       onClosed.accept(true);
       return;
+    }
+    reconciliation.cancelScan();
+    if (reconciliation.isLarge()) {
+      largeClose = new LargeSessionClose(outbox, releases);
     }
     send(
         new Call(
@@ -204,6 +230,7 @@ final class StoreClient implements Courier.Sender {
    */
   void stop(String why) {
     stoppedBecause = why;
+    reconciliation.cancelScan();
     cancelWakeUp();
     Courier.Flight flown = courier.abandon();
     if (flown != null) {
@@ -252,6 +279,9 @@ final class StoreClient implements Courier.Sender {
       return;
     }
     cancelWakeUp();
+    if (reconciliation.isScanning()) {
+      return;
+    }
     LiveSession open = session;
     if (open == null && closing) {
       answerWaiting(new Answer.SessionGone());
@@ -263,7 +293,8 @@ final class StoreClient implements Courier.Sender {
       launch(newIds.get(), List.of(opening), List.of());
       return;
     }
-    List<Call> calls = outbox.next(COMMANDS_PER_BATCH);
+    List<Call> calls =
+        largeClose == null ? outbox.next(batchSize) : largeClose.nextBatch(batchSize);
     meters.unsent(outbox.size());
     long untilRenewalNanos = pace.intervalNanos() - (ticker.nanos() - lastHandedNanos);
     if (calls.isEmpty() && untilRenewalNanos > 0) {
@@ -277,6 +308,14 @@ final class StoreClient implements Courier.Sender {
     sequence++;
     meters.batchSent(calls.size());
     lastHandedNanos = courier.carry(Batch.of(id, sequence, commands), calls);
+  }
+
+  @Override
+  public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
+    CompletionStage<BatchReply> reply = store.propose(batch, attempt);
+    return reconciliation.isLarge() && !closing
+        ? reply.thenCompose(reconciliation::awaitJournal)
+        : reply;
   }
 
   @Override
