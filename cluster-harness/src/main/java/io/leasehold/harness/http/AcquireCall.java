@@ -2,8 +2,11 @@ package io.leasehold.harness.http;
 
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseStatus;
 import io.leasehold.harness.wire.AcquireAnswer;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class AcquireCall {
 
   private static final long PENDING_INPUT_MILLIS = 2;
+  private static final long LOOKUP_MILLIS_MAX = 1_500;
 
   private final Exchange exchange;
   private final Handles handles;
@@ -45,20 +49,16 @@ final class AcquireCall {
             attempt.cancel(true);
           }
         });
-    exchange.then(
-        attempt.thenCompose(AcquireCall::afterPendingInput),
-        (granted, failure) -> ended(handle, settings, granted, failure));
+    exchange.then(attempt, (granted, failure) -> ended(handle, settings, granted, failure));
   }
 
   /**
    * Lets the loop read what has come in before a grant is told: that the caller has hung up may be
    * waiting there, and a grant told to nobody would be renewed for ever.
    */
-  private static CompletableFuture<Boolean> afterPendingInput(boolean granted) {
-    CompletableFuture<Boolean> told = new CompletableFuture<>();
-    return granted
-        ? told.completeOnTimeout(true, PENDING_INPUT_MILLIS, TimeUnit.MILLISECONDS)
-        : CompletableFuture.completedFuture(false);
+  private static <T> CompletableFuture<T> afterPendingInput(T value) {
+    return new CompletableFuture<T>()
+        .completeOnTimeout(value, PENDING_INPUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void ended(
@@ -71,16 +71,31 @@ final class AcquireCall {
       meters.acquireEnded(exchange.isGone() ? "cancelled" : "failed");
       exchange.refuse(failure != null ? failure : new IllegalStateException("no answer"));
     } else if (granted) {
-      granted(handle);
-      handles.leave(handle);
+      handle.grants++;
+      exchange.then(
+          lookUp(settings.name()).thenCompose(AcquireCall::afterPendingInput),
+          (stored, none) -> {
+            granted(handle, Objects.requireNonNullElse(stored, Optional.empty()));
+            handles.leave(handle);
+          });
     } else {
       handles.leave(handle);
       refused(settings);
     }
   }
 
-  private void granted(Handle handle) {
-    handle.grants++;
+  /**
+   * Reads the lease for its TTL: a request that joins a hold, or a pending acquire, inherits that
+   * one's. The grant stands even if this read fails.
+   */
+  private CompletableFuture<Optional<LeaseStatus>> lookUp(String name) {
+    return CompletableFuture.completedFuture(name)
+        .thenCompose(inspector::find)
+        .orTimeout(LOOKUP_MILLIS_MAX, TimeUnit.MILLISECONDS)
+        .exceptionally(failure -> Optional.empty());
+  }
+
+  private void granted(Handle handle, Optional<LeaseStatus> stored) {
     OptionalLong token = handle.lease.fencingToken();
     if (exchange.isGone()) {
       meters.acquireEnded("cancelled");
@@ -98,7 +113,11 @@ final class AcquireCall {
     } else {
       meters.acquireEnded("granted");
       handle.toldToken = token.getAsLong();
-      exchange.answer(new AcquireAnswer(true, token.getAsLong(), null));
+      Optional<Long> ttlMillis =
+          stored
+              .filter(lease -> lease.fencingToken() == token.getAsLong())
+              .map(lease -> lease.ttl().toMillis());
+      exchange.answer(new AcquireAnswer(true, token.getAsLong(), null, ttlMillis.orElse(null)));
     }
   }
 

@@ -35,7 +35,7 @@ final class LeasesOverHttpTest {
   @Test
   void answersAreWrittenAsTheContractSays() {
     assertThat(post("/leases/printer/acquire", "{\"owner\":\"a\",\"ttl\":\"3s\"}"))
-        .isEqualTo("200 {\"acquired\":true,\"fencingToken\":1}");
+        .isEqualTo("200 {\"acquired\":true,\"fencingToken\":1,\"ttlMillis\":3000}");
     assertThat(
             body(
                 nodes.send(
