@@ -2,8 +2,11 @@ package io.leasehold.harness;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.text.Padding;
 import io.leasehold.text.Quoted;
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -37,7 +40,7 @@ public record HostPort(String host, int port) {
    * {@code http://} and a closing slash are let pass.
    */
   public static HostPort parse(String text) {
-    String address = text.startsWith("http://") ? text.substring("http://".length()) : text;
+    String address = Padding.strip(text).replaceFirst("(?i)^http://", "");
     if (address.endsWith("/")) {
       address = address.substring(0, address.length() - 1);
     }
@@ -50,9 +53,24 @@ public record HostPort(String host, int port) {
     return new HostPort(host == null ? LOOPBACK : host, Integer.parseInt(matcher.group(3)));
   }
 
-  /** Returns the address to call it at. */
+  /**
+   * Returns the base URL. A name that {@link URI} does not accept as a host, such as {@code
+   * shop_app_2}, is resolved first.
+   *
+   * @throws IllegalArgumentException if such a name cannot be resolved
+   */
   public URI uri() {
-    return URI.create("http://" + this);
+    URI uri = URI.create("http://" + this);
+    if (uri.getHost() != null) {
+      return uri;
+    }
+    try {
+      return URI.create(
+          "http://" + new HostPort(InetAddress.getByName(host).getHostAddress(), port));
+    } catch (UnknownHostException e) {
+      throw new IllegalArgumentException(
+          "cannot resolve host " + Quoted.text(host) + "; check the name, or use its address", e);
+    }
   }
 
   @Override

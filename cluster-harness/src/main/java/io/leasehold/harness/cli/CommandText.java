@@ -4,6 +4,7 @@ import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.MemberList;
 import io.leasehold.store.Member;
+import io.leasehold.store.TlsIdentity;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine;
@@ -21,6 +22,7 @@ final class CommandText {
   /** Teaches a command line the types of this project. */
   static void register(CommandLine commandLine) {
     commandLine.registerConverter(Duration.class, telling(DurationNotation::parse));
+    commandLine.registerConverter(TlsIdentity.class, telling(TlsIdentity::parse));
     commandLine.registerConverter(HostPort.class, telling(HostPort::parse));
     commandLine.registerConverter(Members.class, telling(t -> new Members(MemberList.parse(t))));
   }

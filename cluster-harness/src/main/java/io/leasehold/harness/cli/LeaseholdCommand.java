@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
     commandListHeading = "%nCommands:%n",
     footer = {
       "",
-      "Durations are written 250ms, 3s, 1m; addresses host:port, with IPv6 in brackets.",
+      "Durations are written 250ms, 1m30s; addresses host:port, with IPv6 in brackets.",
       "Exit codes: 0 done, 1 failed, 2 wrong usage."
     },
     subcommands = {
@@ -40,7 +40,8 @@ import picocli.CommandLine.Spec;
       CompareCommand.class,
       DrillCommand.class,
       ChaosCommand.class,
-      CheckCommand.class
+      CheckCommand.class,
+      HelpCommand.class
     })
 public final class LeaseholdCommand implements Callable<Integer> {
 

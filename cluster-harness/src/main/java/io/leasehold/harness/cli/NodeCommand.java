@@ -4,7 +4,7 @@ import io.leasehold.harness.HostPort;
 import io.leasehold.harness.node.NodeMain;
 import io.leasehold.harness.node.NodeOptions;
 import io.leasehold.harness.node.NodeSecurity;
-import io.leasehold.store.TlsFiles;
+import io.leasehold.store.StoreConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -72,6 +72,23 @@ final class NodeCommand implements Callable<Integer> {
           "File with a token that has to be known to change something over HTTP; the commands take"
               + " it as --token-file.")
   private @Nullable Path httpTokenFile;
+
+  @Option(
+      names = "--bind-host",
+      paramLabel = "HOST",
+      description = "Address to listen on for Raft traffic (default: this node's in --members).")
+  private @Nullable String bindHost;
+
+  @Option(
+      names = "--bind-port",
+      paramLabel = "PORT",
+      description = "Port to listen on for Raft traffic (default: this node's in --members).")
+  private @Nullable Integer bindPort;
+
+  @Option(
+      names = "--allow-unsupported-ratis",
+      description = "Start even with an Apache Ratis version whose safety has not been verified.")
+  private boolean allowUnsupportedRatis;
 
   @ArgGroup(exclusive = false)
   private @Nullable TlsOptions tls;
@@ -141,7 +158,8 @@ final class NodeCommand implements Callable<Integer> {
             new NodeSecurity(
                 Optional.ofNullable(tls).map(TlsOptions::files),
                 insecure,
-                Optional.ofNullable(httpTokenFile).map(TokenFile::read)));
+                Optional.ofNullable(httpTokenFile).map(TokenFile::read)),
+            this::withOverrides);
     return NodeMain.run(
         options,
         logLevel.name(),
@@ -150,38 +168,11 @@ final class NodeCommand implements Callable<Integer> {
         spec.commandLine().getErr());
   }
 
-  /** All of them, or none. */
-  private static final class TlsOptions {
-
-    @Option(
-        names = "--tls-key",
-        required = true,
-        paramLabel = "FILE",
-        description = "This node's private key in PEM form, for TLS with the other members.")
-    private Path key;
-
-    @Option(
-        names = "--tls-certificate",
-        required = true,
-        paramLabel = "FILE",
-        description =
-            "Its certificate, with the alternative name URI:leasehold:CLUSTER/ID, and those above"
-                + " it. Files are read again when they have changed.")
-    private Path certificate;
-
-    @Option(
-        names = "--tls-trusted",
-        required = true,
-        paramLabel = "FILE",
-        description = "Certificates of who signs the members' ones.")
-    private Path trusted;
-
-    @SuppressWarnings("NullAway.Init") // picocli fills the fields
-    TlsOptions() {}
-
-    TlsFiles files() {
-      return new TlsFiles(key, certificate, trusted);
-    }
+  private StoreConfig withOverrides(StoreConfig store) {
+    return store
+        .withBindHost(bindHost == null ? store.bindHost() : bindHost)
+        .withBindPort(bindPort == null ? store.bindPort() : bindPort)
+        .withAllowUnsupportedRatis(allowUnsupportedRatis);
   }
 
   private enum LogLevel {

@@ -1,7 +1,10 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.harness.client.NodeClient;
+import io.leasehold.text.ByteOrderMark;
+import io.leasehold.text.Padding;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -12,6 +15,8 @@ import picocli.CommandLine.Option;
 
 /** The option of every command that asks a running node, which may ask for a token. */
 final class TokenFile {
+
+  private static final int FILE_BYTES_MAX = 64 * 1024;
 
   @Option(
       names = "--token-file",
@@ -30,8 +35,12 @@ final class TokenFile {
   /** Reads a token: one line of printable ASCII. */
   static String read(Path file) {
     String token;
-    try {
-      token = Files.readString(file).strip();
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(FILE_BYTES_MAX);
+      if (in.read() >= 0) {
+        throw new IOException("it is larger than 64 KiB");
+      }
+      token = Padding.strip(ByteOrderMark.decode(bytes));
     } catch (IOException e) {
       throw new CommandFailedException(
           "the token in " + file + " cannot be read: " + reason(file, e));

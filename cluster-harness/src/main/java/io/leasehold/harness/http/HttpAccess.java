@@ -21,10 +21,12 @@ public final class HttpAccess {
   private static final String BEARER = "Bearer ";
   private static final String OF_OTHERS = "pages of other servers may not call this node";
 
+  private final String ownHost;
   private final boolean loopback;
   private final Optional<String> token;
 
-  private HttpAccess(boolean loopback, Optional<String> token) {
+  private HttpAccess(String ownHost, boolean loopback, Optional<String> token) {
+    this.ownHost = ownHost;
     this.loopback = loopback;
     this.token = token;
   }
@@ -44,7 +46,7 @@ public final class HttpAccess {
               + " a token that callers have to know with --http-token-file",
           null);
     }
-    return new HttpAccess(loopback, token);
+    return new HttpAccess(at.host(), loopback, token);
   }
 
   private static boolean isLoopback(String host) {
@@ -63,7 +65,7 @@ public final class HttpAccess {
       throw Refusal.invalid(403, "Host", "this node is called by a loopback address only");
     }
     String origin = request.getHeader("Origin");
-    if (origin != null && (called == null || !origin.equals("http://" + called))) {
+    if (origin != null && (called == null || !origin.equalsIgnoreCase("http://" + called))) {
       throw Refusal.invalid(403, "Origin", OF_OTHERS);
     }
     if (isShownByAnotherPage(
@@ -90,8 +92,12 @@ public final class HttpAccess {
         && !(site.equals("same-site") && "navigate".equals(mode));
   }
 
-  private static boolean isLocalName(String host) {
-    return host.equals("localhost")
+  /** Includes the configured host, because the node prints its URL with it. */
+  private boolean isLocalName(String host) {
+    return host.equalsIgnoreCase("localhost")
+        || host.equalsIgnoreCase(ownHost)
+        || host.equalsIgnoreCase("[" + ownHost + "]")
+        || host.equals("[0:0:0:0:0:0:0:1]")
         || host.equals("[::1]")
         || host.matches("127(\\.[0-9]{1,3}){3}");
   }
@@ -99,7 +105,7 @@ public final class HttpAccess {
   /** In a time that says nothing of how much of it is right. */
   private static boolean isToken(String token, @Nullable String given) {
     return given != null
-        && given.startsWith(BEARER)
+        && given.regionMatches(true, 0, BEARER, 0, BEARER.length())
         && MessageDigest.isEqual(
             token.getBytes(StandardCharsets.UTF_8),
             given.substring(BEARER.length()).getBytes(StandardCharsets.UTF_8));

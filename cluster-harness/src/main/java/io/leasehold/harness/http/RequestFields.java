@@ -64,7 +64,8 @@ public final class RequestFields {
 
   /** A duration that must be there. */
   public Duration duration(String field) {
-    String text = text(field);
+    JsonNode value = object.path(field);
+    String text = value.isNumber() ? value.asText() : text(field); // 0 needs no unit
     try {
       return DurationNotation.parse(text);
     } catch (IllegalArgumentException e) {

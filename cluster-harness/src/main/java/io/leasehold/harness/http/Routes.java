@@ -42,7 +42,7 @@ final class Routes {
       return switch (path.get(0)) {
         case "leases" -> Map.of(HttpMethod.GET, leases::list);
         case "events" -> Map.of(HttpMethod.GET, events::open);
-        case "status" -> Map.of(HttpMethod.GET, node::status);
+        case "", "status" -> Map.of(HttpMethod.GET, node::status);
         case "backup" -> Map.of(HttpMethod.GET, node::backup);
         case "digest" -> Map.of(HttpMethod.GET, node::digest);
         case "metrics" -> Map.of(HttpMethod.GET, node::metrics);

@@ -6,6 +6,7 @@ import io.leasehold.store.StoreConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * What a node is started with.
@@ -19,6 +20,7 @@ import java.util.List;
  *     at most it is twice that
  * @param listener whether it never votes
  * @param security who may reach it
+ * @param overrides applies further settings, such as the bind address, to its store
  */
 public record NodeOptions(
     String cluster,
@@ -28,12 +30,35 @@ public record NodeOptions(
     HostPort http,
     Duration electionTimeout,
     boolean listener,
-    NodeSecurity security) {
+    NodeSecurity security,
+    UnaryOperator<StoreConfig> overrides) {
 
   private static final String STORE_FOLDER = "store";
 
   public NodeOptions {
     members = List.copyOf(members);
+  }
+
+  /** Options with the defaults for all further settings. */
+  public NodeOptions(
+      String cluster,
+      String id,
+      List<Member> members,
+      Path folder,
+      HostPort http,
+      Duration electionTimeout,
+      boolean listener,
+      NodeSecurity security) {
+    this(
+        cluster,
+        id,
+        members,
+        folder,
+        http,
+        electionTimeout,
+        listener,
+        security,
+        UnaryOperator.identity());
   }
 
   /** Where in a node's folder its member of the store keeps its state. */
@@ -46,6 +71,6 @@ public record NodeOptions(
     StoreConfig config =
         StoreConfig.of(cluster, id, members, storeIn(folder))
             .withElectionTimeout(electionTimeout, electionTimeout.multipliedBy(2));
-    return security.applyTo(listener ? config.asListener() : config);
+    return overrides.apply(security.applyTo(listener ? config.asListener() : config));
   }
 }

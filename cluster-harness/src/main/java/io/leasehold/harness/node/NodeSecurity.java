@@ -22,4 +22,11 @@ public record NodeSecurity(
     StoreConfig open = insecureNetwork ? config.withInsecureNetwork() : config;
     return tls.map(open::withTls).orElse(open);
   }
+
+  /** Omits the token. */
+  @Override
+  public String toString() {
+    return "NodeSecurity[tls=%s, insecureNetwork=%s, httpToken=%s]"
+        .formatted(tls, insecureNetwork, httpToken.map(token -> "<hidden>"));
+  }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.harness.up;
 
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -39,10 +40,10 @@ final class PageGuard {
       @Nullable String origin,
       @Nullable String site,
       @Nullable String contentType) {
-    if (host == null || !hosts.contains(host)) {
+    if (host == null || !hosts.contains(host.toLowerCase(Locale.ROOT))) {
       return Optional.of("this page is only there as 127.0.0.1 or localhost");
     }
-    if (origin != null && !origin.equals("http://" + host)) {
+    if (origin != null && !origin.equalsIgnoreCase("http://" + host)) {
       return Optional.of("this request comes from another page");
     }
     if (!isChange) {

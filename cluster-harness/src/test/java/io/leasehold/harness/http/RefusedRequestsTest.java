@@ -104,7 +104,7 @@ final class RefusedRequestsTest {
             "",
             400,
             "reason"),
-        row("no such path", "GET", "/", "", 404, "path"),
+        row("no such path", "GET", "//", "", 404, "path"),
         row("no such resource", "GET", "/lease", "", 404, "path"),
         row("a raw slash in a name", "POST", "/leases/a/b/acquire", GOOD, 404, "path"),
         row("no such verb", "POST", "/leases/printer/renew", GOOD, 404, "path"),
