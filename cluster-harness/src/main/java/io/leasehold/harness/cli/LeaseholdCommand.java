@@ -37,6 +37,7 @@ import picocli.CommandLine.Spec;
       MembersCommand.class,
       TransferCommand.class,
       SnapshotCommand.class,
+      RecoverCommand.class,
       CompareCommand.class,
       DrillCommand.class,
       ChaosCommand.class,

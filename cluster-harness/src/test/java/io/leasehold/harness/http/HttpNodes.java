@@ -20,6 +20,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,10 +29,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 
 /** Two nodes' HTTP interfaces on leases in memory, whose time is turned by hand. */
 public final class HttpNodes implements AutoCloseable {
@@ -229,8 +233,21 @@ public final class HttpNodes implements AutoCloseable {
       if (unable.contains(node)) {
         return CompletableFuture.failedFuture(new LeaseUnavailableException("the disk is full"));
       }
-      try {
-        Files.writeString(file, "all that " + node + " holds");
+      try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file))) {
+        zip.putNextEntry(new ZipEntry("backup.properties"));
+        String manifest =
+            String.join(
+                "\n",
+                "format=1",
+                "name=" + new UUID(0, 0),
+                "cluster=test",
+                "term=1",
+                "index=41",
+                "takenAtSeconds=0",
+                "leases=3",
+                "longestTtlMillis=10000",
+                "majorityConfirmed=" + node.equals("n1"));
+        zip.write(manifest.getBytes(StandardCharsets.UTF_8));
         return CompletableFuture.completedFuture(41L);
       } catch (IOException e) {
         return CompletableFuture.failedFuture(e);
