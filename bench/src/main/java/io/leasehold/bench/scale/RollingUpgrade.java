@@ -1,0 +1,115 @@
+package io.leasehold.bench.scale;
+
+import static java.util.Objects.requireNonNull;
+
+import io.leasehold.bench.cluster.ClusterPlan;
+import io.leasehold.bench.scale.ScaleProcess.LoadResult;
+import io.leasehold.harness.process.Patience;
+import io.leasehold.harness.process.WorkFolder;
+import io.leasehold.store.Member;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Upgrades three nodes from an earlier release under load. Every node holds a large session when it
+ * is closed, and the replicas' digests are compared after every step.
+ */
+@Command(
+    name = "RollingUpgrade",
+    mixinStandardHelpOptions = true,
+    description = "Exits with 1 if replicas differ, a lease is lost or a request fails.")
+public final class RollingUpgrade implements Callable<Integer> {
+
+  /** Covers the pause while a cluster with old members ends a large session in one entry. */
+  private static final Duration TTL = Duration.ofSeconds(20);
+
+  @Parameters(paramLabel = "JAR", description = "cluster-harness.jar of the earlier release.")
+  Path oldJar = Path.of("");
+
+  @Option(names = "--leases", description = "Session size (default: ${DEFAULT-VALUE}).")
+  int size = 20_000;
+
+  private final List<ScaleProcess> nodes = new ArrayList<>();
+
+  private RollingUpgrade() {}
+
+  public static void main(String[] args) {
+    System.exit(new CommandLine(new RollingUpgrade()).execute(args));
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    try (WorkFolder folder = WorkFolder.create("upgrade")) {
+      try {
+        upgrade(ClusterPlan.ofThree(folder.path()));
+      } finally {
+        nodes.forEach(ScaleProcess::kill);
+      }
+    }
+    return 0;
+  }
+
+  private void upgrade(ClusterPlan plan) throws IOException {
+    String oldClassPath =
+        oldJar.toRealPath() + File.pathSeparator + extractNodeClass(plan.folder());
+    for (Member member : plan.members()) {
+      nodes.add(new ScaleProcess(plan, member.id(), oldClassPath));
+    }
+    nodes.forEach(ScaleProcess::awaitQuorum);
+    restart(plan, 0, 2, "old node closes under an old leader");
+    restart(plan, 0, 2, "new node closes under an old leader");
+    restart(plan, 1, 0, "old node closes under a new leader");
+    restart(plan, 1, 0, "new node closes under a new leader, one old member left");
+    restart(plan, 2, 2, "last old node closes while it leads");
+    restart(plan, 1, 0, "new node closes in the upgraded cluster");
+  }
+
+  /** Restarts one node on this build while the other two are under load. */
+  private void restart(ClusterPlan plan, int place, int leader, String step) throws IOException {
+    nodes.get(leader).lead();
+    ScaleProcess closing = nodes.get(place);
+    List<ScaleProcess> others = nodes.stream().filter(node -> !node.equals(closing)).toList();
+    others.forEach(node -> node.startLoad(TTL));
+    closing.hold(size, TTL);
+    closing.shutDown();
+    nodes.set(place, new ScaleProcess(plan, closing.id(), ScaleProcess.OWN_CLASS_PATH));
+    nodes.get(place).awaitFreed(closing, size);
+    List<LoadResult> results = others.stream().map(ScaleProcess::stopLoad).toList();
+    List<String> digests = Patience.until("Digests at one index", TTL, this::digestsAtOneIndex);
+    if (digests.stream().distinct().count() != 1
+        || !results.stream().allMatch(LoadResult::isClean)) {
+      throw new IllegalStateException(step + ": " + digests + " " + results);
+    }
+    System.out.println(step + ": equal at " + digests.get(0) + "\n  " + results);
+  }
+
+  private Optional<List<String>> digestsAtOneIndex() {
+    String index = nodes.get(0).ask("applied");
+    List<String> digests = nodes.stream().map(node -> node.ask("digest " + index)).toList();
+    long indexes = digests.stream().map(digest -> digest.split(" ")[0]).distinct().count();
+    return indexes == 1 ? Optional.of(digests) : Optional.empty();
+  }
+
+  /** Keeps every other class of this build off an old node's class path. */
+  private static Path extractNodeClass(Path parent) throws IOException {
+    String name = ScaleNode.class.getName().replace('.', '/') + ".class";
+    Path classes = parent.resolve("classes");
+    Files.createDirectories(classes.resolve(name).getParent());
+    try (InputStream in = requireNonNull(ScaleNode.class.getResourceAsStream("/" + name))) {
+      Files.copy(in, classes.resolve(name));
+    }
+    return classes;
+  }
+}

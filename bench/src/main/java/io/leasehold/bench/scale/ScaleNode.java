@@ -1,0 +1,153 @@
+package io.leasehold.bench.scale;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseSettings;
+import io.leasehold.harness.node.NodeLog;
+import io.leasehold.raft.RaftLeases;
+import io.leasehold.raft.RaftLeasesConfig;
+import io.leasehold.store.Member;
+import io.leasehold.store.TableDigest;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/**
+ * A node process that answers one command per line of standard input, and closes at its end. It is
+ * a single class and uses released API only, so it also runs on an earlier release's harness jar.
+ */
+final class ScaleNode {
+
+  /** Distinguishes responses from the JVM's own output. */
+  static final String RESPONSE = "= ";
+
+  private static final int ACQUIRES_IN_FLIGHT = 500;
+  private static final long CYCLE_PAUSE_NANOS = Duration.ofMillis(5).toNanos();
+
+  private final RaftLeases leases;
+  private final String id;
+  private final List<Lease> held = new ArrayList<>();
+  private final AtomicLong requests = new AtomicLong();
+  private final AtomicLong failures = new AtomicLong();
+  private final AtomicLong losses = new AtomicLong();
+  private final AtomicLong slowestNanos = new AtomicLong();
+  private CompletableFuture<?> load = CompletableFuture.completedFuture(true);
+  private volatile boolean loading;
+
+  private ScaleNode(RaftLeases leases, String id) {
+    this.leases = leases;
+    this.id = id;
+  }
+
+  /** Arguments: node id, members, and the parent of the data directories. */
+  public static void main(String[] args) throws IOException {
+    String id = args[0];
+    NodeLog.toFile(Path.of(args[2], id + ".log"), "INFO");
+    RaftLeasesConfig config =
+        RaftLeasesConfig.of("scale", id, Member.parseAll(args[1]), Path.of(args[2], id))
+            .withRequestTimeout(Duration.ofMinutes(1));
+    try (RaftLeases leases = RaftLeases.start(config)) {
+      ScaleNode node = new ScaleNode(leases, id);
+      BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        System.out.println(RESPONSE + node.run(line.split(" ")));
+      }
+    }
+  }
+
+  private Object run(String[] words) {
+    return switch (words[0]) {
+      case "find" -> join(leases.inspector().find(words[1])).isPresent();
+      case "lead" -> join(leases.transferLeadership(id));
+      case "hold" -> hold(Integer.parseInt(words[1]), Duration.parse(words[2]));
+      case "load" -> startLoad(Duration.parse(words[1]));
+      case "stop" -> stopLoad();
+      case "applied" -> leases.status().appliedIndex();
+      case "digest" -> digest(Long.parseLong(words[1]));
+      default -> throw new IllegalArgumentException("Unknown command: " + words[0]);
+    };
+  }
+
+  static String leaseName(String node, int number) {
+    return node + "/shard-" + number;
+  }
+
+  private long hold(int count, Duration ttl) {
+    List<CompletionStage<Boolean>> pending = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      Lease lease = leases.lease(LeaseSettings.of(leaseName(id, i), id, ttl));
+      held.add(lease);
+      pending.add(lease.acquire());
+      if (pending.size() == ACQUIRES_IN_FLIGHT || i == count - 1) {
+        pending.forEach(ScaleNode::join);
+        pending.clear();
+      }
+    }
+    return held.stream().filter(Lease::checkAlive).count();
+  }
+
+  /** Holds one lease, and acquires and releases another in a loop. */
+  private boolean startLoad(Duration ttl) {
+    Lease kept = leases.lease(LeaseSettings.of("kept-" + id, id, ttl));
+    Lease cycled = leases.lease(LeaseSettings.of("cycled-" + id, id, ttl));
+    boolean acquired = join(kept.acquire(ttl.multipliedBy(2)));
+    loading = true;
+    load =
+        CompletableFuture.runAsync(
+            () -> {
+              while (loading) {
+                measure(cycled::acquire);
+                measure(cycled::release);
+                LockSupport.parkNanos(CYCLE_PAUSE_NANOS);
+              }
+              losses.set(kept.checkAlive() ? 0 : 1);
+              measure(kept::release);
+            });
+    return acquired;
+  }
+
+  private void measure(Supplier<CompletionStage<?>> request) {
+    long start = System.nanoTime();
+    try {
+      if (join(request.get()) instanceof Boolean acquired && !acquired) {
+        failures.incrementAndGet();
+      }
+    } catch (CompletionException e) {
+      failures.incrementAndGet();
+    }
+    requests.incrementAndGet();
+    slowestNanos.accumulateAndGet(System.nanoTime() - start, Math::max);
+  }
+
+  private String stopLoad() {
+    loading = false;
+    load.join();
+    return requests.getAndSet(0)
+        + " "
+        + failures.getAndSet(0)
+        + " "
+        + losses.get()
+        + " "
+        + slowestNanos.getAndSet(0);
+  }
+
+  private String digest(long index) {
+    TableDigest digest = join(leases.digestAt(index));
+    return digest.index() + " " + digest.sha256();
+  }
+
+  private static <T> T join(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+}

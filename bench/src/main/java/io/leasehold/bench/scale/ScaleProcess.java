@@ -1,0 +1,136 @@
+package io.leasehold.bench.scale;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.leasehold.bench.cluster.ClusterPlan;
+import io.leasehold.harness.process.Patience;
+import io.leasehold.store.Member;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Controls a {@link ScaleNode} process. Not thread-safe. */
+final class ScaleProcess implements AutoCloseable {
+
+  static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
+
+  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final int PROBES = 50;
+
+  /** The outcome of a load: its requests, and whether the lease held throughout was lost. */
+  record LoadResult(long requests, long failures, long losses, long slowestMillis) {
+
+    boolean isClean() {
+      return requests > 0 && failures == 0 && losses == 0;
+    }
+  }
+
+  private final String id;
+  private final Process process;
+  private final PrintWriter commands;
+  private final BufferedReader responses;
+
+  ScaleProcess(ClusterPlan plan, String id, String classPath) throws IOException {
+    this.id = id;
+    this.process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx3g",
+                "-cp",
+                classPath,
+                ScaleNode.class.getName(),
+                id,
+                Member.textOf(plan.members()),
+                plan.folder().toString())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    this.commands = new PrintWriter(process.outputWriter(UTF_8), true);
+    this.responses = process.inputReader(UTF_8);
+  }
+
+  String id() {
+    return id;
+  }
+
+  void awaitQuorum() {
+    expect("find nothing", "false");
+  }
+
+  void lead() {
+    await("lead", "true");
+  }
+
+  void hold(int count, Duration ttl) {
+    expect("hold " + count + " " + ttl, Integer.toString(count));
+  }
+
+  /** Waits until an even sample of another node's leases, with the first and last, is free. */
+  void awaitFreed(ScaleProcess holder, int count) {
+    for (long probe = 0; probe <= PROBES; probe++) {
+      await(
+          "find " + ScaleNode.leaseName(holder.id, (int) (probe * (count - 1) / PROBES)), "false");
+    }
+  }
+
+  void startLoad(Duration ttl) {
+    expect("load " + ttl, "true");
+  }
+
+  LoadResult stopLoad() {
+    long[] values = Arrays.stream(ask("stop").split(" ")).mapToLong(Long::parseLong).toArray();
+    return new LoadResult(
+        values[0], values[1], values[2], TimeUnit.NANOSECONDS.toMillis(values[3]));
+  }
+
+  /** Closes the node gracefully and waits for its process to end. */
+  void shutDown() {
+    commands.close();
+    int code = process.onExit().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join().exitValue();
+    if (code != 0) {
+      throw new IllegalStateException(id + " exited with code " + code);
+    }
+  }
+
+  void kill() {
+    process.destroyForcibly().onExit().join();
+  }
+
+  @Override
+  public void close() {
+    kill();
+  }
+
+  String ask(String command) {
+    commands.println(command);
+    try {
+      for (String line = responses.readLine(); line != null; line = responses.readLine()) {
+        if (line.startsWith(ScaleNode.RESPONSE)) {
+          return line.substring(ScaleNode.RESPONSE.length());
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    throw new IllegalStateException(id + " exited during: " + command);
+  }
+
+  private void expect(String command, String expected) {
+    String response = ask(command);
+    if (!response.equals(expected)) {
+      throw new IllegalStateException(id + " responded " + response + " to: " + command);
+    }
+  }
+
+  private void await(String command, String expected) {
+    Patience.until(
+        command + " = " + expected,
+        LIMIT,
+        () -> Optional.of(ask(command)).filter(expected::equals));
+  }
+}
