@@ -71,8 +71,8 @@ public final class ChaosCommand implements Callable<Integer> {
       paramLabel = "KIND",
       description =
           "Which, separated by commas: kill, pause, partition, holder, leader, slow, delay, lossy,"
-              + " transfer, wall, drift, fsync, disk, restart, restart-all, power, wipe; or all, or none"
-              + " (default: ${DEFAULT-VALUE}).")
+              + " transfer, wall, drift, fsync, disk, restart, restart-all, power, wipe, heap,"
+              + " large-session; or all, or none (default: ${DEFAULT-VALUE}).")
   private List<String> faults;
 
   @Option(

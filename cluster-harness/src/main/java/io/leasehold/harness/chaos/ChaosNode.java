@@ -23,6 +23,7 @@ final class ChaosNode {
   private static final Duration ADD_PAUSE = Duration.ofSeconds(3);
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+  private static final int HEAP_ATTEMPTS = 15;
 
   /** What all nodes of a run share. */
   record Surroundings(
@@ -47,6 +48,7 @@ final class ChaosNode {
   private NodeClock clock = NodeClock.ahead(0);
   private long startedAt;
   private boolean paused;
+  private boolean heapExhausted;
   private boolean wanted;
   private boolean ready;
 
@@ -87,9 +89,9 @@ final class ChaosNode {
     return parts;
   }
 
-  /** Whether it is up and not paused. */
+  /** Whether it is up and able to respond. */
   boolean isRunning() {
-    return worker != null && worker.isAlive() && !paused;
+    return worker != null && worker.isAlive() && !paused && !heapExhausted;
   }
 
   /** Whether it is there to be killed. */
@@ -107,6 +109,7 @@ final class ChaosNode {
     run++;
     ready = false;
     wanted = true;
+    heapExhausted = false;
     paused = false;
     Path part = around.work().resolve(id + "-" + run + ".part.jsonl");
     Path output = around.settings().folder().resolve(id + ".log");
@@ -325,9 +328,24 @@ final class ChaosNode {
     }
   }
 
-  /** Asks it to have the leadership handed over to itself; what came of it in words. */
-  String takeLead(Duration limit) throws IOException {
-    return running().ask("transfer", limit);
+  /** Sends a command to its workload and returns the response. */
+  String ask(String word, Duration limit) throws IOException {
+    return running().ask(word, limit);
+  }
+
+  /** Has its workload keep the heap full for a time; {@link #awaitHeap} has to follow. */
+  void exhaustHeap(Duration length) throws IOException {
+    heapExhausted = true;
+    tell("heap " + length.toMillis());
+  }
+
+  /** Waits until the workload responds again or its process has ended. */
+  void awaitHeap() {
+    heapExhausted = false;
+    int attempts = HEAP_ATTEMPTS;
+    while (isReady() && status().isEmpty() && attempts > 0) {
+      attempts--;
+    }
   }
 
   void tell(String word) throws IOException {

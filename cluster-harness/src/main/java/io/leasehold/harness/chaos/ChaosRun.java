@@ -11,6 +11,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -80,6 +81,9 @@ final class ChaosRun implements AutoCloseable {
       try {
         FaultRunner faults = cluster.build(log);
         startAll(log);
+        if (settings.kinds().contains(FaultKind.LARGE_SESSION)) {
+          largeSession(log, faults);
+        }
         harm(log, faults);
         finish(log);
         log.mark(Mark.What.END);
@@ -157,6 +161,16 @@ final class ChaosRun implements AutoCloseable {
         .filter(node -> node.status().contains("LEADER"))
         .map(ChaosNode::id)
         .findFirst();
+  }
+
+  /** No fault follows for three TTLs, so that the checker cannot excuse a loss. */
+  private void largeSession(RunLog log, FaultRunner faults) throws IOException {
+    Optional<ChaosNode> holder = faults.buildLargeSession();
+    if (holder.isPresent()) {
+      Duration calm = Collections.min(List.of(settings.ttl().multipliedBy(3), RECOVER_LIMIT));
+      workUntil(log, log.now(), calm);
+      log.say("%s holds %s leases", holder.get().id(), holder.get().ask("held", RECOVER_LIMIT));
+    }
   }
 
   private void harm(RunLog log, FaultRunner faults) throws IOException {

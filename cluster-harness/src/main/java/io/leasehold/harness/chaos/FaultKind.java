@@ -23,7 +23,9 @@ enum FaultKind {
   RESTART("a process is ended in order and started again"),
   RESTART_ALL("all processes are killed at once and started again"),
   POWER("a node, or all at once, lose their power and what they had not synced"),
-  WIPE("a node loses all that it had on disk, and is added anew");
+  WIPE("a node loses all that it had on disk, and is added anew"),
+  HEAP("the application fills a node's heap for a few seconds"),
+  LARGE_SESSION("a follower holds 11,000 leases and receives a burst of hand-overs");
 
   private final String meaning;
 
@@ -33,6 +35,11 @@ enum FaultKind {
 
   String meaning() {
     return meaning;
+  }
+
+  /** Whether it recurs during a run; the other kinds are set up once, at its start. */
+  boolean isPlanned() {
+    return this != DRIFT && this != LARGE_SESSION;
   }
 
   /** The name on the command line and in histories. */

@@ -61,7 +61,7 @@ record FaultPlan(List<Planned> faults, Duration end) {
     faults = List.copyOf(faults);
   }
 
-  /** The plan for a seed; {@link FaultKind#DRIFT} is none of its faults, for it is always there. */
+  /** The plan for a seed; it contains the {@linkplain FaultKind#isPlanned planned} kinds only. */
   static FaultPlan of(long seed, Duration duration, Set<FaultKind> kinds, int nodes) {
     return new Choice(seed, duration, kinds, nodes).plan();
   }
@@ -87,7 +87,7 @@ record FaultPlan(List<Planned> faults, Duration end) {
       this.random = new Random(seed);
       this.aim = new Random(~seed);
       this.duration = duration;
-      this.kinds = kinds.stream().filter(kind -> kind != FaultKind.DRIFT).sorted().toList();
+      this.kinds = kinds.stream().filter(FaultKind::isPlanned).sorted().toList();
       this.nodes = nodes;
     }
 
@@ -157,12 +157,12 @@ record FaultPlan(List<Planned> faults, Duration end) {
               parameters.put("mode", oneOf("delay 200", "delay 700", "delay 2500", "eio"));
               yield millis(1_500, 6_000);
             }
-            case DISK -> millis(1_500, 5_000);
+            case DISK, HEAP -> millis(1_500, 5_000);
             case POWER -> {
               parameters.put("scope", oneOf("one", "all"));
               yield millis(500, 4_000);
             }
-            case DRIFT -> throw new IllegalStateException("drift is not planned, it is there");
+            case DRIFT, LARGE_SESSION -> throw new IllegalStateException(kind + " is not planned");
           };
       if (AIMED.contains(kind) && aim.nextBoolean()) {
         parameters.put(AT, TASK);

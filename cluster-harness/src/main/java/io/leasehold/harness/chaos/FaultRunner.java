@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 final class FaultRunner {
 
   private static final Duration TRANSFER_LIMIT = Duration.ofSeconds(4);
+  private static final Duration LARGE_SESSION_LIMIT = Duration.ofMinutes(3);
 
   private final List<ChaosNode> nodes;
   private final Network network;
@@ -86,6 +87,31 @@ final class FaultRunner {
     }
   }
 
+  /**
+   * Builds a large session on a follower, whose replies cross the network, and starts a burst of
+   * hand-overs to it. This excuses no loss or delay. A later fault ends the session.
+   *
+   * @return the follower; empty if the cluster has none
+   */
+  Optional<ChaosNode> buildLargeSession() throws IOException {
+    FaultKind kind = FaultKind.LARGE_SESSION;
+    int id = nextId();
+    if (nodes.size() < 2) {
+      log.notInjected(id, kind, List.of(), Map.of(), "it needs two nodes");
+      return Optional.empty();
+    }
+    int place = leads(nodes.get(0)) ? 1 : 0;
+    ChaosNode holder = nodes.get(place);
+    ChaosNode other = nodes.get(1 - place);
+    log.begins(id, kind, List.of(holder.id()), Map.of(), false, means(kind));
+    String contended = other.ask("block", LARGE_SESSION_LIMIT);
+    String held = holder.ask("grow", LARGE_SESSION_LIMIT);
+    log.say("%s holds %s leases and waits for %s", holder.id(), held, contended);
+    other.tell("unblock");
+    log.ends(id, kind, List.of(holder.id()));
+    return Optional.of(holder);
+  }
+
   /** Undoes whatever is still being done. */
   void endAll() throws IOException {
     for (Planned fault : new ArrayList<>(active.keySet())) {
@@ -112,11 +138,11 @@ final class FaultRunner {
           nodes.stream().noneMatch(this::leads)
               ? List.of()
               : chosenOr(chosen, node -> node.isReady() && !leads(node) && !isHarmed(node));
-      case PAUSE, RESTART -> chosenOr(chosen, ChaosNode::isReady);
+      case PAUSE, RESTART, HEAP -> chosenOr(chosen, ChaosNode::isReady);
       // Where nobody leads just now, the next to lead may be the one that was chosen.
       case LEADER -> List.of(nodes.stream().filter(this::leads).findFirst().orElse(chosen));
       // All nodes hold leases nearly all the time; one that does not lead shows more.
-      case HOLDER -> chosenOr(chosen, node -> node.isReady() && !leads(node));
+      case HOLDER, LARGE_SESSION -> chosenOr(chosen, node -> node.isReady() && !leads(node));
       case PARTITION, SLOW, DELAY, LOSSY, WALL, DRIFT, FSYNC, DISK -> List.of(chosen);
     };
   }
@@ -147,8 +173,19 @@ final class FaultRunner {
 
   private static boolean isProcessFault(FaultKind kind) {
     return switch (kind) {
-      case KILL, PAUSE, RESTART, RESTART_ALL, POWER, WIPE -> true;
-      case PARTITION, HOLDER, LEADER, SLOW, DELAY, LOSSY, TRANSFER, WALL, DRIFT, FSYNC, DISK ->
+      case KILL, PAUSE, RESTART, RESTART_ALL, POWER, WIPE, HEAP -> true;
+      case PARTITION,
+          HOLDER,
+          LEADER,
+          SLOW,
+          DELAY,
+          LOSSY,
+          TRANSFER,
+          WALL,
+          DRIFT,
+          FSYNC,
+          DISK,
+          LARGE_SESSION ->
           false;
     };
   }
@@ -160,9 +197,10 @@ final class FaultRunner {
    */
   private static boolean disturbs(Planned fault) {
     return switch (fault.kind()) {
-      case WALL, DRIFT, KILL, RESTART, TRANSFER, WIPE -> false;
+      case WALL, DRIFT, KILL, RESTART, TRANSFER, WIPE, LARGE_SESSION -> false;
       case POWER -> fault.parameter("scope").equals("all");
-      case PAUSE, PARTITION, HOLDER, LEADER, SLOW, DELAY, LOSSY, FSYNC, DISK, RESTART_ALL -> true;
+      case PAUSE, PARTITION, HOLDER, LEADER, SLOW, DELAY, LOSSY, FSYNC, DISK, RESTART_ALL, HEAP ->
+          true;
     };
   }
 
@@ -172,6 +210,10 @@ final class FaultRunner {
       case PAUSE -> {
         victim.pause();
         return victim::resume;
+      }
+      case HEAP -> {
+        victim.exhaustHeap(fault.length());
+        return victim::awaitHeap;
       }
       case RESTART -> victim.close();
       case POWER -> losePower(victims);
@@ -241,7 +283,7 @@ final class FaultRunner {
   private static Undo transfer(ChaosNode heir) throws FaultNotPossibleException {
     String outcome;
     try {
-      outcome = heir.takeLead(TRANSFER_LIMIT);
+      outcome = heir.ask("transfer", TRANSFER_LIMIT);
     } catch (IOException e) {
       outcome = String.valueOf(e.getMessage());
     }
@@ -278,7 +320,8 @@ final class FaultRunner {
   private String means(FaultKind kind) {
     return switch (kind) {
       case PARTITION, HOLDER, LEADER, SLOW, DELAY, LOSSY -> network.means();
-      case TRANSFER -> "the node's own interface";
+      case HEAP -> "arrays allocated until OutOfMemoryError";
+      case TRANSFER, LARGE_SESSION -> "the node's own interface";
       case WALL, FSYNC -> "a preloaded library";
       case DISK -> "a small ext4, filled";
       case DRIFT -> "libfaketime";

@@ -33,7 +33,7 @@ class FaultPlanTest {
 
     assertThat(plan.faults()).hasSizeGreaterThanOrEqualTo(20);
     assertThat(plan.faults().stream().map(Planned::kind).collect(Collectors.toSet()))
-        .isEqualTo(EnumSet.complementOf(EnumSet.of(FaultKind.DRIFT)));
+        .isEqualTo(EnumSet.complementOf(EnumSet.of(FaultKind.DRIFT, FaultKind.LARGE_SESSION)));
   }
 
   @ParameterizedTest

@@ -55,6 +55,9 @@ final class Operator {
   }
 
   private void observe(LeaseEvent event) {
+    if (LargeSession.contains(event.name())) {
+      return;
+    }
     recorder.write(
         new Watched(
             recorder.now(),

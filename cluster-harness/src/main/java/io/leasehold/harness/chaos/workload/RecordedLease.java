@@ -43,6 +43,11 @@ final class RecordedLease implements Lease {
   }
 
   @Override
+  public void expireOnClose() {
+    lease.expireOnClose();
+  }
+
+  @Override
   public CompletionStage<Boolean> acquire() {
     return acquire(Duration.ZERO);
   }

@@ -32,6 +32,7 @@ final class Recorder {
   }
 
   long now() {
+    HeapExhaustion.awaitEnd();
     return clock.nanos();
   }
 

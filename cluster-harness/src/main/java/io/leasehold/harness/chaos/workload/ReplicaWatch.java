@@ -10,16 +10,21 @@ import io.leasehold.raft.RaftLeases;
  */
 final class ReplicaWatch {
 
+  /** A digest reads the whole table; a large one must leave the processor to the workload. */
+  private static final int REST_PER_DIGEST_TIME = 10;
+
   private final String node;
   private final int run;
   private final RaftLeases leases;
   private final Recorder recorder;
+  private long nextLook;
 
   ReplicaWatch(String node, int run, RaftLeases leases, Recorder recorder) {
     this.node = node;
     this.run = run;
     this.leases = leases;
     this.recorder = recorder;
+    this.nextLook = recorder.now();
   }
 
   /** Looks once. A replica that cannot be read, as while it is replaced, is left out. */
@@ -28,6 +33,9 @@ final class ReplicaWatch {
       return; // It is no replica yet.
     }
     long before = recorder.now();
+    if (before - nextLook < 0) {
+      return;
+    }
     var unused =
         leases
             .digestAt(0)
@@ -42,6 +50,10 @@ final class ReplicaWatch {
                             digest.index(),
                             digest.leaseTimeNanos(),
                             digest.lastToken(),
-                            digest.sha256())));
+                            digest.sha256())))
+            .handle((done, unreadable) -> true)
+            .toCompletableFuture()
+            .join();
+    nextLook = before + REST_PER_DIGEST_TIME * (recorder.now() - before);
   }
 }

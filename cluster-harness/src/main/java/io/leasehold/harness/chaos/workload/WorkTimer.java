@@ -15,6 +15,7 @@ final class WorkTimer implements Timer {
 
   @Override
   public Cancellable schedule(Duration delay, Runnable task) {
+    HeapExhaustion.awaitEnd();
     return timer.schedule(delay, () -> runOrEnd(task));
   }
 
@@ -31,6 +32,7 @@ final class WorkTimer implements Timer {
 
   /** A task that fails ends the process. */
   private static void runOrEnd(Runnable task) {
+    HeapExhaustion.awaitEnd();
     try {
       task.run();
     } catch (RuntimeException | Error e) {

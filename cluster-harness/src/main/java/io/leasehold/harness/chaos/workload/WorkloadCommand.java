@@ -36,6 +36,7 @@ public final class WorkloadCommand implements Callable<Integer> {
   public static final int STORE_FAILED = 3;
 
   private static final String ADD = "add ";
+  private static final String HEAP = "heap ";
   private static final String SINGLETON = "singleton";
   private static final Duration SAMPLE_PAUSE = Duration.ofMillis(4);
   private static final Duration REPLICA_PAUSE = Duration.ofMillis(100);
@@ -144,6 +145,7 @@ public final class WorkloadCommand implements Callable<Integer> {
   private void converse(RaftLeases leases, Work work) throws IOException {
     BufferedReader questions =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    LargeSession large = new LargeSession(leases);
     for (String line = questions.readLine(); line != null; line = questions.readLine()) {
       switch (line) {
         case "clock" -> answers.println("@clock " + System.nanoTime());
@@ -156,6 +158,10 @@ public final class WorkloadCommand implements Callable<Integer> {
                       (done, failure) ->
                           answers.println("@transfer " + (failure == null ? done : failure)));
         }
+        case "block" -> answers.println("@block " + large.block());
+        case "grow" -> answers.println("@grow " + large.grow());
+        case "unblock" -> large.unblock();
+        case "held" -> answers.println("@held " + large.held());
         case "drain" -> {
           var unused = timer.schedule(Duration.ZERO, work::stop);
         }
@@ -167,6 +173,8 @@ public final class WorkloadCommand implements Callable<Integer> {
         default -> {
           if (line.startsWith(ADD)) {
             var unused = leases.addMember(Member.parse(line.substring(ADD.length())));
+          } else if (line.startsWith(HEAP)) {
+            HeapExhaustion.run(Duration.ofMillis(Long.parseLong(line.substring(HEAP.length()))));
           } else {
             answers.println("@what? " + line);
           }
