@@ -1,5 +1,6 @@
 package io.leasehold.store;
 
+import org.junit.jupiter.api.Test;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
@@ -21,9 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Folders that versions have left are read by all later ones: log, snapshot, table, vote. One of
- * them is what {@link #leave} makes, packed: {@code node-folder-} and the number of its format.
- * None is ever changed; a version that writes another format adds one.
+ * Data written by earlier releases still opens. {@link #leave} produced the fixtures: {@code
+ * node-folder-1.zip} at 2b73c7e, {@code node-folder-2.zip} and {@code backup-1.zip} at b6c38a8.
+ * Never change a fixture; add one for each new format.
  */
 final class OldFolderIT {
 
@@ -62,13 +63,29 @@ final class OldFolderIT {
   }
 
   @ParameterizedTest(name = "format {0}")
-  @ValueSource(ints = {1})
+  @ValueSource(ints = {1, 2})
   void isReadByThisVersion(int format) throws Exception {
     Path folder = root.resolve("n1");
     unpack("node-folder-" + format + ".zip", folder);
 
+    assertHoldsTheFixture(config(folder));
+  }
+
+  @Test
+  void backupIsRestoredByThisVersion() throws Exception {
+    Path backup = root.resolve("backup.zip");
+    try (InputStream resource = OldFolderIT.class.getResourceAsStream("backup-1.zip")) {
+      Files.copy(resource, backup);
+    }
+    StoreConfig config = StoreConfig.of("restored", "n1", FreeMembers.three().subList(0, 1), root.resolve("n1"));
+
+    assertThat(StoreNode.restore(backup, config).cluster()).isEqualTo("fixture");
+    assertHoldsTheFixture(config);
+  }
+
+  private static void assertHoldsTheFixture(StoreConfig config) throws Exception {
     for (int start = 1; start <= 2; start++) {
-      try (StoreNode node = StoreNode.start(config(folder))) {
+      try (StoreNode node = StoreNode.start(config)) {
         Client client = new Client(10 + start);
         long index = client.open(node, TTL).index();
         List<LeaseReading> held = get(node.readAt(index), LIMIT).all().leases();
