@@ -1,5 +1,7 @@
 package io.leasehold.raft;
 
+import io.leasehold.TimedLease;
+import io.leasehold.store.RecoveryReport;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.InvalidLeaseArgumentException;
@@ -69,6 +71,7 @@ public final class RaftLeases implements LeaseProvider {
   private final LeaseStore store;
   private final LeaseNode node;
   private final RaftInspector inspector;
+  private final TimedLeases timedLeases;
   private final HealthCheck healthCheck;
   private final long closeWaitNanos;
   private final List<AutoCloseable> closedLast;
@@ -91,6 +94,7 @@ public final class RaftLeases implements LeaseProvider {
     this.store = store;
     this.node = new LeaseNode(store, ticker, timer, callbacks, newSessionIds, settings, meters);
     this.inspector = new RaftInspector(node, store);
+    this.timedLeases = new TimedLeases(node, store, newSessionIds);
     this.healthCheck =
         new HealthCheck(store::status, () -> inspector.find(PROBED_LEASE), timer, HEALTH_LIMIT);
     this.closeWaitNanos = settings.closeTimeout().plusMillis(500).toNanos();
@@ -137,6 +141,15 @@ public final class RaftLeases implements LeaseProvider {
     return StoreNode.restore(backup, config.store());
   }
 
+  /**
+   * Prepares the data directory of one member of a new cluster from a survivor's, after the
+   * permanent loss of a majority. See {@link StoreNode#recover}, and follow {@link
+   * RecoveryReport#advice} before starting the new members.
+   */
+  public static RecoveryReport recover(Path survivor, RaftLeasesConfig config) {
+    return StoreNode.recover(survivor, config.store());
+  }
+
   /** Returns a builder for the wiring that few need. */
   public static Builder builder(RaftLeasesConfig config) {
     return new Builder(config);
@@ -152,6 +165,12 @@ public final class RaftLeases implements LeaseProvider {
     }
     beforeClose.allow(settings.ttl());
     return new RaftLease(node, node.claimants().get(settings.name(), settings.owner()), settings);
+  }
+
+  @Override
+  public Optional<TimedLease> timedLease(String name, String owner) {
+    beforeClose.allow(node.requestTimeout());
+    return Optional.of(timedLeases.create(name, owner));
   }
 
   @Override
@@ -334,6 +353,7 @@ public final class RaftLeases implements LeaseProvider {
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("The leases of this node could not be released in time; they end with their ttl", e);
     }
+    timedLeases.close();
     for (AutoCloseable last : closedLast) {
       try {
         last.close();
