@@ -1,7 +1,5 @@
 package io.leasehold.raft;
 
-import io.leasehold.TimedLease;
-import io.leasehold.store.RecoveryReport;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.InvalidLeaseArgumentException;
@@ -13,6 +11,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
+import io.leasehold.TimedLease;
 import io.leasehold.concurrent.BeforeClose;
 import io.leasehold.raft.meters.HolderMeters;
 import io.leasehold.raft.meters.NodeMeters;
@@ -21,6 +20,7 @@ import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.ProposeException;
+import io.leasehold.store.RecoveryReport;
 import io.leasehold.store.StoreNode;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;

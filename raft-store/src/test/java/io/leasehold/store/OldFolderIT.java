@@ -1,6 +1,5 @@
 package io.leasehold.store;
 
-import org.junit.jupiter.api.Test;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -77,7 +77,8 @@ final class OldFolderIT {
     try (InputStream resource = OldFolderIT.class.getResourceAsStream("backup-1.zip")) {
       Files.copy(resource, backup);
     }
-    StoreConfig config = StoreConfig.of("restored", "n1", FreeMembers.three().subList(0, 1), root.resolve("n1"));
+    StoreConfig config =
+        StoreConfig.of("restored", "n1", FreeMembers.three().subList(0, 1), root.resolve("n1"));
 
     assertThat(StoreNode.restore(backup, config).cluster()).isEqualTo("fixture");
     assertHoldsTheFixture(config);

@@ -25,7 +25,8 @@ final class LargeSession {
   /** Several times the number of events that the store keeps for a session. */
   private static final int CONTENDED = 400;
 
-  private static final int ACQUIRES_IN_FLIGHT = 100;
+  private static final int BLOCK_ATTEMPTS = 5;
+  private static final int ACQUIRES_IN_FLIGHT = 200;
   private static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration WAIT = Duration.ofMinutes(5);
 
@@ -42,7 +43,11 @@ final class LargeSession {
 
   /** On the other node: acquires the contended leases, and returns how many it holds. */
   long block() {
-    acquire(0, CONTENDED, Duration.ZERO).forEach(CompletableFuture::join);
+    // The cluster has only just started, and its first requests may time out.
+    for (int attempt = 0; attempt < BLOCK_ATTEMPTS && held() < CONTENDED; attempt++) {
+      handles.clear();
+      acquire(0, CONTENDED, Duration.ZERO).forEach(CompletableFuture::join);
+    }
     return held();
   }
 

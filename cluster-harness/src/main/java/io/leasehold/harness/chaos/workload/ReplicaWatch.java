@@ -2,6 +2,7 @@ package io.leasehold.harness.chaos.workload;
 
 import io.leasehold.harness.check.history.HistoryEvent.Digest;
 import io.leasehold.raft.RaftLeases;
+import java.time.Duration;
 
 /**
  * Records again and again what this node's replica amounts to, for the judge to compare. Under load
@@ -12,6 +13,8 @@ final class ReplicaWatch {
 
   /** A digest reads the whole table; a large one must leave the processor to the workload. */
   private static final int REST_PER_DIGEST_TIME = 10;
+
+  private static final long REST_NANOS_MAX = Duration.ofSeconds(5).toNanos();
 
   private final String node;
   private final int run;
@@ -54,6 +57,6 @@ final class ReplicaWatch {
             .handle((done, unreadable) -> true)
             .toCompletableFuture()
             .join();
-    nextLook = before + REST_PER_DIGEST_TIME * (recorder.now() - before);
+    nextLook = before + Math.min(REST_NANOS_MAX, REST_PER_DIGEST_TIME * (recorder.now() - before));
   }
 }
