@@ -16,6 +16,7 @@ import io.leasehold.concurrent.BeforeClose;
 import io.leasehold.raft.meters.HolderMeters;
 import io.leasehold.raft.meters.NodeMeters;
 import io.leasehold.store.BackupContents;
+import io.leasehold.store.BackupReport;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
@@ -32,12 +33,12 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -98,7 +99,7 @@ public final class RaftLeases implements LeaseProvider {
     this.healthCheck =
         new HealthCheck(store::status, () -> inspector.find(PROBED_LEASE), timer, HEALTH_LIMIT);
     this.closeWaitNanos = settings.closeTimeout().plusMillis(500).toNanos();
-    this.closedLast = new ArrayList<>(closedLast);
+    this.closedLast = closedLast;
   }
 
   /**
@@ -283,21 +284,29 @@ public final class RaftLeases implements LeaseProvider {
   }
 
   /**
-   * Writes all that is held into a file, from which {@link io.leasehold.store.StoreNode#restore}
-   * makes a new cluster: what was acknowledged to anybody before, or, when no majority answers in
-   * time, what this node's replica has of it.
+   * Writes a backup for {@link #restore}. It contains every acknowledged change if a majority
+   * responds in time, and otherwise this node's table and log; {@link #backupWithReport} tells
+   * which.
    *
-   * @param file which must not be there yet; it is, whole and on disk, when this completes
-   * @return completes with the index of the last log entry in it; fails with {@link
+   * @param file must not exist; it is complete and synced when the stage completes
+   * @return completes with the index of the last log entry in the backup; fails with {@link
    *     LeaseUnavailableException}
    */
   public CompletionStage<Long> backup(Path file) {
+    return onCallbacks(writeBackup(file));
+  }
+
+  /** Like {@link #backup}, but also reports the lease count and whether a majority confirmed it. */
+  public CompletionStage<BackupReport> backupWithReport(Path file) {
+    return onCallbacks(writeBackup(file).thenApply(index -> BackupReport.read(file).orElseThrow()));
+  }
+
+  private CompletionStage<Long> writeBackup(Path file) {
     requireNonNull(file, "file");
-    return onCallbacks(
-        node.request(LeaseNode.BARRIER, "a read for a backup", false)
-            .thenCompose(answer -> store.readAt(answer.index()))
-            .handle((caughtUp, noMajority) -> file)
-            .thenCompose(store::backup));
+    return node.request(LeaseNode.BARRIER, "a read for a backup", false)
+        .thenCompose(answer -> store.readAt(answer.index()))
+        .handle((caughtUp, failure) -> failure == null)
+        .thenCompose(confirmed -> confirmed ? store.backupConfirmed(file) : store.backup(file));
   }
 
   private <T> CompletionStage<T> onCallbacks(CompletionStage<T> source) {
@@ -343,7 +352,7 @@ public final class RaftLeases implements LeaseProvider {
     boolean interrupted = Thread.interrupted();
     beforeClose.run();
     try {
-      if (!node.close().get(closeWaitNanos, TimeUnit.NANOSECONDS)) {
+      if (!node.close(beforeClose.hasStopped()).get(closeWaitNanos, TimeUnit.NANOSECONDS)) {
         LOG.warn(
             "The store did not confirm the releases of this node in time; its leases end with their"
                 + " ttl");
@@ -354,16 +363,20 @@ public final class RaftLeases implements LeaseProvider {
       LOG.warn("The leases of this node could not be released in time; they end with their ttl", e);
     }
     timedLeases.close();
-    for (AutoCloseable last : closedLast) {
-      try {
-        last.close();
-      } catch (Exception e) {
-        LOG.warn("Closing {} failed", last, e);
-      }
-    }
+    closeAll(closedLast);
     ended.countDown();
     if (interrupted) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private static void closeAll(List<AutoCloseable> resources) {
+    for (AutoCloseable resource : resources) {
+      try {
+        resource.close();
+      } catch (Exception e) {
+        LOG.warn("Closing {} failed", resource, e);
+      }
     }
   }
 
@@ -430,13 +443,21 @@ public final class RaftLeases implements LeaseProvider {
 
     /** Starts the node; see {@link RaftLeases#start}. */
     public RaftLeases start() {
-      String nodeId = config.store().nodeId();
       StoreNode store = StoreNode.start(config.store());
+      List<AutoCloseable> opened = new CopyOnWriteArrayList<>(List.of(store));
+      try {
+        return startClient(store, opened);
+      } catch (RuntimeException | Error e) {
+        closeAll(opened);
+        throw e;
+      }
+    }
+
+    private RaftLeases startClient(StoreNode store, List<AutoCloseable> opened) {
+      String nodeId = config.store().nodeId();
       Ticker ticker = SystemClocks.ticker();
-      List<AutoCloseable> opened = new ArrayList<>();
       HolderMeters holderMeters = measure(store, ticker, opened);
-      opened.add(store);
-      ExecutorTimer timer = new ExecutorTimer("lease-timer-" + nodeId);
+      ExecutorTimer timer = new ExecutorTimer("lease-timer-" + nodeId, store::abort);
       opened.add(timer);
       CallbackExecutor own = new CallbackExecutor(nodeId, timer);
       opened.add(own);
@@ -450,11 +471,10 @@ public final class RaftLeases implements LeaseProvider {
               config.holderSettings(),
               holderMeters,
               opened);
-      leases.closedLast.add(KeepAlive.start(nodeId));
-      SystemClocks.suspendWatch(timer, leases.node::distrustClock)
-          .ifPresent(leases.closedLast::add);
+      opened.add(KeepAlive.start(nodeId));
+      SystemClocks.suspendWatch(timer, leases.node::distrustClock).ifPresent(opened::add);
       if (shutdownHook) {
-        leases.closedLast.add(ShutdownHook.install(leases, nodeId));
+        opened.add(ShutdownHook.install(leases, nodeId));
       }
       return leases;
     }
@@ -463,15 +483,10 @@ public final class RaftLeases implements LeaseProvider {
       if (meters == null) {
         return HolderMeters.NONE;
       }
-      try {
-        NodeMeters measured =
-            NodeMeters.open(meters, config.store().cluster(), store, ticker, metersByLease);
-        opened.add(measured);
-        return measured.holder();
-      } catch (RuntimeException e) {
-        store.close();
-        throw e;
-      }
+      NodeMeters measured =
+          NodeMeters.open(meters, config.store().cluster(), store, ticker, metersByLease);
+      opened.add(0, measured); // Closed before the store that they read.
+      return measured.holder();
     }
   }
 }
