@@ -106,6 +106,16 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
     return replica.backup(file);
   }
 
+  @Override
+  public CompletionStage<Long> backupConfirmed(Path file) {
+    return replica.backup(file, true);
+  }
+
+  @Override
+  public void abort(Throwable cause) {
+    replica.abort(cause);
+  }
+
   /**
    * Makes the folder of one member of a new cluster that begins with a backup. To be called for
    * each of its members, with the same file, before any is started.

@@ -45,12 +45,6 @@ public final class BackupFile {
   public record Source(
       String cluster, long tokenFloor, RocksLeaseTable table, Optional<RaftLog> unconfirmedLog) {}
 
-  /** Writes a backup of an up-to-date table. */
-  public long write(String cluster, RocksLeaseTable table, Path scratch, Clock wallClock)
-      throws IOException {
-    return write(new Source(cluster, 0, table, Optional.empty()), scratch, wallClock);
-  }
-
   /**
    * Writes the file durably and atomically.
    *

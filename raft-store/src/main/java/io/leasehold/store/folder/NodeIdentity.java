@@ -342,6 +342,10 @@ public final class NodeIdentity {
 
   private static Optional<RaftGroupId> parseGroup(Properties identity) {
     String id = identity.getProperty(GROUP, "");
+    if (id.isEmpty() && Boolean.parseBoolean(identity.getProperty("joined"))) {
+      // Entering a group again would delete the log and vote, yet keep the voter's identity.
+      throw new IllegalArgumentException("no group id");
+    }
     return id.isEmpty() ? Optional.empty() : Optional.of(RaftGroupId.valueOf(UUID.fromString(id)));
   }
 
@@ -359,7 +363,7 @@ public final class NodeIdentity {
 
   private static Origin origin(Properties identity) {
     String backup = identity.getProperty(BACKUP, "");
-    String floor = identity.getProperty(TOKEN_FLOOR, "0");
+    String floor = identity.getProperty(TOKEN_FLOOR, backup.isEmpty() ? "0" : "");
     if (!backup.matches("[0-9a-f-]{0,100}") || !floor.matches("[0-9]{1,16}")) {
       throw new IllegalArgumentException("invalid backup name or token floor");
     }

@@ -284,6 +284,9 @@ public final class SnapshotFiles implements StateMachineStorage {
    * @throws TableException unless it is as it was written, and of this entry
    */
   static void verify(Path copy, TermIndex at) {
+    if (Files.notExists(copy.resolve("CURRENT"))) {
+      throw TableException.corrupt("its file CURRENT is missing", null);
+    }
     RowCodec.Applied found = RocksLeaseTable.verifyCopy(copy);
     if (!isOf(at, found)) {
       throw TableException.corrupt("it has what there was at entry " + found.index(), null);

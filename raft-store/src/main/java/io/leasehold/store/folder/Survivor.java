@@ -101,7 +101,7 @@ final class Survivor implements AutoCloseable {
   /**
    * Copies before verifying, since RocksDB writes to a directory even when opened read-only.
    *
-   * @return the last entry in the copy, or -1 if it is corrupt
+   * @return the last entry in the copy, or -1 if it is unreadable
    */
   private long tryCopy(Path from, Path to) throws IOException {
     Files.createDirectory(to);
@@ -118,10 +118,7 @@ final class Survivor implements AutoCloseable {
     try {
       return RocksLeaseTable.verifyCopy(to).index();
     } catch (TableException e) {
-      if (!e.isOfDamage()) {
-        throw e;
-      }
-      warnings.add(from + " is corrupt and was skipped: " + e.getMessage());
+      warnings.add(from + " is unreadable and was skipped: " + e.getMessage());
       DurableFiles.deleteTree(to);
       return -1;
     }

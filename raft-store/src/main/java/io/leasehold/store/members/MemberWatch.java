@@ -106,7 +106,7 @@ final class MemberWatch {
       return Optional.of("belongs to another cluster: start it with this one's folder and members");
     } else if (!answer.peer().equals(peers.apply(member))) {
       return Optional.of(
-          "waits, with a folder that is not this member's: give it that folder back, or have it added in the member's place (README, A lost disk)");
+          "waits, with a folder that is not this member's: give it that folder back, or have it added in the member's place (docs/operations.md, A lost disk)");
     } else if (its.isEmpty()) {
       return Optional.of("is not in the cluster yet: its own status says what it waits for");
     }
@@ -152,7 +152,7 @@ final class MemberWatch {
 
   /** Of this member or another one. */
   static String behind(long entries) {
-    return "is %d log entries behind: it catches up by itself; if that does not shrink, see to its disk and network"
+    return "is %s log entries behind: it catches up by itself; if that does not shrink, see to its disk and network"
         .formatted(entries);
   }
 }

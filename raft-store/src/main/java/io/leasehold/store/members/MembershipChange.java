@@ -203,7 +203,7 @@ public final class MembershipChange {
             () -> {
               if (answered.get() <= voters.size() / 2) {
                 throw refused(
-                    "without it only %d of the members %s would be there, which is no majority: start or replace the others first"
+                    "without it only %s of the members %s would be there, which is no majority: start or replace the others first"
                         .formatted(answered.get(), voters));
               }
             });
@@ -344,8 +344,8 @@ public final class MembershipChange {
       return CompletableFuture.failedFuture(
           refused(
               "no leader is known: see that a majority of the members runs; if most of them have"
-                  + " lost their folders, save a backup on one that has not, and begin a new"
-                  + " cluster with it (README, Backup)"));
+                  + " lost their data permanently, run 'recover' on a survivor's data directory"
+                  + " (docs/operations.md, Recovering from a lost majority)"));
     }
     RaftServer.Division self = local.division();
     SetConfigurationRequest request =

@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
@@ -56,7 +57,11 @@ final class BackupFileTest {
 
   private long write(Path file) throws IOException {
     Path scratch = Files.createTempDirectory(root, "scratch").resolve("copy");
-    return new BackupFile(file).write("old", table, scratch, at(BACKUP));
+    return new BackupFile(file).write(source(table), scratch, at(BACKUP));
+  }
+
+  private static BackupFile.Source source(RocksLeaseTable table) {
+    return new BackupFile.Source("old", 0, table, Optional.empty());
   }
 
   private StoreConfig config(String id) {
@@ -80,6 +85,42 @@ final class BackupFileTest {
 
     assertThat(floorOf("n1")).isGreaterThan(LAST_TOKEN + (later.toSeconds() << 20));
     assertThat(floorOf("n2")).as("by a clock that is behind").isGreaterThan(LAST_TOKEN);
+  }
+
+  @Test
+  void newTokensAreAboveAFloorThatTheMemberHadNotAppliedYet() throws IOException {
+    BackupFile file = new BackupFile(root.resolve("leases.zip"));
+    file.write(
+        new BackupFile.Source("old", 2 * LAST_TOKEN, table, Optional.empty()),
+        root.resolve("scratch"),
+        at(BACKUP));
+
+    file.restore(config("n1"), at(BACKUP));
+
+    assertThat(floorOf("n1")).isGreaterThan(2 * LAST_TOKEN);
+  }
+
+  @Test
+  void newTokensAreAboveThoseThatALongPartitionedMemberMissed() throws IOException {
+    Clock yearLater = at(BACKUP.plus(Duration.ofDays(365)));
+    BackupFile file = new BackupFile(root.resolve("leases.zip"));
+    file.write(source(table), root.resolve("scratch"), yearLater);
+
+    file.restore(config("n1"), yearLater);
+
+    assertThat(floorOf("n1")).isGreaterThan(TokenBase.at(yearLater));
+  }
+
+  @Test
+  void restoreAcceptsAndKeepsThePlaceholdersOfAFreshVolume() throws IOException {
+    Path file = root.resolve("leases.zip");
+    write(file);
+    Path lostAndFound = Files.createDirectories(root.resolve("n1/lost+found"));
+    Path gitkeep = Files.createFile(root.resolve("n1/.gitkeep"));
+
+    assertThat(new BackupFile(file).restore(config("n1"), at(BACKUP)).index()).isEqualTo(12);
+
+    assertThat(List.of(lostAndFound, gitkeep)).allMatch(Files::exists);
   }
 
   @Test
@@ -159,7 +200,7 @@ final class BackupFileTest {
     Path file = root.resolve("leases.zip");
     try (RocksLeaseTable empty = RocksLeaseTable.open(root.resolve("empty"))) {
       Path scratch = root.resolve("scratch-of-nothing");
-      assertThatThrownBy(() -> new BackupFile(file).write("old", empty, scratch, at(BACKUP)))
+      assertThatThrownBy(() -> new BackupFile(file).write(source(empty), scratch, at(BACKUP)))
           .hasMessageContaining("has nothing of any cluster yet");
     }
     assertThat(file).doesNotExist();
