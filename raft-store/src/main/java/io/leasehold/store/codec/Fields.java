@@ -22,7 +22,7 @@ final class Fields {
 
   /** Refuses a message with fields that this version does not know. */
   static void requireKnown(MessageOrBuilder message) {
-    if (!message.getUnknownFields().isEmpty()) {
+    if (message.getUnknownFields().getSerializedSize() > 0) {
       throw new MalformedFieldException(
           message.getDescriptorForType().getName() + " has fields unknown to this version");
     }
