@@ -67,6 +67,8 @@
     <postgresql.version>42.7.15</postgresql.version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
+    <!-- The version of the protobuf runtime that Ratis relocates. -->
+    <ratis-protobuf.version>3.25.9</ratis-protobuf.version>
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <selenium.version>4.52.0</selenium.version>
     <shedlock-test-support.version>6.6.1</shedlock-test-support.version>
@@ -81,6 +83,7 @@
     <google-java-format.version>1.28.0</google-java-format.version>
     <jacoco-plugin.version>0.8.15</jacoco-plugin.version>
     <japicmp-plugin.version>0.27.0</japicmp-plugin.version>
+    <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.15.0</maven-compiler-plugin.version>
     <maven-dependency-plugin.version>3.9.0</maven-dependency-plugin.version>
@@ -807,6 +810,19 @@
   </build>
 
   <profiles>
+    <!-- The libraries compile against the oldest supported Micrometer, because newer ones add overloads.
+         This profile is not active in a published pom, so applications still get the current version. -->
+    <profile>
+      <id>oldest-micrometer</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/test/api</exists>
+        </file>
+      </activation>
+      <properties>
+        <micrometer.version>1.12.13</micrometer.version>
+      </properties>
+    </profile>
     <!-- What a repository of releases wants beside each published jar and its sources. -->
     <profile>
       <id>release</id>

@@ -24,10 +24,6 @@
       <artifactId>lease-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
     </dependency>
@@ -95,7 +91,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protocVersion>${ratis-protobuf.version}</protocVersion>
         </configuration>
         <executions>
           <execution>
@@ -103,6 +99,28 @@
             <goals>
               <goal>generate</goal>
             </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>${maven-antrun-plugin.version}</version>
+        <executions>
+          <execution>
+            <!-- Our messages use Ratis' relocated runtime, so the application's protobuf version does not matter. -->
+            <id>relocate-protobuf</id>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <phase>process-sources</phase>
+            <configuration>
+              <target>
+                <replaceregexp encoding="UTF-8" flags="g" match="(?&lt;!thirdparty[.])com[.]google[.]protobuf" replace="org.apache.ratis.thirdparty.com.google.protobuf">
+                  <fileset dir="${project.build.directory}/generated-sources/protobuf"></fileset>
+                </replaceregexp>
+              </target>
+            </configuration>
           </execution>
         </executions>
       </plugin>

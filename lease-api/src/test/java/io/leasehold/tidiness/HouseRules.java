@@ -1,5 +1,6 @@
 package io.leasehold.tidiness;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static io.leasehold.tidiness.Uses.anyOf;
@@ -65,6 +66,21 @@ public final class HouseRules {
           .should()
           .haveName("LOG")
           .because("a logger is a constant, and looks the same wherever it is used")
+          .allowEmptyShould(true);
+
+  @ArchTest
+  public static final ArchRule loggingWorksOnSlf4j17 =
+      noClasses()
+          .should()
+          .accessTargetWhere(
+              describe(
+                  "the method was added to Logger in SLF4J 2",
+                  access ->
+                      access.getTargetOwner().getName().equals("org.slf4j.Logger")
+                          && access
+                              .getName()
+                              .matches("at[A-Z].*|isEnabledForLevel|makeLoggingEventBuilder")))
+          .because("applications may bring SLF4J 1.7")
           .allowEmptyShould(true);
 
   private HouseRules() {}

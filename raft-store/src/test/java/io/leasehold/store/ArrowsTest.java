@@ -1,5 +1,7 @@
 package io.leasehold.store;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -85,12 +87,13 @@ final class ArrowsTest {
           .that()
           .resideInAPackage("io.leasehold.store.codec..")
           .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(
-              "io.leasehold.store.rocks..",
-              "io.leasehold.store.ratis..",
-              "org.rocksdb..",
-              "org.apache.ratis..")
+          .dependOnClassesThat(
+              resideInAnyPackage(
+                      "io.leasehold.store.rocks..",
+                      "io.leasehold.store.ratis..",
+                      "org.rocksdb..",
+                      "org.apache.ratis..")
+                  .and(resideOutsideOfPackage("org.apache.ratis.thirdparty.com.google.protobuf")))
           .because("bytes are the same whoever stores or carries them")
           .allowEmptyShould(true);
 

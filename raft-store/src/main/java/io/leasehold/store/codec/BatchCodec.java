@@ -2,8 +2,6 @@ package io.leasehold.store.codec;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.leasehold.store.codec.proto.BatchProto;
 import io.leasehold.store.codec.proto.CommandProto;
 import io.leasehold.store.core.Batch;
@@ -12,6 +10,8 @@ import io.leasehold.store.core.Limits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
  * Batches as a node sends them and the log keeps them. Immutable.

@@ -1,12 +1,12 @@
 package io.leasehold.store.codec;
 
-import com.google.protobuf.MessageOrBuilder;
 import io.leasehold.LeaseLimits;
 import io.leasehold.store.codec.proto.HolderProto;
 import io.leasehold.store.codec.proto.SessionIdProto;
 import io.leasehold.store.core.Holder;
 import io.leasehold.store.core.SessionId;
 import java.nio.charset.StandardCharsets;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageOrBuilder;
 
 /** What the codecs have in common: checks of single fields, and the values that several contain. */
 final class Fields {

@@ -1,6 +1,5 @@
 package io.leasehold.store.codec;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.leasehold.store.codec.proto.BatchReplyProto;
 import io.leasehold.store.codec.proto.EventProto;
 import io.leasehold.store.codec.proto.ReplyProto;
@@ -10,6 +9,7 @@ import io.leasehold.store.core.Reply;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /** Replies as a node receives them and the table keeps them to be repeated. Immutable. */
 public final class ReplyCodec {

@@ -1,10 +1,10 @@
 package io.leasehold.store.codec;
 
-import com.google.protobuf.MessageOrBuilder;
 import io.leasehold.store.codec.proto.ReplyProto;
 import io.leasehold.store.core.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageOrBuilder;
 
 /** The reply to one command and its fields. */
 final class ReplyFields {

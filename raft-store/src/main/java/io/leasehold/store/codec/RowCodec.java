@@ -1,6 +1,5 @@
 package io.leasehold.store.codec;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.leasehold.store.codec.proto.AppliedRowProto;
 import io.leasehold.store.codec.proto.EventProto;
 import io.leasehold.store.codec.proto.LeaseRowProto;
@@ -18,6 +17,7 @@ import io.leasehold.store.core.Waiter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
  * The values of the table's rows; what is in a row's key is not in its value. Immutable. Every
