@@ -39,6 +39,24 @@ final class StrandTest {
   }
 
   @Test
+  void strandSurvivesAHandlerThatThrowsTheSameError() {
+    Error shared = new OutOfMemoryError("the JVM reuses one instance when the heap is full");
+    Strand failing =
+        new Strand(
+            failure -> {
+              throw shared;
+            });
+
+    failing.execute(
+        () -> {
+          throw shared;
+        });
+    failing.execute(() -> ran.add("next"));
+
+    assertThat(ran).containsExactly("next");
+  }
+
+  @Test
   void failureGoesToWhoeverWantsIt() {
     List<Throwable> failures = new ArrayList<>();
     Strand telling =

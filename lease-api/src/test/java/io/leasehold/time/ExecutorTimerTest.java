@@ -46,6 +46,28 @@ final class ExecutorTimerTest {
   }
 
   @Test
+  void errorsOfTasksAreReportedButExceptionsAreNot() {
+    CompletableFuture<Throwable> reported = new CompletableFuture<>();
+    Error error = new OutOfMemoryError("simulated");
+    try (ExecutorTimer watched = new ExecutorTimer("watched", reported::complete)) {
+      var unusedFirst =
+          watched.schedule(
+              Duration.ZERO,
+              () -> {
+                throw new IllegalStateException("simulated");
+              });
+      var unusedSecond =
+          watched.schedule(
+              Duration.ZERO,
+              () -> {
+                throw error;
+              });
+
+      assertThat(reported).succeedsWithin(Duration.ofSeconds(30)).isSameAs(error);
+    }
+  }
+
+  @Test
   void cancelledTaskDoesNotRun() {
     CompletableFuture<Boolean> later = new CompletableFuture<>();
     CompletableFuture<Boolean> cancelled = new CompletableFuture<>();

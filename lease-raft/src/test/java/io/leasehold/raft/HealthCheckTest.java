@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** What is said of a node, and when a majority is asked for that. */
@@ -74,6 +75,25 @@ final class HealthCheckTest {
     assertThat(health.state()).isEqualTo(NodeHealth.State.NOT_SERVING);
     assertThat(health.serves()).isFalse();
     assertThat(health.reason()).isEqualTo(reason);
+  }
+
+  @Test
+  void probeThatFailedToStartDoesNotBlockLaterChecks() {
+    AtomicBoolean broken = new AtomicBoolean(true);
+    HealthCheck failing =
+        new HealthCheck(
+            () -> status,
+            () -> CompletableFuture.completedFuture("answer"),
+            (delay, task) -> {
+              if (broken.getAndSet(false)) {
+                throw new InternalError("simulated");
+              }
+              return time.schedule(delay, task);
+            },
+            LIMIT);
+
+    assertThat(failing.look()).isCompletedWithValueMatching(health -> !health.serves());
+    assertThat(failing.look()).isCompletedWithValueMatching(NodeHealth::serves);
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +34,7 @@ final class ChildJvm {
     Process child =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
-      boolean ended = child.waitFor(3, TimeUnit.MINUTES);
+      boolean ended = child.waitFor(2, TimeUnit.MINUTES);
       String output = new String(Files.readAllBytes(log), UTF_8);
       assertThat(ended).as("the JVM has ended:%n%s", output).isTrue();
       assertThat(child.exitValue()).as("exit code after:%n%s", output).isZero();
@@ -50,6 +51,13 @@ final class ChildJvm {
           .getDeclaredConstructor()
           .newInstance()
           .run(Path.of(args[1]));
+      Nodes.await("no thread keeps the JVM alive")
+          .atMost(Duration.ofSeconds(15))
+          .untilAsserted(
+              () ->
+                  assertThat(Thread.getAllStackTraces().keySet())
+                      .filteredOn(thread -> !thread.isDaemon())
+                      .containsExactly(Thread.currentThread()));
     } catch (Throwable e) {
       e.printStackTrace();
       Runtime.getRuntime().halt(1);

@@ -347,7 +347,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
     }
   }
 
-  /** Stops this replica permanently, without blocking or allocating. */
+  @Override
   public void abort(Throwable cause) {
     supervisor.abort(cause);
   }
@@ -360,7 +360,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private void tick() {
     awake.tick();
     tls.ifPresent(MemberTls::tick);
-    var unused = stateMachine.clock().tick();
+    expiry.tick();
     Optional<String> leader = report.leader();
     if (!leader.equals(Optional.of(config.nodeId()))) {
       tellLeader(leader); // also when an older piece of news has overtaken a newer one
