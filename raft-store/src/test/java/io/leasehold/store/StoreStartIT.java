@@ -128,6 +128,51 @@ final class StoreStartIT {
   }
 
   @Test
+  void hiddenAndSystemEntriesAreIgnoredAndKept() throws Exception {
+    for (String name : List.of("alone", "restored")) {
+      Files.createDirectories(folder(name).resolve("lost+found"));
+      Files.createFile(folder(name).resolve(".gitkeep"));
+    }
+    Path backup = root.resolve("backup.zip");
+    try (StoreNode node = StoreNode.start(alone("c"))) {
+      new Client(1).open(node, Duration.ofMinutes(1));
+      StoreCluster.get(node.backup(backup), StoreCluster.LIMIT);
+    }
+    StoreConfig restored = at("d", "n1", folder("restored"));
+    byte[] bytes = Files.readAllBytes(backup);
+    Arrays.fill(bytes, bytes.length / 2, bytes.length / 2 + 200, (byte) 0);
+    Path corrupt = Files.write(root.resolve("corrupt.zip"), bytes);
+
+    assertThatThrownBy(() -> StoreNode.restore(corrupt, restored))
+        .isInstanceOf(StoreStartException.class);
+    StoreNode.restore(backup, restored);
+
+    assertThat(folder("restored").resolve("lost+found")).isDirectory();
+    assertThat(folder("restored").resolve(".gitkeep")).exists();
+  }
+
+  @Test
+  void inaccessibleRaftStateIsNotReportedAsLost() throws IOException {
+    StoreNode.start(alone("c")).close();
+    Path current = only(folder("alone"), "current");
+    Files.move(current, root.resolve("unmounted"));
+    Files.createSymbolicLink(current, root.resolve("volume"));
+
+    assertThatThrownBy(() -> StoreNode.start(alone("c")))
+        .hasMessageContaining(current.toString())
+        .hasMessageNotContainingAny("empty", "delete");
+
+    Files.move(root.resolve("unmounted"), root.resolve("volume"));
+    StoreNode.start(alone("c")).close();
+  }
+
+  @Test
+  void hostThatGrpcTakesForASocketFileIsRejectedByName() {
+    assertThatThrownBy(() -> StoreNode.start(alone("c", List.of(new Member("n1", "unix", 7_101)))))
+        .hasMessageContaining("n1=unix:7101 as a Unix domain socket");
+  }
+
+  @Test
   void aFolderThatCannotBeMadeIsRefused() throws IOException {
     Files.writeString(root.resolve("file"), "not a folder");
 
@@ -232,7 +277,7 @@ final class StoreStartIT {
     Files.write(openSegment(folder("alone")), corrupt);
     assertThatThrownBy(() -> StoreNode.start(alone))
         .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("cannot read its Raft state");
+        .hasMessageContainingAll("corrupt", "A lost disk");
 
     corrupt[20] ^= 1;
     Files.write(openSegment(folder("alone")), corrupt);

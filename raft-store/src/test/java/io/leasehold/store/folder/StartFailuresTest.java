@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
+import io.leasehold.store.rocks.TableException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.apache.ratis.protocol.exceptions.ChecksumException;
 import org.junit.jupiter.api.Test;
 
 final class StartFailuresTest {
@@ -37,6 +41,38 @@ final class StartFailuresTest {
         .isInstanceOf(StoreStartException.class)
         .hasMessageContaining("192.0.2.1, which is no address of this machine")
         .hasMessageNotContaining("stop the process using the port");
+  }
+
+  @Test
+  void failuresOtherThanCorruptionKeepTheirCauseAndAdviseNoDeletion() {
+    List<Throwable> causes =
+        List.of(
+            new NoSuchMethodError("MeterRegistry.timer(String, Tags)"),
+            new NoClassDefFoundError("RuntimeVersion$RuntimeDomain"),
+            new OutOfMemoryError("unable to create native thread"),
+            new IllegalArgumentException("Invalid DNS name"),
+            new NullPointerException(),
+            new AccessDeniedException("raft-meta"),
+            new IOException("cannot open /data/NO_SPACE/log"),
+            new TableException("written by a newer version"));
+
+    for (Throwable cause : causes) {
+      assertThat(StartFailures.explain(config("127.0.0.1", 1), new CompletionException(cause)))
+          .hasMessageContaining(cause.toString())
+          .hasMessageNotContainingAny("empty", "delete", "disk")
+          .rootCause()
+          .isSameAs(cause);
+    }
+  }
+
+  @Test
+  void corruptionComesWithItsRemedy() {
+    StoreConfig config = config("127.0.0.1", 1);
+
+    assertThat(StartFailures.explain(config, new ChecksumException("mismatch", 8)))
+        .hasMessageContaining("empty the folder");
+    assertThat(StartFailures.explain(config, TableException.corrupt("bad row", null)))
+        .hasMessageContainingAll("bad row", "delete the folder");
   }
 
   @Test

@@ -1,0 +1,88 @@
+package io.leasehold.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Runs a test program in its own JVM, for settings that apply to a whole process. */
+public final class ChildJvm {
+
+  private final Path directory;
+  private final ProcessBuilder process = new ProcessBuilder();
+  private final List<String> command = new ArrayList<>();
+
+  /** Prepares a JVM with this working directory and the tests' class path. */
+  public ChildJvm(Path directory) {
+    this.directory = directory;
+    process.environment().put("LC_ALL", "C.UTF-8");
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx512m"));
+    command.addAll(
+        List.of("-XX:ActiveProcessorCount=2", "-cp", System.getProperty("java.class.path")));
+  }
+
+  /** Sets system properties, each given as {@code name=value}. */
+  public ChildJvm properties(String... properties) {
+    for (String property : properties) {
+      command.add("-D" + property);
+    }
+    return this;
+  }
+
+  public ChildJvm environment(String name, String value) {
+    process.environment().put(name, value);
+    return this;
+  }
+
+  /** Resolves host names from these lines of a hosts file only. */
+  public ChildJvm hosts(String... lines) throws Exception {
+    return properties(
+        "jdk.net.hosts.file=" + Files.write(directory.resolve("hosts"), List.of(lines)));
+  }
+
+  public ChildJvm openFilesLimit(int limit) {
+    command.addAll(0, List.of("sh", "-c", "ulimit -n " + limit + " && exec \"$@\"", "sh"));
+    return this;
+  }
+
+  /** Runs the program, asserts that it exits with 0, and returns its output. */
+  public String run(Class<?> main, String... arguments) throws Exception {
+    command.addAll(List.of(ChildJvm.class.getName(), main.getName()));
+    command.addAll(List.of(arguments));
+    Path log = directory.resolve("output.log");
+    Process child =
+        process
+            .command(command)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      boolean exited = child.waitFor(3, TimeUnit.MINUTES);
+      String output = new String(Files.readAllBytes(log), UTF_8);
+      assertThat(exited && child.exitValue() == 0).withFailMessage(() -> output).isTrue();
+      return output;
+    } finally {
+      child.destroyForcibly().waitFor();
+    }
+  }
+
+  /** Runs the named main class, then exits even if a failure has left nodes running. */
+  public static void main(String[] args) {
+    try {
+      Object arguments = List.of(args).subList(1, args.length).toArray(String[]::new);
+      var main = Class.forName(args[0]).getMethod("main", String[].class);
+      main.setAccessible(true);
+      main.invoke(null, arguments);
+    } catch (ReflectiveOperationException e) {
+      e.printStackTrace();
+      System.exit(1);
+    }
+    System.exit(0);
+  }
+}
