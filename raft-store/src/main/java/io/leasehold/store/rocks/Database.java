@@ -64,7 +64,7 @@ final class Database implements AutoCloseable {
     } catch (IOException e) {
       throw new TableException("cannot create the folder of the table, " + folder, e);
     }
-    requireWhole(folder);
+    requireWhole(folder, true);
     NativeLibrary.load(folder);
     NativePath path = NativePath.of(folder);
     RocksOptions options = new RocksOptions();
@@ -80,6 +80,7 @@ final class Database implements AutoCloseable {
 
   /** Opens a copy that {@link #checkpoint} has made, only to be read. */
   static Database openCopy(Path folder) {
+    requireWhole(folder, false);
     NativeLibrary.load(folder);
     NativePath path = NativePath.of(folder);
     RocksOptions options = new RocksOptions();
@@ -98,9 +99,9 @@ final class Database implements AutoCloseable {
    * Finds out what RocksDB would say in its own words: {@code CURRENT} names the file that names
    * all the others.
    */
-  private static void requireWhole(Path folder) {
+  private static void requireWhole(Path folder, boolean mayBeNew) {
     try {
-      Optional<String> lost = lostFile(folder);
+      Optional<String> lost = lostFile(folder, mayBeNew);
       if (lost.isPresent()) {
         throw TableException.corrupt(
             "the table in %s has lost its file %s".formatted(folder, lost.get()), null);
@@ -110,13 +111,13 @@ final class Database implements AutoCloseable {
     }
   }
 
-  private static Optional<String> lostFile(Path folder) throws IOException {
+  private static Optional<String> lostFile(Path folder, boolean mayBeNew) throws IOException {
     Path current = folder.resolve("CURRENT");
     if (Files.notExists(current)) {
       try (Stream<Path> files = Files.list(folder)) {
         boolean isNew =
             files.noneMatch(file -> String.valueOf(file.getFileName()).matches(".*\\.(sst|log)"));
-        return isNew ? Optional.empty() : Optional.of("CURRENT");
+        return mayBeNew && isNew ? Optional.empty() : Optional.of("CURRENT");
       }
     }
     String named = Files.readString(current, StandardCharsets.ISO_8859_1).strip();
