@@ -2,11 +2,10 @@ package io.leasehold.fencing;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.text.Quoted;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 
 /**
@@ -17,6 +16,10 @@ import java.util.regex.Pattern;
  * create table fencing (lease varchar(512) primary key, fencing_token bigint not null)
  * }</pre>
  *
+ * <p>On MariaDB, declare the column as {@code varchar(512) character set utf8mb4 collate
+ * utf8mb4_nopad_bin}. With the default collation, names that differ only in case, accents or
+ * trailing spaces share a row, so valid tokens can be rejected; a warning reports this.
+ *
  * <pre>{@code
  * connection.setAutoCommit(false);
  * fencing.admit(connection, "printer", token); // first of all
@@ -24,18 +27,18 @@ import java.util.regex.Pattern;
  * connection.commit();
  * }</pre>
  *
- * <p>{@link #admit} is one conditional update, {@code … where fencing_token <= ?}, whose row the
- * database keeps locked until the transaction ends: a transaction with a smaller token that comes
- * meanwhile waits, and is refused if this one commits. It needs a database that locks rows that are
- * updated, at any isolation level from read committed on. Immutable.
+ * <p>{@link #admit} locks the lease's row until the transaction ends. A concurrent transaction with
+ * a smaller token waits, and is rejected if this one commits. Requires row locks and an isolation
+ * level of at least read committed. Thread-safe.
  */
 public final class FencingTable {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*(\\.[A-Za-z0-9_]+)*");
 
-  private final String update;
-  private final String select;
-  private final String insert;
+  private static final System.Logger LOGGER = System.getLogger(FencingTable.class.getName());
+
+  private final String table;
+  private final AtomicBoolean warnedOfCollation = new AtomicBoolean();
 
   /**
    * @param table the table's name, which may be qualified by that of its schema
@@ -45,9 +48,7 @@ public final class FencingTable {
     if (!NAME.matcher(requireNonNull(table, "table")).matches()) {
       throw new IllegalArgumentException("not the name of a table: " + table);
     }
-    update = "update " + table + " set fencing_token = ? where lease = ? and fencing_token <= ?";
-    select = "select fencing_token from " + table + " where lease = ?";
-    insert = "insert into " + table + " (fencing_token, lease) values (?, ?)";
+    this.table = table;
   }
 
   /**
@@ -59,47 +60,23 @@ public final class FencingTable {
    * @throws IllegalArgumentException when the token is not positive
    * @throws IllegalStateException when the connection commits by itself, and so would not keep the
    *     writes that follow together with this one
-   * @throws SQLException when the database fails; also when two transactions are the lease's first
-   *     ones at the same time, of which one may be tried again
+   * @throws SQLException when the database fails. Retry the transaction after SQLSTATE 40001 and,
+   *     on databases other than PostgreSQL and MariaDB, after a duplicate key, which two concurrent
+   *     first transactions of a lease can cause
    */
   public void admit(Connection transaction, String lease, long token) throws SQLException {
     Tokens.requireValid(token);
     if (transaction.getAutoCommit()) {
       throw new IllegalStateException("fencing needs a transaction: switch auto-commit off");
     }
-    if (isUpdated(transaction, lease, token)) {
-      return;
+    TokenRows.Row row = new TokenRows(transaction, table).raise(lease, token);
+    if (!row.lease().equals(lease) && !warnedOfCollation.getAndSet(true)) {
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          ("Leases %s and %s share a row of table %s, so valid tokens can be rejected; give column"
+                  + " lease a binary collation (MariaDB: utf8mb4_nopad_bin), see docs/fencing.md")
+              .formatted(Quoted.text(lease), Quoted.text(row.lease()), table));
     }
-    OptionalLong seen = seen(transaction, lease);
-    if (seen.isPresent()) {
-      throw new StaleTokenException(token, seen.getAsLong());
-    }
-    insert(transaction, lease, token);
-  }
-
-  private boolean isUpdated(Connection transaction, String lease, long token) throws SQLException {
-    try (PreparedStatement statement = transaction.prepareStatement(update)) {
-      statement.setLong(1, token);
-      statement.setString(2, lease);
-      statement.setLong(3, token);
-      return statement.executeUpdate() > 0;
-    }
-  }
-
-  private OptionalLong seen(Connection transaction, String lease) throws SQLException {
-    try (PreparedStatement statement = transaction.prepareStatement(select)) {
-      statement.setString(1, lease);
-      try (ResultSet row = statement.executeQuery()) {
-        return row.next() ? OptionalLong.of(row.getLong(1)) : OptionalLong.empty();
-      }
-    }
-  }
-
-  private void insert(Connection transaction, String lease, long token) throws SQLException {
-    try (PreparedStatement statement = transaction.prepareStatement(insert)) {
-      statement.setLong(1, token);
-      statement.setString(2, lease);
-      int unusedOne = statement.executeUpdate();
-    }
+    Tokens.refuseStale(token, row.token());
   }
 }

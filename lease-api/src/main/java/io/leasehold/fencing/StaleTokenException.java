@@ -12,7 +12,7 @@ public final class StaleTokenException extends RuntimeException {
   private final long seen;
 
   public StaleTokenException(long refused, long seen) {
-    super("fencing token %d is stale: %d has been seen".formatted(refused, seen));
+    super("fencing token " + refused + " is stale: " + seen + " has been seen");
     this.refused = refused;
     this.seen = seen;
   }

@@ -1,0 +1,87 @@
+package io.leasehold.fencing;
+
+import io.leasehold.servers.Programs;
+import io.leasehold.servers.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+
+/** A real database on loopback that does not sync its writes. */
+record DatabaseServer(ServerProcess process, String url) implements AutoCloseable {
+
+  static DatabaseServer postgres(Path directory) throws IOException {
+    Path initdb = Path.of(Programs.path("initdb")).toRealPath();
+    int port = ServerProcess.freePort();
+    ServerProcess.startUnprivileged(
+            directory,
+            initdb.toString(),
+            "--pgdata=data",
+            "--username=postgres",
+            "--auth=trust",
+            "--encoding=UTF8",
+            "--no-sync")
+        .awaitSuccessfulExit();
+    return ready(
+        ServerProcess.startUnprivileged(
+            directory,
+            initdb.resolveSibling("postgres").toString(),
+            "-Ddata",
+            "--listen_addresses=127.0.0.1",
+            "--port=" + port,
+            "--unix_socket_directories=",
+            "--fsync=off"),
+        "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres");
+  }
+
+  static DatabaseServer mariaDb(Path directory) throws IOException {
+    int port = ServerProcess.freePort();
+    return ready(
+        ServerProcess.startUnprivileged(
+            directory,
+            Programs.path("mariadbd"),
+            "--no-defaults",
+            "--datadir=" + directory,
+            "--tmpdir=" + directory,
+            "--secure-file-priv=" + directory,
+            "--socket=mariadb.sock",
+            "--bind-address=127.0.0.1",
+            "--port=" + port,
+            "--skip-name-resolve",
+            "--skip-grant-tables",
+            "--character-set-server=utf8mb4",
+            "--innodb-log-file-size=8M",
+            "--innodb-flush-log-at-trx-commit=0"),
+        "jdbc:mariadb://127.0.0.1:" + port + "/shop?user=test&createDatabaseIfNotExist=true");
+  }
+
+  private static DatabaseServer ready(ServerProcess process, String url) {
+    DatabaseServer server = new DatabaseServer(process, url);
+    process.awaitReady(
+        () -> {
+          server.execute("select 1");
+          return true;
+        });
+    return server;
+  }
+
+  Connection begin() throws SQLException {
+    Connection transaction = DriverManager.getConnection(url);
+    transaction.setAutoCommit(false);
+    return transaction;
+  }
+
+  void execute(String sql) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+
+  @Override
+  public void close() {
+    process.shutDown();
+  }
+}

@@ -1,0 +1,45 @@
+package io.leasehold.servers;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+
+/** Records Leasehold's warnings that mention a subject, until it is closed. Thread-safe. */
+public final class Warnings extends Handler implements AutoCloseable {
+
+  private final Logger logger = Logger.getLogger("io.leasehold");
+  private final List<String> messages = new CopyOnWriteArrayList<>();
+  private final String subject;
+
+  private Warnings(String subject) {
+    this.subject = subject;
+  }
+
+  public static Warnings about(String subject) {
+    Warnings warnings = new Warnings(subject);
+    warnings.logger.addHandler(warnings);
+    return warnings;
+  }
+
+  public List<String> messages() {
+    return List.copyOf(messages);
+  }
+
+  @Override
+  public void publish(LogRecord record) {
+    if (record.getLevel().equals(Level.WARNING) && record.getMessage().contains(subject)) {
+      messages.add(record.getMessage());
+    }
+  }
+
+  @Override
+  public void flush() {}
+
+  @Override
+  public void close() {
+    logger.removeHandler(this);
+  }
+}
