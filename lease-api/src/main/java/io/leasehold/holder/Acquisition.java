@@ -209,8 +209,13 @@ final class Acquisition implements Step {
   }
 
   private void failed(Claim claim, Throwable failure) {
-    if (failure instanceof LeaseUnavailableException nothing) {
+    if (failure instanceof RequestRejectedException) {
+      fail(
+          new LeaseUnavailableException(
+              "lease " + settings.name() + ": " + failure.getMessage(), failure.getCause()));
+    } else if (failure instanceof LeaseUnavailableException nothing) {
       if (!isUnwanted() && callers.stream().allMatch(this::canWait)) {
+        node.outageLog().failed("acquire", settings.name(), nothing);
         askLater();
       } else {
         fail(nothing);
@@ -366,7 +371,8 @@ final class Acquisition implements Step {
   }
 
   private LeaseException indeterminate(String why, @Nullable Throwable cause) {
-    return new LeaseIndeterminateException("lease " + settings.name() + ": " + why, cause);
+    String detail = cause == null ? "" : ": " + OutageLog.describe(cause);
+    return new LeaseIndeterminateException("lease " + settings.name() + ": " + why + detail, cause);
   }
 
   private LeaseException unavailable(String why) {

@@ -17,13 +17,14 @@ public interface Claim {
    * so not before this call.
    *
    * @return completes with the fencing token, or empty when another holder definitely has it and
-   *     this claim has nothing; fails with {@link io.leasehold.LeaseUnavailableException} when this
-   *     claim certainly has nothing, and with anything else when that is not known
+   *     this claim has nothing; fails with {@link io.leasehold.LeaseUnavailableException} or {@link
+   *     RequestRejectedException} when this claim certainly has nothing, and with anything else
+   *     when that is not known
    */
   CompletionStage<OptionalLong> ask();
 
   /**
-   * Asks for another time to live.
+   * Asks for another time to live. Called again while an earlier call is unanswered.
    *
    * @return completes empty when this claim still has the lease, by a reading made after this call,
    *     and otherwise with why it has not; fails when that is not known

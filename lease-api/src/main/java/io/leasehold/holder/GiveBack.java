@@ -20,6 +20,7 @@ final class GiveBack {
   private final Duration pause;
   private final Consumer<Optional<String>> ended;
   private final Timer.Cancellable limit;
+  private String lastFailure = "the store did not answer for the time to live";
   private boolean over;
 
   private GiveBack(
@@ -29,10 +30,7 @@ final class GiveBack {
     this.pause =
         Duration.ofNanos(Math.min(settings.ttl().toNanos() / TRIES_PER_TTL, PAUSE_MAX.toNanos()));
     this.ended = ended;
-    this.limit =
-        node.schedule(
-            settings.ttl(),
-            () -> end(Optional.of("the store did not answer for the time to live")));
+    this.limit = node.schedule(settings.ttl(), () -> end(Optional.of(lastFailure)));
   }
 
   /**
@@ -56,6 +54,7 @@ final class GiveBack {
         claim::giveBack,
         done -> end(Optional.empty()),
         failure -> {
+          lastFailure = "the release failed for the time to live: " + OutageLog.describe(failure);
           Node.logged("a lease could not be given back yet", failure);
           Timer.Cancellable unusedForItLooksItself = node.schedule(pause, this::send);
         });

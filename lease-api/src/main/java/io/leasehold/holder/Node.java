@@ -33,6 +33,7 @@ final class Node {
   private final HoldTable<Hold> holds = new HoldTable<>();
   private final Set<GiveBack> givenBack = new LinkedHashSet<>();
   private final CompletableFuture<Void> everythingGivenBack = new CompletableFuture<>();
+  private final OutageLog outageLog;
   private boolean closed;
 
   Node(ClaimStore store, Ticker ticker, Timer timer, Callbacks callbacks) {
@@ -40,6 +41,11 @@ final class Node {
     this.ticker = ticker;
     this.timer = timer;
     this.callbacks = callbacks;
+    this.outageLog = new OutageLog(ticker);
+  }
+
+  OutageLog outageLog() {
+    return outageLog;
   }
 
   ClaimStore store() {

@@ -29,6 +29,9 @@ final class Tenure {
 
   private boolean ended;
 
+  /** Suffix of the loss message; empty if no renewal has failed since the last success. */
+  private String lastFailure = "";
+
   private final Recipients recipients = new Recipients();
 
   /** When the next renewal is due, if no answer changes that. */
@@ -115,9 +118,16 @@ final class Tenure {
     }
     noticeDeadline();
     if (!ended && node.nanos() - dueNanos >= 0) {
-      renew(held -> {}, failure -> Node.logged("a renewal failed", failure));
+      renew(held -> {}, this::renewalFailed);
     }
     setTimer();
+  }
+
+  private void renewalFailed(Throwable failure) {
+    if (!ended) {
+      lastFailure = ": " + OutageLog.describe(failure);
+      node.outageLog().failed("renew", settings.name(), failure);
+    }
   }
 
   /** Ends the hold if it is past its deadline. */
@@ -126,7 +136,7 @@ final class Tenure {
       hold.lose(
           this,
           LeaseLost.Reason.UNREACHABLE,
-          "no renewal was acknowledged before the local deadline");
+          "no renewal was acknowledged before the local deadline" + lastFailure);
     }
   }
 
@@ -157,6 +167,7 @@ final class Tenure {
       hold.lose(this, lost.get(), "the store says that it is not held any more");
       return;
     }
+    lastFailure = "";
     if (sentNanos + trustNanos - deadlineNanos > 0) {
       deadlineNanos = sentNanos + trustNanos;
       dueNanos = sentNanos + settings.renewalInterval().toNanos();

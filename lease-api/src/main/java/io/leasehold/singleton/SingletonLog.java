@@ -1,5 +1,7 @@
 package io.leasehold.singleton;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +11,9 @@ final class SingletonLog {
   private static final System.Logger LOGGER = System.getLogger(Singleton.class.getName());
 
   private final String name;
-  private boolean failing;
+
+  /** Types of the failures logged since the task last started. */
+  private final Set<Class<?>> logged = new HashSet<>();
 
   /**
    * @param name of its lease
@@ -18,19 +22,22 @@ final class SingletonLog {
     this.name = name;
   }
 
-  /** It failed to ask for its lease; told once until it runs again. */
+  /** Logs each type of failure once, so that an earlier timeout does not hide a rejection. */
   void cannotCompete(@Nullable Throwable failure) {
-    if (!failing) {
+    Throwable cause = causeOf(failure);
+    if (cause != null && logged.add(cause.getClass())) {
       LOGGER.log(
           System.Logger.Level.WARNING,
-          "Singleton " + name + " cannot compete for its lease at present; it keeps trying",
-          failure);
+          "Singleton "
+              + name
+              + " cannot compete for its lease at present; it keeps trying: "
+              + cause.getMessage(),
+          cause);
     }
-    failing = true;
   }
 
   void runs(long token) {
-    failing = false;
+    logged.clear();
     LOGGER.log(
         System.Logger.Level.INFO, "Singleton {0} runs here, with token {1}", name, "" + token);
   }

@@ -19,6 +19,7 @@ public final class CuttableLink implements AutoCloseable {
   private final int target;
   private final ServerSocket door;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final Set<Socket> silenced = ConcurrentHashMap.newKeySet();
   private final Gate toServer = new Gate();
   private final Gate toClient = new Gate();
 
@@ -55,6 +56,11 @@ public final class CuttableLink implements AutoCloseable {
     toClient.set(false);
   }
 
+  /** Drops all data of the open connections permanently; new connections work. */
+  public void silenceOpenConnections() {
+    silenced.addAll(sockets);
+  }
+
   /** All passes again. */
   public void mend() {
     toServer.set(true);
@@ -77,7 +83,8 @@ public final class CuttableLink implements AutoCloseable {
     }
   }
 
-  private Socket kept(Socket socket) {
+  private Socket kept(Socket socket) throws IOException {
+    socket.setTcpNoDelay(true);
     sockets.add(socket);
     if (door.isClosed()) {
       closed(socket);
@@ -85,15 +92,16 @@ public final class CuttableLink implements AutoCloseable {
     return socket;
   }
 
-  private static void pump(Socket from, Socket to, Gate gate)
-      throws IOException, InterruptedException {
+  private void pump(Socket from, Socket to, Gate gate) throws IOException, InterruptedException {
     try {
       byte[] buffer = new byte[16_384];
       InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
       for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
         gate.pass();
-        out.write(buffer, 0, length);
+        if (!silenced.contains(from)) {
+          out.write(buffer, 0, length);
+        }
       }
       gate.pass();
     } finally {
