@@ -6,11 +6,9 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KeyValue;
-import io.etcd.jetcd.common.exception.ErrorCode;
-import io.etcd.jetcd.common.exception.EtcdExceptionFactory;
+import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.lease.LeaseGrantResponse;
-import io.etcd.jetcd.lease.LeaseRevokeResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
@@ -40,6 +38,10 @@ final class EtcdClaim implements Claim {
   private final Client client;
   private final ByteSequence key;
   private final LeaseSettings settings;
+  private final Hedging hedging;
+  private final Runnable connected;
+
+  private volatile long token = NONE;
 
   @GuardedBy("this")
   private long etcdLease = NONE;
@@ -47,38 +49,46 @@ final class EtcdClaim implements Claim {
   @GuardedBy("this")
   private boolean givenBack;
 
-  EtcdClaim(Client client, ByteSequence key, LeaseSettings settings) {
+  /**
+   * @param connected runs when etcd has answered the first request
+   */
+  EtcdClaim(
+      Client client,
+      ByteSequence key,
+      LeaseSettings settings,
+      Hedging hedging,
+      Runnable connected) {
     this.client = client;
     this.key = key;
     this.settings = settings;
+    this.hedging = hedging;
+    this.connected = connected;
   }
 
   // --- Asking ---------------------------------------------------------------------------------
 
   @Override
   public CompletionStage<OptionalLong> ask() {
-    return client
-        .getKVClient()
-        .get(key)
-        .exceptionally(
-            failure -> {
-              throw nothingWritten(failure);
-            })
+    return read()
+        .exceptionallyCompose(EtcdClaim::withoutEffect)
         .thenCompose(
-            found ->
-                found.getKvs().isEmpty()
-                    ? askForFreeKey()
-                    : CompletableFuture.completedFuture(OptionalLong.empty()));
+            found -> {
+              connected.run();
+              return found.isEmpty()
+                  ? askForFreeKey()
+                  : CompletableFuture.completedFuture(OptionalLong.empty());
+            });
   }
 
+  private CompletableFuture<List<KeyValue>> read() {
+    return hedging.send(() -> client.getKVClient().get(key)).thenApply(GetResponse::getKvs);
+  }
+
+  /** Surplus etcd leases from repeated grants have no key and expire. */
   private CompletableFuture<OptionalLong> askForFreeKey() {
-    return client
-        .getLeaseClient()
-        .grant(wholeSeconds(settings.ttl()))
-        .exceptionally(
-            failure -> {
-              throw nothingWritten(failure);
-            })
+    return hedging
+        .send(() -> client.getLeaseClient().grant(wholeSeconds(settings.ttl())))
+        .exceptionallyCompose(EtcdClaim::withoutEffect)
         .thenCompose(this::write);
   }
 
@@ -87,9 +97,8 @@ final class EtcdClaim implements Claim {
     return ttl.plusSeconds(1).minusNanos(1).toSeconds();
   }
 
-  private static LeaseUnavailableException nothingWritten(Throwable failure) {
-    return new LeaseUnavailableException(
-        "etcd did not answer, and was asked for nothing yet", failure);
+  private static <R> CompletionStage<R> withoutEffect(Throwable failure) {
+    return CompletableFuture.failedFuture(EtcdFailures.withoutEffect(failure));
   }
 
   private CompletableFuture<OptionalLong> write(LeaseGrantResponse granted) {
@@ -100,30 +109,39 @@ final class EtcdClaim implements Claim {
       }
       etcdLease = granted.getID();
     }
+    return hedging
+        .send(() -> putIfAbsent(granted.getID()))
+        .exceptionallyCompose(
+            failure ->
+                EtcdFailures.isRejection(failure)
+                    ? giveBack().thenCompose(revoked -> withoutEffect(failure))
+                    : CompletableFuture.failedFuture(failure))
+        .thenCompose(response -> written(granted.getID(), response));
+  }
+
+  private CompletableFuture<TxnResponse> putIfAbsent(long itsLease) {
     ByteSequence owner = ByteSequence.from(settings.owner(), UTF_8);
-    PutOption withLease = PutOption.builder().withLeaseId(granted.getID()).build();
     return client
         .getKVClient()
         .txn()
         .If(new Cmp(key, Cmp.Op.EQUAL, CmpTarget.createRevision(0)))
-        .Then(Op.put(key, owner, withLease))
+        .Then(Op.put(key, owner, PutOption.builder().withLeaseId(itsLease).build()))
         .Else(Op.get(key, GetOption.DEFAULT))
-        .commit()
-        .thenApply(answer -> token(granted.getID(), answer));
+        .commit();
   }
 
-  private OptionalLong token(long itsLease, TxnResponse answer) {
-    if (answer.isSucceeded()) {
-      return OptionalLong.of(answer.getHeader().getRevision());
-    }
-    // The client may have sent the write twice, and been told of the second one.
-    List<KeyValue> found = answer.getGetResponses().get(0).getKvs();
-    OptionalLong own = tokenOf(itsLease, found);
+  private CompletionStage<OptionalLong> written(long itsLease, TxnResponse response) {
+    // An existing key may come from an earlier attempt of the same write.
+    OptionalLong own =
+        response.isSucceeded()
+            ? OptionalLong.of(response.getHeader().getRevision())
+            : tokenOf(itsLease, response.getGetResponses().get(0).getKvs());
     if (own.isEmpty()) {
-      CompletionStage<LeaseRevokeResponse> unusedForItRunsOutByItself =
-          client.getLeaseClient().revoke(itsLease);
+      // Revoking the etcd lease makes attempts that are still in flight fail.
+      return giveBack().thenApply(revoked -> own);
     }
-    return own;
+    token = own.getAsLong();
+    return CompletableFuture.completedFuture(own);
   }
 
   private static OptionalLong tokenOf(long itsLease, List<KeyValue> found) {
@@ -135,30 +153,34 @@ final class EtcdClaim implements Claim {
 
   // --- Keeping --------------------------------------------------------------------------------
 
-  /** A key can be deleted without its etcd lease, so it is looked at, too. */
+  /**
+   * A key can be deleted without its etcd lease, so both are checked. The key comes first: if it is
+   * missing and the etcd lease is still alive afterwards, the key was deleted and did not expire.
+   */
   @Override
   public CompletionStage<Optional<LeaseLost.Reason>> renew() {
     long itsLease = etcdLease();
-    return client
-        .getLeaseClient()
-        .keepAliveOnce(itsLease)
-        .thenCompose(renewed -> client.getKVClient().get(key))
-        .handle(
-            (found, failure) -> {
-              if (failure != null) {
-                return lostIfGone(failure);
-              }
-              return tokenOf(itsLease, found.getKvs()).isPresent()
-                  ? Optional.empty()
-                  : Optional.of(LeaseLost.Reason.REVOKED);
-            });
+    return read()
+        .thenCompose(
+            found -> keepAlive(itsLease, tokenOf(itsLease, found).equals(OptionalLong.of(token))));
   }
 
-  private static Optional<LeaseLost.Reason> lostIfGone(Throwable failure) {
-    if (saysThatItIsGone(failure)) {
-      return Optional.of(LeaseLost.Reason.EXPIRED);
-    }
-    throw new CompletionException(failure);
+  private CompletionStage<Optional<LeaseLost.Reason>> keepAlive(long itsLease, boolean hasKey) {
+    return hedging
+        .send(() -> client.getLeaseClient().keepAliveOnce(itsLease))
+        .handle(
+            (renewed, failure) -> {
+              if (failure != null && EtcdFailures.isLeaseNotFound(failure)) {
+                return Optional.of(LeaseLost.Reason.EXPIRED);
+              }
+              if (!hasKey) {
+                return Optional.of(LeaseLost.Reason.REVOKED);
+              }
+              if (failure != null) {
+                throw new CompletionException(failure);
+              }
+              return Optional.empty();
+            });
   }
 
   // --- Giving back ----------------------------------------------------------------------------
@@ -172,12 +194,11 @@ final class EtcdClaim implements Claim {
     if (itsLease == NONE) {
       return CompletableFuture.completedFuture(null);
     }
-    return client
-        .getLeaseClient()
-        .revoke(itsLease)
+    return hedging
+        .send(() -> client.getLeaseClient().revoke(itsLease))
         .handle(
             (revoked, failure) -> {
-              if (failure != null && !saysThatItIsGone(failure)) {
+              if (failure != null && !EtcdFailures.isLeaseNotFound(failure)) {
                 throw new CompletionException(failure);
               }
               return null;
@@ -186,13 +207,5 @@ final class EtcdClaim implements Claim {
 
   private synchronized long etcdLease() {
     return etcdLease;
-  }
-
-  private static boolean saysThatItIsGone(Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return EtcdExceptionFactory.toEtcdException(cause).getErrorCode() == ErrorCode.NOT_FOUND;
   }
 }

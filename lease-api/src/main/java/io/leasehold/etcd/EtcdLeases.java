@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.etcd.jetcd.Client;
 import io.leasehold.LeaseProvider;
 import io.leasehold.holder.StoreLeases;
+import io.leasehold.time.ExecutorTimer;
 
 /**
  * Leases in etcd, so that an application which has one can begin with it, or move from it. Needs
@@ -23,6 +24,11 @@ import io.leasehold.holder.StoreLeases;
  * revision, so it grows in the whole store; it is etcd's revision and thus lower than tokens of
  * {@code RaftLeases}. The local deadline counts from the sending of the renewal that was
  * acknowledged last, less a fifth of the time to live, on {@link System#nanoTime()}.
+ *
+ * <p>Use etcd 3.4.31, 3.5.13, 3.6 or later: with older versions, a stalled leader can give a lease
+ * two holders. On first use, the provider queries each member at its advertised client URL and
+ * warns about an older one. Restoring an etcd snapshot lowers the tokens unless the revision is
+ * bumped; see docs/backends.md.
  *
  * <p>Of the contract's rules these do not hold:
  *
@@ -65,6 +71,13 @@ public final class EtcdLeases {
   public static LeaseProvider on(Client client, String prefix) {
     requireNonNull(client, "client");
     requireNonNull(prefix, "prefix");
-    return StoreLeases.inRealTime(new EtcdStore(client, prefix), () -> {});
+    ExecutorTimer timer = new ExecutorTimer("lease-etcd");
+    VersionCheck versionCheck = new VersionCheck(client, timer);
+    return StoreLeases.inRealTime(
+        new EtcdStore(client, prefix, timer, versionCheck),
+        () -> {
+          versionCheck.close();
+          timer.close();
+        });
   }
 }

@@ -10,6 +10,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.holder.Claim;
 import io.leasehold.holder.ClaimStore;
+import io.leasehold.time.Timer;
 
 /**
  * A key for each lease that is held, under one prefix.
@@ -17,11 +18,17 @@ import io.leasehold.holder.ClaimStore;
  * @param client stays its owner's
  * @param prefix of all keys
  */
-record EtcdStore(Client client, String prefix) implements ClaimStore {
+record EtcdStore(Client client, String prefix, Timer timer, VersionCheck versionCheck)
+    implements ClaimStore {
 
   @Override
   public Claim claim(LeaseSettings settings) {
-    return new EtcdClaim(client, key(settings.name()), settings);
+    return new EtcdClaim(
+        client,
+        key(settings.name()),
+        settings,
+        Hedging.forTtl(timer, settings.ttl()),
+        versionCheck::start);
   }
 
   /** The first hint is that it watches from now on: what came before it is not missed. */

@@ -15,6 +15,7 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.contract.Losses;
+import io.leasehold.time.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -169,7 +170,8 @@ final class EtcdClaimIT {
 
   @Test
   void claimThatWasGivenBackGetsNothing(TestInfo test) {
-    EtcdStore store = new EtcdStore(client(), "leasehold/");
+    VirtualTime time = new VirtualTime();
+    EtcdStore store = new EtcdStore(client(), "leasehold/", time, new VersionCheck(client(), time));
     EtcdClaim claim = (EtcdClaim) store.claim(settings(test, Duration.ofSeconds(10)));
     await(claim.giveBack());
 

@@ -1,89 +1,95 @@
 package io.leasehold.etcd;
 
-import java.io.File;
+import static java.util.stream.Collectors.joining;
+
+import io.leasehold.servers.Programs;
+import io.leasehold.servers.ServerProcess;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.file.Files;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import org.awaitility.Awaitility;
+import java.util.stream.Stream;
 
 /**
- * One etcd process on loopback, as the operating system packages it.
+ * One etcd member on loopback.
  *
  * @param port for clients
  */
-public record EtcdProcess(Process process, int port) implements AutoCloseable {
+public record EtcdProcess(ServerProcess process, String name, int port) implements AutoCloseable {
 
-  /** For tests that are skipped where there is none to start. */
+  /** The condition for tests that need etcd. */
   public static final String IS_ON_THE_PATH = "io.leasehold.etcd.EtcdProcess#isOnThePath";
 
   public static final String IS_MISSING = "etcd is not on the path";
 
   public static boolean isOnThePath() {
-    return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "etcd")));
+    return Programs.areInstalled("etcd");
   }
 
-  /** Starts one. */
-  public static EtcdProcess start(Path folder) {
-    int port = freePort();
-    String client = "http://127.0.0.1:" + port;
-    String peer = "http://127.0.0.1:" + freePort();
-    List<String> command =
-        List.of(
-            "etcd",
-            "--name=only",
-            "--data-dir=" + folder.resolve("data"),
-            "--listen-client-urls=" + client,
-            "--advertise-client-urls=" + client,
-            "--listen-peer-urls=" + peer,
-            "--initial-advertise-peer-urls=" + peer,
-            "--initial-cluster=only=" + peer,
+  /** Starts a cluster of one. */
+  public static EtcdProcess start(Path directory) {
+    return startCluster(directory, 1).get(0);
+  }
+
+  static List<EtcdProcess> startCluster(Path directory, int size) {
+    List<Integer> peerPorts = Stream.generate(ServerProcess::freePort).limit(size).toList();
+    String cluster =
+        peerPorts.stream().map(port -> nameFor(port) + "=" + urlFor(port)).collect(joining(","));
+    List<EtcdProcess> members =
+        peerPorts.stream().map(port -> startMember(directory, port, cluster)).toList();
+    members.forEach(member -> member.process.awaitReady(member::isHealthy));
+    return members;
+  }
+
+  private static EtcdProcess startMember(Path directory, int peerPort, String cluster) {
+    int port = ServerProcess.freePort();
+    String name = nameFor(peerPort);
+    ServerProcess process =
+        ServerProcess.start(
+            directory,
+            Programs.path("etcd"),
+            "--name=" + name,
+            "--data-dir=" + directory.resolve(name),
+            "--listen-client-urls=" + urlFor(port),
+            "--advertise-client-urls=" + urlFor(port),
+            "--listen-peer-urls=" + urlFor(peerPort),
+            "--initial-advertise-peer-urls=" + urlFor(peerPort),
+            "--initial-cluster=" + cluster,
             // A ttl has to be longer than the election timeout and a half.
             "--heartbeat-interval=50",
             "--election-timeout=500",
             // It is never restarted, and a busy disk would cost short leases their renewal.
             "--unsafe-no-fsync",
             "--log-level=error");
+    return new EtcdProcess(process, name, port);
+  }
+
+  private static String nameFor(int peerPort) {
+    return "member-" + peerPort;
+  }
+
+  private static String urlFor(int port) {
+    return "http://127.0.0.1:" + port;
+  }
+
+  public String url() {
+    return urlFor(port);
+  }
+
+  private boolean isHealthy() throws IOException {
+    var probe =
+        (HttpURLConnection) URI.create(url() + "/health").toURL().openConnection(Proxy.NO_PROXY);
     try {
-      Process process =
-          new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(folder.resolve("etcd.log").toFile())
-              .start();
-      EtcdProcess started = new EtcdProcess(process, port);
-      Awaitility.await("etcd listens").atMost(Duration.ofSeconds(30)).until(started::listens);
-      return started;
-    } catch (IOException e) {
-      throw new UncheckedIOException("etcd does not start", e);
-    }
-  }
-
-  private boolean listens() {
-    try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      return probe.isConnected();
-    } catch (IOException notYet) {
-      return false;
-    }
-  }
-
-  private static int freePort() {
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return probe.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException("no free port", e);
+      return probe.getResponseCode() == HttpURLConnection.HTTP_OK;
+    } finally {
+      probe.disconnect();
     }
   }
 
   @Override
   public void close() {
-    process.destroyForcibly();
-    Process unusedEnded = process.onExit().join();
+    process.close();
   }
 }

@@ -1,0 +1,181 @@
+package io.leasehold.etcd;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.etcd.jetcd.Auth;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.ClientBuilder;
+import io.etcd.jetcd.auth.Permission;
+import io.etcd.jetcd.maintenance.StatusResponse;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
+import io.leasehold.Lease;
+import io.leasehold.LeaseLost;
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseUnavailableException;
+import io.leasehold.contract.Losses;
+import io.leasehold.servers.Warnings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Failing, outdated and access-controlled etcd clusters. */
+@EnabledIf(value = EtcdProcess.IS_ON_THE_PATH, disabledReason = EtcdProcess.IS_MISSING)
+final class EtcdFaultsIT {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final LeaseSettings PRINTER =
+      LeaseSettings.of("printer", "a", Duration.ofMinutes(5));
+  private static final ByteSequence KEY = bytes("leasehold/printer");
+
+  @TempDir Path directory;
+
+  @Test
+  void silentFollowerCostsNoLease() {
+    Duration ttl = Duration.ofSeconds(10);
+    List<EtcdProcess> members = EtcdProcess.startCluster(directory, 3);
+    String[] urls = members.stream().map(EtcdProcess::url).toArray(String[]::new);
+    try (Client client = Client.builder().endpoints(urls).build();
+        LeaseProvider leases = EtcdLeases.on(client)) {
+      List<Lease> held =
+          IntStream.range(0, 60)
+              .mapToObj(i -> hold(leases, LeaseSettings.of("printer-" + i, "a", ttl)))
+              .toList();
+
+      members.stream()
+          .filter(member -> isFollower(status(client, member)))
+          .findFirst()
+          .orElseThrow()
+          .process()
+          .pause();
+
+      await()
+          .during(Duration.ofSeconds(14))
+          .atMost(PATIENCE)
+          .failFast("a lease was lost", () -> !held.stream().allMatch(Lease::checkAlive))
+          .until(() -> held.stream().allMatch(Lease::checkAlive));
+    } finally {
+      members.forEach(EtcdProcess::close);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Range", "LeaseKeepAlive"})
+  void etcdLeaseThatEndsBeforeEitherCallOfARenewalHasExpired(String call) {
+    BeforeNextCall interceptor = new BeforeNextCall(call, new AtomicReference<>(() -> {}));
+    try (EtcdProcess etcd = EtcdProcess.start(directory);
+        Client operator = clientOf(etcd).build();
+        Client client = clientOf(etcd).interceptor(interceptor).build();
+        LeaseProvider leases = EtcdLeases.on(client)) {
+      Lease lease = hold(leases, PRINTER.withRenewalInterval(Duration.ofMillis(200)));
+      long token = lease.fencingToken().orElseThrow();
+      Losses losses = Losses.of(lease);
+      long etcdLease = operator.getKVClient().get(KEY).join().getKvs().get(0).getLease();
+
+      interceptor.action().set(() -> operator.getLeaseClient().revoke(etcdLease).join());
+
+      await().atMost(PATIENCE).until(() -> losses.count() > 0);
+      losses.assertOnce(lease, token, LeaseLost.Reason.EXPIRED);
+    }
+  }
+
+  @Test
+  void outdatedServerIsWarnedAboutOnce() {
+    try (EtcdProcess etcd = EtcdProcess.start(directory);
+        Warnings warnings = Warnings.about(etcd.name());
+        Client client = clientOf(etcd).build();
+        LeaseProvider leases = EtcdLeases.on(client)) {
+      String version = status(client, etcd).getVersion();
+      assumeFalse(VersionCheck.isSupported(version), "the installed etcd is not outdated");
+
+      hold(leases, PRINTER);
+      await().atMost(PATIENCE).until(() -> !warnings.messages().isEmpty());
+      hold(leases, PRINTER.withName("scanner"));
+
+      assertThat(warnings.messages()).singleElement().asString().contains(version, "3.5.13");
+    }
+  }
+
+  @Test
+  void deniedAccessFailsAWaitingAcquireWithItsCause() {
+    ByteSequence root = bytes("root");
+    ByteSequence reader = bytes("reader");
+    try (EtcdProcess etcd = EtcdProcess.start(directory);
+        Client operator = clientOf(etcd).build()) {
+      Auth auth = operator.getAuthClient();
+      for (ByteSequence user : List.of(root, reader)) {
+        auth.userAdd(user, user).join();
+        auth.roleAdd(user).join();
+        auth.userGrantRole(user, user).join();
+      }
+      auth.roleGrantPermission(reader, KEY, ByteSequence.EMPTY, Permission.Type.READ).join();
+      auth.authEnable().join();
+
+      assertRejected(clientOf(etcd), "user name is empty");
+      assertRejected(clientOf(etcd).user(reader).password(root), "authentication failed");
+      assertRejected(clientOf(etcd).user(reader).password(reader), "permission denied");
+    }
+  }
+
+  private static void assertRejected(ClientBuilder builder, String cause) {
+    try (Client client = builder.build();
+        LeaseProvider leases = EtcdLeases.on(client)) {
+      assertThat(leases.lease(PRINTER).acquire(Duration.ofHours(1)))
+          .failsWithin(PATIENCE)
+          .withThrowableThat()
+          .havingCause()
+          .isInstanceOf(LeaseUnavailableException.class)
+          .withMessageContaining(cause);
+    }
+  }
+
+  private static Lease hold(LeaseProvider leases, LeaseSettings settings) {
+    Lease lease = leases.lease(settings);
+    assertThat(lease.acquire()).succeedsWithin(PATIENCE).isEqualTo(true);
+    return lease;
+  }
+
+  private static ClientBuilder clientOf(EtcdProcess etcd) {
+    return Client.builder().endpoints(etcd.url());
+  }
+
+  private static StatusResponse status(Client client, EtcdProcess member) {
+    return client.getMaintenanceClient().statusMember(member.url()).join();
+  }
+
+  private static boolean isFollower(StatusResponse status) {
+    return status.getLeader() != status.getHeader().getMemberId();
+  }
+
+  private static ByteSequence bytes(String text) {
+    return ByteSequence.from(text, UTF_8);
+  }
+
+  private record BeforeNextCall(String name, AtomicReference<Runnable> action)
+      implements ClientInterceptor {
+
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(
+        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+      if (name.equals(method.getBareMethodName())) {
+        action.getAndSet(() -> {}).run();
+      }
+      return next.newCall(method, options);
+    }
+  }
+}

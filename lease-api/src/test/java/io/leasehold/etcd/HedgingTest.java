@@ -1,0 +1,79 @@
+package io.leasehold.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+final class HedgingTest {
+
+  private static final Duration TTL = Duration.ofSeconds(10);
+  private static final Duration DELAY = Duration.ofMillis(500);
+
+  private final VirtualTime time = new VirtualTime();
+  private final List<CompletableFuture<String>> attempts = new ArrayList<>();
+  private final CompletableFuture<String> result = Hedging.forTtl(time, TTL).send(this::attempt);
+
+  private CompletableFuture<String> attempt() {
+    CompletableFuture<String> response = new CompletableFuture<>();
+    attempts.add(response);
+    return response;
+  }
+
+  @Test
+  void firstResponseEndsTheAttempts() {
+    time.advance(DELAY);
+    attempts.get(1).complete("second");
+    time.advance(TTL);
+
+    assertThat(result).isCompletedWithValue("second");
+    assertThat(attempts).hasSize(2);
+  }
+
+  @Test
+  void slowClusterGetsFourAttemptsAndItsLateResponseCounts() {
+    time.advance(TTL);
+    attempts.get(0).complete("first");
+
+    assertThat(result).isCompletedWithValue("first");
+    assertThat(attempts).hasSize(4);
+  }
+
+  @Test
+  void unavailableMemberFailsTheRequestOnlyInTheLastAttempt() {
+    for (int i = 0; i < 4; i++) {
+      assertThat(result).isNotDone();
+      attempts.get(i).completeExceptionally(Status.UNAVAILABLE.asRuntimeException());
+      time.advance(DELAY);
+    }
+
+    assertThat(result).isCompletedExceptionally();
+  }
+
+  @Test
+  void loginAtAnUnavailableMemberIsRetried() {
+    attempts
+        .get(0)
+        .completeExceptionally(
+            Status.UNAUTHENTICATED
+                .withCause(Status.UNAVAILABLE.asRuntimeException())
+                .asRuntimeException());
+    time.advance(DELAY);
+
+    assertThat(attempts).hasSize(2);
+  }
+
+  @Test
+  void definiteFailureIsNotRetried() {
+    attempts.get(0).completeExceptionally(Status.NOT_FOUND.asRuntimeException());
+    time.advance(TTL);
+
+    assertThat(result).isCompletedExceptionally();
+    assertThat(attempts).hasSize(1);
+  }
+}
