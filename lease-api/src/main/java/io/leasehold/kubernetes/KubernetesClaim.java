@@ -6,6 +6,8 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.holder.Claim;
+import io.leasehold.holder.RequestRejectedException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -18,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A claim whose identity is the holder's identity in the object: the owner, and a part that no
  * other claim has. Every write is bound to the version that was read, and what conflicts is read
- * again. Its requests block, so they run on an executor, one at a time. Safe for many threads.
+ * again. Requests block, so they run on an executor. Renewals and the release wait only for the
+ * acquire: a renewal that hangs on a silent connection must not delay its own retry. Thread-safe.
  */
 final class KubernetesClaim implements Claim {
 
@@ -31,12 +34,12 @@ final class KubernetesClaim implements Claim {
   private final String identity;
 
   @GuardedBy("this")
-  private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> acquire = CompletableFuture.completedFuture(null);
 
   private volatile boolean givenBack;
 
-  /** As it was written last. Confined to the requests, which run one at a time. */
-  private LeaseObject.@Nullable State written;
+  /** The result of a recent write. An outdated one only costs a conflict. */
+  private volatile LeaseObject.@Nullable State written;
 
   KubernetesClaim(
       LeaseObject object, Observations observations, LeaseSettings settings, Executor executor) {
@@ -47,17 +50,17 @@ final class KubernetesClaim implements Claim {
     this.identity = settings.owner() + "_" + UUID.randomUUID();
   }
 
-  private synchronized <R> CompletableFuture<R> inTurn(Supplier<R> request) {
-    CompletableFuture<R> answer = last.handleAsync((before, failure) -> request.get(), executor);
-    last = answer;
-    return answer;
+  private synchronized <R> CompletableFuture<R> afterAcquire(Supplier<R> request) {
+    return acquire.handleAsync((token, failure) -> request.get(), executor);
   }
 
   // --- Asking ---------------------------------------------------------------------------------
 
   @Override
-  public CompletionStage<OptionalLong> ask() {
-    return inTurn(this::askNow);
+  public synchronized CompletionStage<OptionalLong> ask() {
+    CompletableFuture<OptionalLong> token = CompletableFuture.supplyAsync(this::askNow, executor);
+    acquire = token;
+    return token;
   }
 
   private OptionalLong askNow() {
@@ -73,16 +76,34 @@ final class KubernetesClaim implements Claim {
       if (givenBack) {
         throw new LeaseUnavailableException("it was given back while it was being acquired");
       }
-      Optional<LeaseObject.State> mine =
-          found.isPresent()
-              ? object.grant(found.get(), identity, settings.ttl())
-              : object.create(identity, settings.ttl());
+      Optional<LeaseObject.State> mine = write(found);
       if (mine.isPresent()) {
         return granted(mine.get());
       }
-      found = object.read();
+      found = readAfterWrite();
     }
     throw tooManyConflicts();
+  }
+
+  private Optional<LeaseObject.State> write(Optional<LeaseObject.State> found) {
+    try {
+      return found.isPresent()
+          ? object.grant(found.get(), identity, settings.ttl())
+          : object.create(identity, settings.ttl());
+    } catch (RequestRejectedException rejected) {
+      // The client retries by itself, so an earlier attempt may have been applied.
+      return Optional.of(
+          readAfterWrite().filter(state -> state.isHeldBy(identity)).orElseThrow(() -> rejected));
+    }
+  }
+
+  /** A rejection of this read leaves the write's outcome unknown. */
+  private Optional<LeaseObject.State> readAfterWrite() {
+    try {
+      return object.read();
+    } catch (RequestRejectedException rejected) {
+      throw new IllegalStateException(rejected.getMessage(), rejected);
+    }
   }
 
   private Optional<LeaseObject.State> readFirst() {
@@ -90,7 +111,10 @@ final class KubernetesClaim implements Claim {
       return object.read();
     } catch (KubernetesClientException failure) {
       throw new LeaseUnavailableException(
-          "Kubernetes did not answer, and was asked for nothing yet", failure);
+          "Kubernetes is unavailable ("
+              + ApiFailures.describe(failure)
+              + "); the lease was not acquired",
+          failure);
     }
   }
 
@@ -109,7 +133,7 @@ final class KubernetesClaim implements Claim {
 
   @Override
   public CompletionStage<Optional<LeaseLost.Reason>> renew() {
-    return inTurn(this::renewNow);
+    return afterAcquire(this::renewNow);
   }
 
   private Optional<LeaseLost.Reason> renewNow() {
@@ -119,12 +143,14 @@ final class KubernetesClaim implements Claim {
         boolean taken = found.flatMap(LeaseObject.State::holder).isPresent();
         return Optional.of(taken ? LeaseLost.Reason.TAKEN_OVER : LeaseLost.Reason.REVOKED);
       }
+      LeaseObject.State before = written;
       Optional<LeaseObject.State> renewed = object.renew(found.get());
       if (renewed.isPresent()) {
         written = renewed.get();
         return Optional.empty();
       }
-      found = object.read();
+      // After a conflict with a concurrent renewal, its result saves the read.
+      found = Objects.equals(before, written) ? object.read() : Optional.ofNullable(written);
     }
     throw tooManyConflicts();
   }
@@ -138,7 +164,7 @@ final class KubernetesClaim implements Claim {
   @Override
   public CompletionStage<Void> giveBack() {
     givenBack = true;
-    return inTurn(this::giveBackNow).thenAccept(done -> {});
+    return afterAcquire(this::giveBackNow).thenAccept(done -> {});
   }
 
   private boolean giveBackNow() {

@@ -28,8 +28,9 @@ import java.util.concurrent.Executors;
  * expired for a process that has seen its object unchanged for the time to live by its own
  * monotonic clock; wall clocks are written for people and never compared. The local deadline counts
  * from the sending of the renewal that was acknowledged last, less a fifth of the time to live, on
- * {@link System#nanoTime()}. Requests block threads named {@code lease-kubernetes}; the client's
- * request timeout should be below a third of the time to live.
+ * {@link System#nanoTime()}. Requests block threads named {@code lease-kubernetes}. An unanswered
+ * renewal is retried every tenth of the time to live without waiting for the client's request
+ * timeout.
  *
  * <p>Of the contract's rules these do not hold:
  *
@@ -39,7 +40,9 @@ import java.util.concurrent.Executors;
  *       not delete it.
  *   <li>Times to live are whole seconds: rounded up for the others, the holder counts what was
  *       asked for. A process that first looks at a lease waits a whole time to live from then on
- *       before it takes over, and looks each fifth of it, or every 5 s.
+ *       before it takes over, and looks each fifth of it, or every 5 s. So a short-lived process
+ *       that only calls {@code acquire()} never takes over from a dead holder: call {@code
+ *       acquire(maxWait)} with twice the time to live.
  *   <li>Waiters are not served in order (R36), and have no place in a queue that could be lost
  *       (R61) or seen; a release is noticed when they look again (R35).
  *   <li>A renewal for each hold instead of one for the node, and one request for each in the end.

@@ -61,8 +61,11 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
 
   /** Returns what it is now; empty when it is not there. */
   Optional<State> read() {
-    Lease found = leases().withName(ObjectName.of(lease)).get();
-    return Optional.ofNullable(found).map(State::new);
+    try {
+      return Optional.ofNullable(leases().withName(ObjectName.of(lease)).get()).map(State::new);
+    } catch (KubernetesClientException failure) {
+      throw ApiFailures.classify(failure, namespace);
+    }
   }
 
   /**
@@ -105,12 +108,10 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
         read, spec.edit().withRenewTime(changes ? now : before.plus(1, ChronoUnit.MICROS)).build());
   }
 
-  /** Says that it has no holder; as {@link #grant}. */
+  /** Clears the holder; as {@link #grant}. fabric8's LeaderElector requires both times to stay. */
   Optional<State> free(State read) {
     LeaseSpec spec = read.object().getSpec();
-    return replace(
-        read,
-        spec.edit().withHolderIdentity(null).withAcquireTime(null).withRenewTime(null).build());
+    return replace(read, spec.edit().withHolderIdentity(null).build());
   }
 
   private Optional<State> replace(State read, LeaseSpec spec) {
@@ -120,14 +121,14 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
         () -> leases().resource(changed).lockResourceVersion(read.version()).update());
   }
 
-  private static Optional<State> unless(Set<Integer> codes, Supplier<Lease> request) {
+  private Optional<State> unless(Set<Integer> codes, Supplier<Lease> request) {
     try {
       return Optional.of(new State(request.get()));
     } catch (KubernetesClientException refused) {
       if (codes.contains(refused.getCode())) {
         return Optional.empty();
       }
-      throw refused;
+      throw ApiFailures.classify(refused, namespace);
     }
   }
 

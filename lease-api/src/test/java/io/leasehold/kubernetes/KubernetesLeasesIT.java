@@ -7,40 +7,52 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.contract.ContractCluster;
 import io.leasehold.contract.LeaseContract;
 import io.leasehold.holder.LinkedClusters;
+import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * The contract on a mock of Kubernetes' API server, in real time. The rules wait more than they
- * work, so they wait side by side.
+ * The contract on a real kube-apiserver, in real time. The rules wait more than they work, so they
+ * wait side by side.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@EnabledIf(value = ApiServer.IS_INSTALLED, disabledReason = ApiServer.IS_MISSING)
 final class KubernetesLeasesIT extends LeaseContract {
 
   private static final Duration TTL = Duration.ofSeconds(2);
 
-  private static @Nullable MockKubernetes kubernetes;
+  @TempDir static Path directory;
+
+  private static @Nullable ApiServer kubernetes;
   private static @Nullable LinkedClusters clusters;
 
   @BeforeAll
-  static void start() {
-    MockKubernetes started = MockKubernetes.start();
+  static void start() throws Exception {
+    ApiServer started = ApiServer.start(directory);
     kubernetes = started;
     clusters =
         LinkedClusters.open(
-            started.port(), TTL, Set.of(), url -> new MockedClient(MockKubernetes.client(url)));
+            started.port(),
+            TTL,
+            Set.of(),
+            url ->
+                new ApiClient(
+                    started.client(ApiServer.User.APPLICATION, URI.create(url).getPort())));
   }
 
-  private record MockedClient(KubernetesClient client) implements LinkedClusters.Client {
+  private record ApiClient(KubernetesClient client) implements LinkedClusters.Client {
 
     @Override
     public LeaseProvider newLeases() {
-      return KubernetesLeases.on(client, "default");
+      return KubernetesLeases.on(client, ApiServer.NAMESPACE);
     }
 
     @Override

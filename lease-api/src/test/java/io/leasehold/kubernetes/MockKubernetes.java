@@ -37,7 +37,11 @@ record MockKubernetes(KubernetesMockServer server) implements AutoCloseable {
   static KubernetesClient client(String url) {
     return new KubernetesClientBuilder()
         .withConfig(
-            new ConfigBuilder(Config.empty()).withMasterUrl(url).withNamespace("default").build())
+            new ConfigBuilder(Config.empty())
+                .withAutoConfigure(false)
+                .withMasterUrl(url)
+                .withNamespace("default")
+                .build())
         .build();
   }
 
