@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class KeyFormatsTest {
 
-  private static final TlsPassword PASSWORD = TlsPassword.of("changeit");
+  private static final String PASSWORD = "changeit";
 
   @TempDir Path folder;
 
@@ -54,7 +54,7 @@ final class KeyFormatsTest {
     TlsFiles locked = files(key, "ec.crt");
     TlsFiles wrong = locked.withPassword(TlsPassword.of("hunter2"));
 
-    assertThat(subjectOf(locked.withPassword(PASSWORD))).isEqualTo("CN=n2");
+    assertThat(subjectOf(locked.withPassword(TlsPassword.of(PASSWORD)))).isEqualTo("CN=n2");
     assertThatThrownBy(() -> PemFiles.read(locked))
         .hasMessageContainingAll(key, "no password is set");
     assertThatThrownBy(() -> PemFiles.read(wrong))
@@ -83,7 +83,7 @@ final class KeyFormatsTest {
   void trustsOnlyTheCaOfAKeyStore(String name, String password) throws IOException {
     TlsFiles stores =
         new TlsFiles(file("ec.p12"), file("ec.p12"), file(name))
-            .withPassword(PASSWORD)
+            .withPassword(TlsPassword.of(PASSWORD))
             .withTrustedPassword(TlsPassword.of(password));
 
     assertThat(PemFiles.read(stores).authorities().getAcceptedIssuers())
@@ -99,7 +99,8 @@ final class KeyFormatsTest {
     "ed25519.key, rsa.crt, is not that of the certificate"
   })
   void rejectionNamesFileAndCause(String key, String certificates, String cause) {
-    assertThatThrownBy(() -> PemFiles.read(files(key, certificates).withPassword(PASSWORD)))
+    assertThatThrownBy(
+            () -> PemFiles.read(files(key, certificates).withPassword(TlsPassword.of(PASSWORD))))
         .hasMessageContainingAll(key, cause);
   }
 
