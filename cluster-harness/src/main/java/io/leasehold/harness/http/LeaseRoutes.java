@@ -10,6 +10,7 @@ import io.leasehold.harness.wire.HolderView;
 import io.leasehold.harness.wire.LeaseRow;
 import io.leasehold.harness.wire.ReleaseAnswer;
 import io.leasehold.harness.wire.RevokeAnswer;
+import io.leasehold.text.Quoted;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ final class LeaseRoutes {
 
   private static final Duration WAIT_MAX = Duration.ofHours(24);
   private static final int HOLDER_MILLIS_MAX = 1_500;
+  private static final String DEFAULT_PAGE_SIZE = "1000";
 
   private final String node;
   private final Handles handles;
@@ -100,9 +102,13 @@ final class LeaseRoutes {
   }
 
   void list(Exchange exchange) {
-    exchange.query();
+    Map<String, String> query = exchange.query("after", "limit");
     exchange.then(
-        inspector.list(),
+        query.isEmpty()
+            ? inspector.list()
+            : inspector.list(
+                query.getOrDefault("after", ""),
+                checkedLimit(query.getOrDefault("limit", DEFAULT_PAGE_SIZE))),
         (leases, failure) -> {
           if (failure != null || leases == null) {
             exchange.refuse(Refusal.missing(failure));
@@ -217,6 +223,15 @@ final class LeaseRoutes {
       throw Refusal.invalid(field, field + " must be true or false");
     }
     return text.equals("true");
+  }
+
+  private static int checkedLimit(String text) {
+    int limit = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
+    if (limit < 1 || limit > LeaseInspector.PAGE_SIZE_MAX) {
+      throw Refusal.invalid(
+          "limit", "limit must be 1 to " + LeaseInspector.PAGE_SIZE_MAX + ": " + Quoted.text(text));
+    }
+    return limit;
   }
 
   private static long checkedToken(String text) {

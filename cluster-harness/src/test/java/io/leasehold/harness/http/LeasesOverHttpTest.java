@@ -71,6 +71,20 @@ final class LeasesOverHttpTest {
   }
 
   @Test
+  void listingIsPagedOnRequest() {
+    for (String name : List.of("job1", "job2", "job3")) {
+      NodeClient.await(n1.acquire(name, "a", TTL, NONE));
+    }
+
+    assertThat(get("/leases?limit=2")).contains("job1", "job2").doesNotContain("job3");
+    assertThat(get("/leases?after=job1&limit=1")).contains("job2").doesNotContain("job1", "job3");
+    assertThat(get("/leases?after=job3")).isEqualTo("200 []");
+    for (String limit : List.of("0", "10001", "many")) {
+      assertThat(get("/leases?limit=" + limit)).startsWith("400").contains("must be 1 to 10000");
+    }
+  }
+
+  @Test
   void namesAreDecodedSegments() {
     List<String> names =
         List.of(
