@@ -2,6 +2,7 @@ package io.leasehold.harness;
 
 import io.leasehold.harness.cli.LeaseholdCommand;
 import io.leasehold.harness.node.NodeLog;
+import java.util.Locale;
 
 /** The command line of the harness. */
 public final class Main {
@@ -10,6 +11,7 @@ public final class Main {
 
   /** Runs one command and exits with its code. */
   public static void main(String[] args) {
+    Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT); // Programs parse our output.
     NodeLog.errorsOnly();
     System.exit(LeaseholdCommand.commandLine().execute(args));
   }

@@ -353,9 +353,7 @@ public final class RaftLeases implements LeaseProvider {
     beforeClose.run();
     try {
       if (!node.close(beforeClose.hasStopped()).get(closeWaitNanos, TimeUnit.NANOSECONDS)) {
-        LOG.warn(
-            "The store did not confirm the releases of this node in time; its leases end with their"
-                + " ttl");
+        LOG.info("No quorum confirmed the close; any leases of this node expire after their TTL");
       }
     } catch (InterruptedException e) {
       interrupted = true;
