@@ -1,6 +1,5 @@
 package io.leasehold.spring;
 
-
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
