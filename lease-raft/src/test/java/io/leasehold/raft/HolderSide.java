@@ -45,13 +45,29 @@ public final class HolderSide {
    * @param requestTimeout how long a call may go unanswered
    * @param sessionTtl how long the store remembers a silent session
    * @param closeTimeout how long a shutdown waits
+   * @param batchSize the most commands in a batch and rows in a page
    */
   public record Patience(
-      double margin, Duration requestTimeout, Duration sessionTtl, Duration closeTimeout) {
+      double margin,
+      Duration requestTimeout,
+      Duration sessionTtl,
+      Duration closeTimeout,
+      int batchSize) {
 
     /** As in production, but for the shorter timeouts. */
     public static final Patience USUAL =
         new Patience(MARGIN, REQUEST_TIMEOUT, SESSION_TTL, CLOSE_TIMEOUT);
+
+    /** Uses the production batch size. */
+    public Patience(
+        double margin, Duration requestTimeout, Duration sessionTtl, Duration closeTimeout) {
+      this(margin, requestTimeout, sessionTtl, closeTimeout, HolderSettings.BATCH_SIZE);
+    }
+
+    /** Returns a copy with another batch size. */
+    public Patience withBatchSize(int size) {
+      return new Patience(margin, requestTimeout, sessionTtl, closeTimeout, size);
+    }
   }
 
   /** Opens a session as soon as the store can be reached. */
@@ -86,7 +102,8 @@ public final class HolderSide {
                 patience.requestTimeout(),
                 patience.sessionTtl(),
                 patience.closeTimeout(),
-                CALLS_MAX),
+                CALLS_MAX,
+                patience.batchSize()),
             meters);
   }
 

@@ -1,6 +1,8 @@
 package io.leasehold.raft.simulation;
 
 import io.leasehold.raft.HolderSide;
+import io.leasehold.store.codec.EntryCodec;
+import io.leasehold.store.core.Limits;
 import java.time.Duration;
 import java.util.SplittableRandom;
 
@@ -50,16 +52,22 @@ record Plan(
       new HolderSide.Patience(
           HolderSide.MARGIN, Duration.ofSeconds(2), Duration.ofSeconds(6), Duration.ofSeconds(1));
 
+  /** Seeds from this one on have small message limits, and sessions that exceed them. */
+  static final long FIRST_LARGE_SEED = 1_000_000_001;
+
+  static final int SMALL_BATCH = 2;
+
   static Plan of(long seed) {
+    boolean large = seed >= FIRST_LARGE_SEED;
     SplittableRandom random = new SplittableRandom(seed ^ 0x5DEECE66DL);
     Duration ttlMin = millis(random, 500, 1_500);
     return new Plan(
         seed,
         weather(random),
         behaviour(random),
-        random.nextInt(5) == 0 ? 5 : 3,
-        random.nextInt(1, 4),
-        random.nextInt(1, 4),
+        random.nextInt(5) == 0 && !large ? 5 : 3,
+        large ? random.nextInt(8, 40) : random.nextInt(1, 4),
+        large ? 20 : random.nextInt(1, 4),
         random.nextInt(4) == 0,
         ttlMin,
         ttlMin.plus(millis(random, 1, 1_500)),
@@ -69,6 +77,25 @@ record Plan(
         millis(random, 100, 1_500),
         random.nextInt(3) == 0 ? millis(random, 2_000, 8_000) : millis(random, 50, 1_000),
         Duration.ofSeconds(12));
+  }
+
+  boolean hasLargeSessions() {
+    return seed >= FIRST_LARGE_SEED;
+  }
+
+  /**
+   * The newest entry format that all members read: odd seeds have a member of the first release.
+   */
+  int sharedFormat() {
+    return seed % 2 == 0 ? EntryCodec.FORMAT : 1;
+  }
+
+  Limits limits() {
+    return hasLargeSessions() ? new Limits(2_000, 1_000, 1_000, 1_000, 1) : Limits.DEFAULT;
+  }
+
+  HolderSide.Patience patience() {
+    return hasLargeSessions() ? PATIENCE.withBatchSize(SMALL_BATCH) : PATIENCE;
   }
 
   private static SimulatedNetwork.Weather weather(SplittableRandom random) {

@@ -121,6 +121,15 @@ enum PlantedFault {
 
   LOSS_NOT_TOLD(EnumSet.of(Rule.LOSS_ONCE), holder("Claimant", "    losses.tell(loss);\n", "")),
 
+  LARGE_SESSION_LISTED_IN_ONE_RESPONSE(
+      EnumSet.of(Rule.BOUNDED),
+      holder("Reconciliation", "if (isLarge()) {", "if (false) {"),
+      holder("StoreClient", "reconciliation.isLarge() && !closing", "false")),
+
+  LARGE_SESSION_CLOSED_IN_ONE_ENTRY(
+      EnumSet.of(Rule.BOUNDED),
+      holder("StoreClient", "if (reconciliation.isLarge()) {", "if (false) {")),
+
   EXPIRY_NOT_DECIDED_AGAIN(
       EnumSet.of(Rule.EXCLUSION),
       core(

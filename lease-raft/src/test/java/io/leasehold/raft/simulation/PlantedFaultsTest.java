@@ -31,14 +31,26 @@ final class PlantedFaultsTest {
   /** From where on to look for those that few seeds see: from the first on takes a minute. */
   private static final Map<PlantedFault, Long> RARE =
       Map.of(
-          PlantedFault.SUSPEND_FORGETS_WHAT_IS_UNDER_WAY, 2_110L,
-          PlantedFault.DEADLINE_FROM_THE_RETRY, 190L,
-          PlantedFault.LOST_HOLD_NOT_GIVEN_BACK, 95L,
-          PlantedFault.LATE_RENEWAL_REVIVES, 95L,
-          PlantedFault.DEADLINE_FROM_THE_REPLY, 80L,
-          PlantedFault.MARGIN_REMOVED, 70L,
-          PlantedFault.GRANT_OF_AN_EARLIER_ACQUIRE_TAKEN, 50L,
-          PlantedFault.SUSPEND_NOT_NOTICED, 50L);
+          PlantedFault.LARGE_SESSION_LISTED_IN_ONE_RESPONSE,
+          Plan.FIRST_LARGE_SEED,
+          PlantedFault.LARGE_SESSION_CLOSED_IN_ONE_ENTRY,
+          Plan.FIRST_LARGE_SEED,
+          PlantedFault.SUSPEND_FORGETS_WHAT_IS_UNDER_WAY,
+          2_110L,
+          PlantedFault.DEADLINE_FROM_THE_RETRY,
+          190L,
+          PlantedFault.LOST_HOLD_NOT_GIVEN_BACK,
+          95L,
+          PlantedFault.LATE_RENEWAL_REVIVES,
+          95L,
+          PlantedFault.DEADLINE_FROM_THE_REPLY,
+          80L,
+          PlantedFault.MARGIN_REMOVED,
+          70L,
+          PlantedFault.GRANT_OF_AN_EARLIER_ACQUIRE_TAKEN,
+          50L,
+          PlantedFault.SUSPEND_NOT_NOTICED,
+          50L);
 
   private static final Path TABLE = Path.of("target", "planted-faults.txt");
 
@@ -66,7 +78,8 @@ final class PlantedFaultsTest {
   private static Optional<Sighting> lookFor(PlantedFault fault) {
     FaultyBuild build = FaultyBuild.with(fault);
     long steps = 0;
-    for (long seed = RARE.getOrDefault(fault, 1L); seed <= SEEDS_MAX; seed++) {
+    long first = RARE.getOrDefault(fault, 1L);
+    for (long seed = first; seed < first + SEEDS_MAX; seed++) {
       FaultyBuild.Run run = build.run(seed);
       steps += run.steps();
       if (run.finding().isPresent()) {

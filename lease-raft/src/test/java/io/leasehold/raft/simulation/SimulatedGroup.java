@@ -1,6 +1,8 @@
 package io.leasehold.raft.simulation;
 
 import io.leasehold.store.LeaseReading;
+import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.HeldLease;
@@ -31,7 +33,9 @@ public final class SimulatedGroup {
   private final World world;
   private final SimulatedNetwork network;
   private final List<String> members;
-  private final LeaseMachine machine = new LeaseMachine(Limits.DEFAULT);
+  private final LeaseMachine machine;
+  private final BatchCodec batches;
+  private final int sharedFormat;
   private final SimulatedLog log = new SimulatedLog();
   private final Map<String, SimulatedReplica> replicas = new TreeMap<>();
   private final Map<String, MapLeaseTable> disks = new TreeMap<>();
@@ -45,6 +49,18 @@ public final class SimulatedGroup {
    * @param members the names of the nodes
    */
   public SimulatedGroup(World world, SimulatedNetwork network, List<String> members) {
+    this(world, network, members, Limits.DEFAULT, EntryCodec.FORMAT);
+  }
+
+  SimulatedGroup(
+      World world,
+      SimulatedNetwork network,
+      List<String> members,
+      Limits limits,
+      int sharedFormat) {
+    this.machine = new LeaseMachine(limits);
+    this.batches = new BatchCodec(limits);
+    this.sharedFormat = sharedFormat;
     this.world = world;
     this.network = network;
     this.members = List.copyOf(members);
@@ -90,6 +106,10 @@ public final class SimulatedGroup {
 
   SimulatedLog log() {
     return log;
+  }
+
+  boolean allMembersRead(Batch batch) {
+    return batches.format(batch) <= sharedFormat;
   }
 
   LeaseMachine machine() {

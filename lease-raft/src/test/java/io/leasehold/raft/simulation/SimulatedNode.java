@@ -75,7 +75,7 @@ final class SimulatedNode {
             process,
             process,
             () -> new SessionId(world.random().nextLong(), world.random().nextLong()),
-            Plan.PATIENCE);
+            plan.patience());
     if (!plan.bootClock()) {
       process.goBy(SimulatedProcess.Clock.MONOTONIC);
       process.onWaking(started::distrustClock);

@@ -139,6 +139,11 @@ final class SimulatedReplica {
       answer.accept(null, new ProposeException("this member does not lead", true, null));
       return;
     }
+    if (!group.allMembersRead(batch)) {
+      group.world().count(Occurrence.LARGE_SESSION_FORMAT_REJECTED);
+      answer.accept(null, new ProposeException("a member cannot read this batch", true, null));
+      return;
+    }
     long stampedAt = group.world().nanos();
     // As in Ratis: stamped first, appended later, and perhaps in a later term.
     group

@@ -9,7 +9,9 @@ import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
-import io.leasehold.store.core.MapLeaseTable;
+import io.leasehold.store.core.Claim;
+import io.leasehold.store.core.ClaimPage;
+import io.leasehold.store.core.SessionId;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -109,8 +111,7 @@ final class SimulatedStore implements LeaseStore {
                             result.completeExceptionally(
                                 new ProposeException(
                                     "this replica is too far behind", true, null))));
-    replica.readAt(
-        index, table -> result.complete(new TableReading(replica.applied(), table.copy())));
+    replica.readAt(index, table -> result.complete(new TableReading()));
     return result;
   }
 
@@ -167,16 +168,23 @@ final class SimulatedStore implements LeaseStore {
     throw new UnsupportedOperationException("there are no operators here");
   }
 
-  private record TableReading(long index, MapLeaseTable table) implements Reading {
+  /** Like the real one, each call reads the table as it is at that moment. */
+  private final class TableReading implements Reading {
 
     @Override
     public Moment all() {
-      return new Moment(index, table.leases());
+      return new Moment(replica.applied(), replica.table().leases());
     }
 
     @Override
     public Moment find(String name) {
-      return new Moment(index, table.find(name).stream().toList());
+      return new Moment(replica.applied(), replica.table().find(name).stream().toList());
+    }
+
+    @Override
+    public ClaimPage claims(SessionId session, Optional<Claim> after, int limit) {
+      after.ifPresent(cursor -> group.world().count(Occurrence.LARGE_SESSION_CLAIMS_PAGED));
+      return Reading.super.claims(session, after, limit);
     }
   }
 }

@@ -45,11 +45,12 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
     SimulatedNetwork network = new SimulatedNetwork(world);
     network.setWeather(plan.weather());
     List<String> names = IntStream.rangeClosed(1, plan.nodes()).mapToObj(i -> "n" + i).toList();
-    group = new SimulatedGroup(world, network, names);
+    group = new SimulatedGroup(world, network, names, plan.limits(), plan.sharedFormat());
     group.setBehaviour(plan.behaviour());
     tenures = new Tenures(world);
     holders = new HolderInvariants(tenures, nodes);
     group.observe(new LogInvariants(world, tenures));
+    group.observe(new MessageLimits(world, plan.patience().batchSize()));
     names.forEach(name -> nodes.add(new SimulatedNode(world, group, plan, name, List.of(this))));
     faults = new Faults(world, group, nodes, plan);
   }

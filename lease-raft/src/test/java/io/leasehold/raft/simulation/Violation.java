@@ -84,6 +84,8 @@ public final class Violation extends AssertionError {
     TASK_BEFORE_RELEASE,
     /** S15: nothing stays held or queued that nobody believes in. */
     NO_ORPHAN,
+    /** No response and no applied entry grows with the size of a session. */
+    BOUNDED,
     /** Nothing goes wrong inside: no task fails, and no error is logged. */
     NO_ERROR,
     /** L3: after the last fault everybody gets what they ask for. */

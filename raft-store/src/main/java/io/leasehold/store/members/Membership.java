@@ -320,7 +320,7 @@ public final class Membership implements AutoCloseable {
   }
 
   private String notAMember() {
-    return "its folder is not that of a member, for it is new, or the member was taken out: have another member add it, with 'members add %s=%s --http …' (README, A lost disk)"
+    return "its folder is not that of a member, for it is new, or the member was taken out: have another member add it, with 'members add %s=%s --http …' (docs/operations.md, A lost disk)"
         .formatted(config.nodeId(), config.self().address());
   }
 

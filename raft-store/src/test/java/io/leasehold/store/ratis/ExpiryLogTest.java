@@ -9,7 +9,10 @@ import ch.qos.logback.core.read.ListAppender;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Holder;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /** Which expiries are news. */
 final class ExpiryLogTest {
 
-  private final ExpiryLog log = new ExpiryLog("n1");
+  private final VirtualTime time = new VirtualTime();
+  private final ExpiryLog log = new ExpiryLog("n1", time);
   private final Logger logger = (Logger) LoggerFactory.getLogger(ExpiryLog.class);
   private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
 
@@ -51,6 +55,17 @@ final class ExpiryLogTest {
     expire(6);
 
     assertThat(logged.list).singleElement().asString().contains("lease 'job' of 'first' expired");
+  }
+
+  @Test
+  void massExpiryLogsTenLinesAndACount() {
+    log.beginAfter(() -> 0);
+    LongStream.rangeClosed(1, 200).forEach(this::expire);
+
+    time.advance(Duration.ofMinutes(1));
+    log.applied(201, List.of());
+
+    assertThat(logged.list).hasSize(11).last().asString().contains("190 more leases expired");
   }
 
   private void expire(long index) {

@@ -333,6 +333,17 @@ final class LeaseStateMachineTest {
   }
 
   @Test
+  void abandonSessionIsRejectedUntilAllMembersReadFormatTwo() {
+    leadership.ready = true;
+    Batch abandon = Batch.of(new SessionId(1, 1), 2, List.of(new Command.AbandonSession()));
+
+    assertThat(machine.startTransaction(request(abandon)).getException())
+        .hasMessageContaining("it needs format 2");
+    sharedFormat = 2;
+    assertThat(machine.startTransaction(request(abandon)).getException()).isNull();
+  }
+
+  @Test
   void whoDoesNotLeadStampsNothing() {
     TransactionContext refused = machine.startTransaction(request(open()));
 

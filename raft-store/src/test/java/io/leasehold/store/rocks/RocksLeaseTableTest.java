@@ -300,7 +300,7 @@ final class RocksLeaseTableTest {
       assertCorrupt(() -> table.session(A), "session " + A);
       assertCorrupt(() -> table.news(A), "the news of session " + A);
       assertCorrupt(() -> table.lastReply(A), "the last reply to session " + A);
-      assertCorrupt(reader::leases, "session " + A);
+      assertCorrupt(reader::leases, "lease \"printer\"");
       assertCorrupt(reader::revoked, "the revoked lease \"printer\"");
     }
   }

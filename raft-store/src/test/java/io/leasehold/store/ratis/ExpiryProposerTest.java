@@ -1,0 +1,136 @@
+package io.leasehold.store.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Entry;
+import io.leasehold.store.core.LeaseMachine;
+import io.leasehold.store.core.Limits;
+import io.leasehold.store.core.MapLeaseTable;
+import io.leasehold.store.core.Outcome;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The leader's own entries: paced expiry and checkpoints of lease time. */
+final class ExpiryProposerTest {
+
+  private static final SessionId SESSION = new SessionId(1, 1);
+  private static final Duration COMMIT = Duration.ofMillis(10);
+
+  private final VirtualTime time = new VirtualTime();
+  private final MapLeaseTable table = new MapLeaseTable();
+  private final LeaseMachine machine = new LeaseMachine(Limits.DEFAULT);
+  private final LeaderClock clock =
+      new LeaderClock(new AlwaysLeading(), () -> table.state().leaseTimeNanos(), time);
+  private final ExpiryProposer proposer =
+      new ExpiryProposer(clock, question -> question.apply(table), this::propose, time);
+  private final List<Long> proposedAtMillis = new ArrayList<>();
+  private long term = 1;
+
+  @BeforeEach
+  void openSession() {
+    proposer.lead(table);
+    run(1);
+    send(List.of(new Command.OpenSession("n1", Duration.ofSeconds(30).toNanos())));
+  }
+
+  @Test
+  void deadHoldersTtlKeepsRunningAcrossIdleRestarts() {
+    acquire(1, Duration.ofSeconds(45));
+
+    for (int i = 0; i < 5; i++) {
+      assertThat(table.state().leases()).isEqualTo(1);
+      proposer.follow();
+      term++;
+      proposer.lead(table);
+      run(9);
+      time.advance(COMMIT);
+    }
+
+    assertThat(table.state().leases()).isZero();
+  }
+
+  @Test
+  void leaseTimeIsRecordedOnlyAfterAHolderMissesARenewal() {
+    acquire(1, Duration.ofHours(1));
+    for (int i = 0; i < 5; i++) {
+      run(10);
+      send(List.of());
+    }
+    assertThat(proposedAtMillis).isEmpty();
+
+    run(20);
+
+    assertThat(clock.read().nanos() - table.state().leaseTimeNanos())
+        .isLessThanOrEqualTo(Duration.ofSeconds(1).toNanos());
+  }
+
+  @Test
+  void massExpiryPausesForAsLongAsEachBatchTook() {
+    acquire(1_500, Duration.ofSeconds(1));
+
+    run(2);
+
+    assertThat(table.state().leases()).isZero();
+    assertThat(proposedAtMillis).containsExactly(2_000L, 2_020L, 2_040L);
+  }
+
+  private void run(int seconds) {
+    proposer.tick();
+    for (int i = 0; i < 5 * seconds; i++) {
+      time.advance(Duration.ofMillis(200));
+      proposer.tick();
+    }
+  }
+
+  private void acquire(int count, Duration ttl) {
+    send(
+        IntStream.range(0, count)
+            .<Command>mapToObj(
+                i -> new Command.Acquire("lease-" + i, "a", ttl.toNanos(), i, false, false))
+            .toList());
+  }
+
+  private void send(List<Command> commands) {
+    apply(Batch.of(SESSION, table.appliedIndex() + 1, commands), clock.read());
+  }
+
+  private CompletableFuture<BatchReply> propose(Batch batch) {
+    LeaderClock.Reading stamp = clock.read();
+    proposedAtMillis.add(Duration.ofNanos(stamp.nanos()).toMillis());
+    CompletableFuture<BatchReply> reply = new CompletableFuture<>();
+    time.schedule(COMMIT, () -> reply.complete(apply(batch, stamp)));
+    return reply;
+  }
+
+  private BatchReply apply(Batch batch, LeaderClock.Reading stamp) {
+    long index = table.appliedIndex() + 1;
+    Outcome outcome =
+        machine.apply(table, batch, new Entry(index, term, stamp.nanos(), stamp.term(), 0));
+    table.write(outcome.changes(), term, index);
+    proposer.applied(outcome.changes());
+    return outcome.reply();
+  }
+
+  private final class AlwaysLeading implements LeaderClock.Leadership {
+
+    @Override
+    public long term() {
+      return term;
+    }
+
+    @Override
+    public boolean isReady() {
+      return true;
+    }
+  }
+}
