@@ -148,13 +148,12 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
 
   private static X509TrustManager authorities(List<X509Certificate> trusted) throws IOException {
     try {
-      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
       for (int i = 0; i < trusted.size(); i++) {
         store.setCertificateEntry("trusted" + i, trusted.get(i));
       }
-      TrustManagerFactory factory =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
       factory.init(store);
       for (TrustManager manager : factory.getTrustManagers()) {
         if (manager instanceof X509TrustManager x509) {
