@@ -111,7 +111,18 @@ final class ConfigValues {
 
   /** Parses a value, naming the key if the parser rejects it. */
   <T> Optional<T> get(ConfigKey key, Function<String, T> parser) {
-    return naming(List.of(key), () -> verbatim(key).map(Padding::strip).map(parser));
+    return naming(
+        List.of(key),
+        () -> verbatim(key).map(Padding::strip).map(ConfigValues::requireUnquoted).map(parser));
+  }
+
+  /** Properties and Docker env files keep quotes, which would make an absolute path relative. */
+  private static String requireUnquoted(String value) {
+    if (value.startsWith("\"") || value.startsWith("'")) {
+      throw new IllegalArgumentException(
+          "the value includes quotes: " + Quoted.line(value) + "; remove them");
+    }
+    return value;
   }
 
   /** Runs a step, naming the keys if it rejects their values. */

@@ -156,6 +156,7 @@ final class ConfigReaderTest {
       value = {
         "session-ttl=30 | leasehold.session-ttl: must be written like",
         "bind-port=70000 | leasehold.bind-port: bindPort must be 1 to 65535",
+        "dir=\"/data\" | leasehold.dir: the value includes quotes",
         "margin=0,2 | leasehold.margin: must be a number",
         "listener=ture | leasehold.listener: must be true or false",
         "election-timeout-min=2s | leasehold.election-timeout-max",
