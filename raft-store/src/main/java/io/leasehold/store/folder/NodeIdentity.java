@@ -3,6 +3,7 @@ package io.leasehold.store.folder;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
+import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -119,7 +120,10 @@ public final class NodeIdentity {
     } catch (IllegalArgumentException e) {
       throw new StoreStartException(
           "%s is damaged (%s): %s"
-              .formatted(root.resolve(FILE), e.getMessage(), StartFailures.LOST),
+              .formatted(
+                  root.resolve(FILE),
+                  Quoted.line(String.valueOf(e.getMessage())),
+                  StartFailures.LOST),
           e);
     }
     return identity;
@@ -298,7 +302,8 @@ public final class NodeIdentity {
           group.map(id -> NodeFolder.raft(root).resolve(id.getUuid().toString())));
     } catch (IllegalArgumentException e) {
       throw new IOException(
-          "%s is damaged (%s); use another survivor or a backup".formatted(FILE, e.getMessage()),
+          "%s is damaged (%s); use another survivor or a backup"
+              .formatted(FILE, Quoted.line(String.valueOf(e.getMessage()))),
           e);
     }
   }
@@ -346,7 +351,23 @@ public final class NodeIdentity {
       // Entering a group again would delete the log and vote, yet keep the voter's identity.
       throw new IllegalArgumentException("no group id");
     }
-    return id.isEmpty() ? Optional.empty() : Optional.of(RaftGroupId.valueOf(UUID.fromString(id)));
+    if (id.isEmpty()) {
+      return Optional.empty();
+    }
+    RaftGroupId group = RaftGroupId.valueOf(UUID.fromString(id));
+    if (group.equals(RaftGroupId.emptyGroupId())) {
+      throw new IllegalArgumentException("invalid group id");
+    }
+    return Optional.of(group);
+  }
+
+  private static void requireDistinctPeers(Properties identity) {
+    for (String key : List.of(PEERS, LISTENERS, LISTED)) {
+      List<RaftPeer> list = Peers.parse(identity.getProperty(key, ""));
+      if (list.stream().map(RaftPeer::getId).distinct().count() < list.size()) {
+        throw new IllegalArgumentException("duplicate member in '" + key + "'");
+      }
+    }
   }
 
   private synchronized void check(Properties identity) throws IOException {
@@ -377,7 +398,7 @@ public final class NodeIdentity {
     if (!listed.containsAll(names)) {
       throw new StoreStartException(
           "folder %s is of a cluster of members %s, and this node was started with %s: name all of them"
-              .formatted(root, found, String.join(",", listed)),
+              .formatted(root, Quoted.line(found), String.join(",", listed)),
           null);
     }
     peer = RaftPeerId.valueOf(config.nodeId());
@@ -408,6 +429,7 @@ public final class NodeIdentity {
   }
 
   private void readPeers(Properties identity) throws IOException {
+    requireDistinctPeers(identity);
     PeerIdentity own = PeerIdentity.of(RaftPeerId.valueOf(identity.getProperty(PEER, "")));
     if (!own.name().equals(config.nodeId())) {
       throw new IllegalArgumentException("invalid peer id");
@@ -436,7 +458,7 @@ public final class NodeIdentity {
     if (!found.equals(wanted)) {
       throw new StoreStartException(
           "folder %s belongs to %s '%s' and not to '%s': start it with that name, or give this node its own folder"
-              .formatted(root, what, found, wanted),
+              .formatted(root, what, Quoted.line(found), wanted),
           null);
     }
   }
