@@ -1,0 +1,230 @@
+package io.leasehold.store;
+
+import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.store.StoreCluster.acquire;
+import static io.leasehold.store.StoreCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Reply;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Recovery and backup from the only surviving member of three. */
+final class RecoveryIT {
+
+  private static final Duration TTL = Duration.ofMinutes(5);
+  private static final int LEASES = 50;
+  private static final int IN_SNAPSHOT = 10;
+
+  @TempDir static Path old;
+  private static List<Member> oldMembers;
+  private static long missedToken;
+
+  @TempDir Path root;
+  private final List<Member> members = FreeMembers.three();
+  private FileTree survivor;
+
+  /** Leaves n1 as a crash does: most grants are in its log but not in its table. */
+  @BeforeAll
+  static void loseTheMajority() throws Exception {
+    try (StoreCluster cluster =
+        StoreCluster.start(
+            old, config -> config.withCloseTimeout(Duration.ZERO).withReadTimeout(LIMIT))) {
+      oldMembers = cluster.members();
+      StoreNode n1 = cluster.node("n1");
+      Client client = new Client(1);
+      client.open(cluster.leader(), TTL);
+      for (int i = 1; i <= LEASES; i++) {
+        long index = client.call(n1, acquire("held-" + i, TTL, i)).index();
+        if (i == IN_SNAPSHOT) {
+          get(n1.readAt(index).thenCompose(applied -> n1.snapshot()), LIMIT);
+        }
+      }
+      get(n1.readAt(client.call(n1).index()), LIMIT);
+      cluster.stop("n1");
+      missedToken = token(client.call(cluster.leader(), acquire("missed", TTL, LEASES + 1)));
+    }
+    Path table = old.resolve("n1/table");
+    StoreCluster.delete(table);
+    new FileTree(new FileTree(old.resolve("n1")).find("snapshot\\.\\d.*")).copyTo(table);
+  }
+
+  @BeforeEach
+  void copySurvivor() throws IOException {
+    survivor = new FileTree(old.resolve("n1")).copyTo(root.resolve("survivor"));
+  }
+
+  private static long token(BatchReply reply) {
+    return ((Reply.Granted) reply.replies().get(0)).token();
+  }
+
+  private StoreConfig config(String id) {
+    return StoreConfig.of("new", id, members, root.resolve(id));
+  }
+
+  private StoreConfig alone(String cluster, Path folder) {
+    return StoreConfig.of(cluster, "n1", members.subList(0, 1), folder);
+  }
+
+  private StoreNode startSurvivor() {
+    return StoreNode.start(StoreConfig.of("test", "n1", oldMembers, survivor.root()));
+  }
+
+  private static void assertAllLeasesAndGreaterTokens(StoreNode node) throws Exception {
+    Client client = new Client(2);
+    long index = client.open(node, TTL).index();
+    assertThat(get(node.readAt(index), LIMIT).all().leases()).hasSize(LEASES);
+    assertThat(token(client.call(node, acquire("missed", TTL, 1)))).isGreaterThan(missedToken);
+  }
+
+  @Test
+  void separatelyRecoveredMembersFormOneClusterAndTheSourceIsUnchanged() throws Exception {
+    Map<Path, Integer> before = survivor.hashes();
+
+    for (Member member : members) {
+      RecoveryReport report = StoreNode.recover(survivor.root(), config(member.id()));
+      assertThat(report.leases()).isEqualTo(LEASES);
+      assertThat(report.longestTtl()).isEqualTo(TTL);
+      assertThat(report.warnings()).isEmpty();
+    }
+
+    assertThat(survivor.hashes()).isEqualTo(before);
+    try (StoreCluster cluster = StoreCluster.start("new", root, members)) {
+      assertAllLeasesAndGreaterTokens(cluster.leader());
+    }
+  }
+
+  @Test
+  void membersRecoveredFromDifferentDataDoNotFormACluster() {
+    StoreNode.recover(survivor.root(), config("n1"));
+    StoreNode.recover(survivor.root(), config("n2"));
+    StoreNode.recover(old.resolve("n3"), config("n3"));
+
+    try (StoreCluster cluster = StoreCluster.start("new", root, members)) {
+      await()
+          .atMost(LIMIT)
+          .until(
+              () -> cluster.node("n1").status().waitsFor().orElse("").contains("the same backup"));
+    }
+  }
+
+  @Test
+  void backupWithoutAMajorityIncludesTheLog() throws Exception {
+    Path file = root.resolve("leases.zip");
+    long index;
+    try (StoreNode node = startSurvivor()) {
+      index = get(node.backup(file), LIMIT);
+    }
+
+    StoreConfig config = alone("new", root.resolve("n1"));
+    StoreNode.restore(file, config);
+    try (StoreNode node = StoreNode.start(config)) {
+      assertAllLeasesAndGreaterTokens(node);
+    }
+    assertThat(BackupReport.read(file)).hasValue(new BackupReport(index, LEASES, false, TTL));
+  }
+
+  @Test
+  void tokensGrowUnderALeaderThatJoinedBeforeTheFirstRequest() throws Exception {
+    Path file = root.resolve("leases.zip");
+    try (StoreNode node = startSurvivor()) {
+      get(node.backup(file), LIMIT);
+    }
+    StoreConfig first = alone("new", root.resolve("n1"));
+    StoreNode.restore(file, first);
+
+    try (StoreNode n1 = StoreNode.start(first);
+        StoreNode n2 =
+            StoreNode.start(
+                StoreConfig.of("new", "n2", members.subList(0, 2), root.resolve("n2")))) {
+      await()
+          .atMost(LIMIT)
+          .ignoreExceptions()
+          .until(
+              () ->
+                  get(
+                      n1.addMember(members.get(1))
+                          .thenCompose(added -> n1.transferLeadership("n2")),
+                      LIMIT));
+      Client client = new Client(2);
+      client.open(n2, TTL);
+      assertThat(token(client.call(n2, acquire("missed", TTL, 1)))).isGreaterThan(missedToken);
+    }
+  }
+
+  @Test
+  void corruptTableIsRebuiltFromTheSnapshotAndLog() throws IOException {
+    Files.writeString(survivor.root().resolve("table/CURRENT"), "garbage");
+
+    RecoveryReport report = StoreNode.recover(survivor.root(), config("n1"));
+
+    assertThat(report.leases()).isEqualTo(LEASES);
+    assertThat(report.warnings()).singleElement().asString().contains("table is unreadable");
+  }
+
+  @Test
+  void logAloneIsEnoughIfItWasNeverCompacted() throws IOException {
+    StoreCluster.delete(survivor.find("table"));
+    StoreCluster.delete(survivor.find("sm"));
+
+    assertThat(StoreNode.recover(survivor.root(), config("n1")).leases()).isEqualTo(LEASES);
+  }
+
+  @Test
+  void lostLogIsReported() throws IOException {
+    StoreCluster.delete(survivor.find("current"));
+
+    RecoveryReport report = StoreNode.recover(survivor.root(), config("n1"));
+
+    assertThat(report.leases()).isEqualTo(IN_SNAPSHOT);
+    assertThat(report.warnings()).singleElement().asString().contains("but once reached entry");
+  }
+
+  @Test
+  void failureLeavesTheTargetAsItWas() throws IOException {
+    Path target = config("n1").folder();
+    Files.writeString(Files.createDirectories(target.resolve("lost+found")).resolve("#12"), "x");
+    Files.createFile(target.resolve(".gitkeep"));
+    Map<Path, Integer> before = new FileTree(target).hashes();
+    StoreCluster.delete(survivor.find("table"));
+    StoreCluster.delete(survivor.find("raft"));
+
+    assertRejected(survivor.root(), config("n1"), "no readable lease data");
+
+    assertThat(new FileTree(target).hashes()).isEqualTo(before);
+    assertThat(StoreNode.recover(old.resolve("n1"), config("n1")).leases()).isEqualTo(LEASES);
+  }
+
+  @Test
+  void operatorMistakesAreRejectedAndChangeNothing() throws IOException {
+    Path source = survivor.root();
+    Path link = Files.createSymbolicLink(root.resolve("link"), source);
+    Map<Path, Integer> before = new FileTree(root).hashes();
+
+    assertRejected(source, alone("test", root.resolve("n1")), "another name");
+    assertRejected(source, alone("new", source), "outside it");
+    assertRejected(source, alone("new", link.resolve("inner")), "outside it");
+    assertRejected(source, alone("new", old.resolve("n2")), "is not empty");
+    assertRejected(root.resolve("typo"), config("n1"), "has no node.properties");
+
+    assertThat(new FileTree(root).hashes()).isEqualTo(before);
+  }
+
+  private static void assertRejected(Path source, StoreConfig config, String message) {
+    assertThatThrownBy(() -> StoreNode.recover(source, config))
+        .isInstanceOf(StoreStartException.class)
+        .hasMessageContaining(message);
+  }
+}
