@@ -18,7 +18,8 @@ import picocli.CommandLine.Spec;
       "rolling-restart: all nodes are restarted under load. backup: all that is held is saved, and a"
           + " new cluster begins with it. wiped-disk: a node loses its disk and takes its place"
           + " again. resize: three members become five and three again. full-disk: a node's disk"
-          + " fills up and has room again (as root on Linux, to mount a small one). Each takes less"
+          + " fills up and has room again (as root on Linux, to mount a small one). recovery: a"
+          + " majority is lost, and a new cluster is recovered from the survivor. Each takes less"
           + " than two minutes. Exits 0 only if every promise held."
     })
 final class DrillCommand implements Callable<Integer> {
@@ -27,7 +28,7 @@ final class DrillCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "DRILL",
-      description = "rolling-restart, backup, wiped-disk, resize or full-disk.")
+      description = "rolling-restart, backup, wiped-disk, resize, full-disk or recovery.")
   private String name;
 
   @Mixin private Narration narration;

@@ -15,7 +15,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "save",
     mixinStandardHelpOptions = true,
-    description = "Write all that a node holds into a file, to begin a new cluster with.")
+    description =
+        "Save a backup, and report its lease count, index and whether a majority confirmed it.")
 final class SnapshotSaveCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
@@ -38,8 +39,10 @@ final class SnapshotSaveCommand implements Callable<Integer> {
       throw new CommandFailedException("there is no folder " + folder);
     }
     Path saved = NodeClient.await(node.client().backup(file));
+    BackupText backup = BackupText.of(saved);
     PrintWriter out = spec.commandLine().getOut();
     out.println("Saved what the node at " + node + " holds: " + saved);
+    backup.summary().forEach(out::println);
     out.flush();
     return 0;
   }

@@ -43,7 +43,7 @@ final class BackupScene {
         token(NodeClient.await(stage.acquire(node, "short", SHORT_TTL, Duration.ZERO)));
     Path file = NodeClient.await(stage.node(node).backup(folder.resolve("leases.zip")));
     stage.say(
-        "%s holds %d leases (time to live %s). %s is saved."
+        "%s holds %s leases (time to live %s). %s is saved."
             .formatted(node, LEASES, Figures.of(TTL), file.getFileName()));
     long last = token(NodeClient.await(stage.acquire(node, "later", TTL, Duration.ZERO)));
     Set<String> saved = names(NodeClient.await(stage.node(node).list()));
@@ -60,13 +60,13 @@ final class BackupScene {
       List<LeaseRow> held = NodeClient.await(restored.client(leader).list());
       stage.promise(
           names(held).equals(saved),
-          "The new cluster holds what was saved, %d leases".formatted(saved.size()),
+          "The new cluster holds what was saved, %s leases".formatted(saved.size()),
           "");
       AcquireAnswer fresh =
           NodeClient.await(restored.client(leader).acquire("later", "x", TTL, Duration.ZERO));
       stage.promise(
           token(fresh) > last,
-          "Its first token, %d, is greater than the old cluster's last".formatted(token(fresh)),
+          "Its first token, %s, is greater than the old cluster's last".formatted(token(fresh)),
           "");
       AcquireAnswer taken =
           NodeClient.await(
@@ -116,7 +116,7 @@ final class BackupScene {
     return rows.stream().map(LeaseRow::name).collect(Collectors.toSet());
   }
 
-  private static long token(AcquireAnswer answer) {
+  static long token(AcquireAnswer answer) {
     if (answer.fencingToken() == null) {
       throw new SceneFailedException("a lease that nobody holds was not granted");
     }

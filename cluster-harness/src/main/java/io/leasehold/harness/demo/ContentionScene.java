@@ -88,7 +88,7 @@ final class ContentionScene {
     long secondToken = token(granted);
     stage.promise(
         secondToken > firstToken,
-        "The fencing token has grown from %d to %d".formatted(firstToken, secondToken),
+        "The fencing token has grown from %s to %s".formatted(firstToken, secondToken),
         "");
     return new Outcome(LEASE, first, second, secondToken, secondAnswer);
   }

@@ -39,7 +39,7 @@ public final class Demo {
     Duration took = Stage.since(start);
     for (String id : cluster.ids()) {
       NodeProcess process = cluster.process(id);
-      stage.say("%s is up: pid %d, %s".formatted(id, process.pid(), process.http().uri()));
+      stage.say("%s is up: pid %s, %s".formatted(id, process.pid(), process.http().uri()));
     }
     stage.say(
         "%s leads the store. All three serve, %s after their start."

@@ -38,6 +38,12 @@ public enum Drill {
     Play.Script script() {
       return (stage, folder) -> new FullDiskScene(stage).play();
     }
+  },
+  RECOVERY("a majority is lost, and a new cluster is recovered from the survivor") {
+    @Override
+    Play.Script script() {
+      return (stage, folder) -> new RecoveryScene(stage, folder).play();
+    }
   };
 
   private final String meaning;

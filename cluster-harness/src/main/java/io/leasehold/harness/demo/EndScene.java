@@ -33,7 +33,7 @@ final class EndScene {
     List<List<Hold>> views = viewsOfOneMoment(nodes);
     stage.promise(
         views.stream().distinct().count() == 1 && countOf(leaving, views.get(0)) >= LEASES,
-        "All three nodes see the same %d leases, with the same holders and tokens"
+        "All three nodes see the same %s leases, with the same holders and tokens"
             .formatted(views.get(0).size()),
         "");
 
@@ -45,7 +45,7 @@ final class EndScene {
     Duration took = Stage.since(start);
     stage.promise(
         code == 0 && countOf(leaving, holdsSeenBy(nodes.get(1))) == 0,
-        "kill -TERM %d: %s releases its %d leases and ends with code 0"
+        "kill -TERM %s: %s releases its %s leases and ends with code 0"
             .formatted(process.pid(), leaving, held),
         "within " + Figures.of(took));
   }

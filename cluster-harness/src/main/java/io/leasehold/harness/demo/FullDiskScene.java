@@ -90,7 +90,7 @@ final class FullDiskScene {
     }
     run("cp", "-a", aside + "/.", store.toString());
     stage.cluster().restart(node);
-    stage.say("%s has its data on a small disk, of %d MB.".formatted(node, DISK_MEGABYTES));
+    stage.say("%s has its data on a small disk, of %s MB.".formatted(node, DISK_MEGABYTES));
   }
 
   private static int run(String... command) {

@@ -49,7 +49,7 @@ final class Holdings {
   void promiseHeld(List<String> nodes) {
     stage.promise(
         nodes.stream().allMatch(this::holdsAll),
-        "The %d leases of %s are held as before, with the same tokens"
+        "The %s leases of %s are held as before, with the same tokens"
             .formatted(LEASES * nodes.size(), String.join(" and ", nodes)),
         "");
   }

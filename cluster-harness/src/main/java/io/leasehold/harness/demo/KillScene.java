@@ -29,7 +29,7 @@ final class KillScene {
     }
     stage.cluster().kill(holder);
     stage.say(
-        "kill -9 %d: %s on %s is gone without a release. By the store's clock its lease has %s left."
+        "kill -9 %s: %s on %s is gone without a release. By the store's clock its lease has %s left."
             .formatted(
                 stage.cluster().process(holder).pid(),
                 Stage.owner(holder),
@@ -45,7 +45,7 @@ final class KillScene {
     Long token = granted.fencingToken();
     stage.promise(
         token != null && token > before.token(),
-        "The token has grown again, to %d: a resource refuses what the dead holder sent late"
+        "The token has grown again, to %s: a resource refuses what the dead holder sent late"
             .formatted(token),
         "");
 

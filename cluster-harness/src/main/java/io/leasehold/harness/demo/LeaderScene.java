@@ -34,7 +34,7 @@ final class LeaderScene {
     List<String> survivors = nodes.subList(0, 2);
     survivors.forEach(this::acquireAll);
     stage.say(
-        "%s and %s hold %d leases with a time to live of %d s."
+        "%s and %s hold %s leases with a time to live of %s s."
             .formatted(
                 Stage.who(survivors.get(0)),
                 Stage.who(survivors.get(1)),
@@ -43,7 +43,7 @@ final class LeaderScene {
     long killed = System.nanoTime();
     stage.cluster().kill(leader);
     stage.say(
-        "kill -9 %d: %s, which leads the store, is gone."
+        "kill -9 %s: %s, which leads the store, is gone."
             .formatted(stage.cluster().process(leader).pid(), leader));
 
     String next = lookUntilAnotherLeads(leader);
@@ -56,7 +56,7 @@ final class LeaderScene {
     look();
     stage.promise(
         doubts == 0,
-        "None of the %d leases was lost, nor was any checkAlive() false meanwhile"
+        "None of the %s leases was lost, nor was any checkAlive() false meanwhile"
             .formatted(holds.size()),
         looks + " looks");
     stage.promise(

@@ -74,7 +74,7 @@ final class Load implements AutoCloseable {
   void promiseServed() {
     stage.promise(
         cycles.get() > 0,
-        "Others went on acquiring and releasing: %d times".formatted(cycles.get()),
+        "Others went on acquiring and releasing: %s times".formatted(cycles.get()),
         "the longest time without: " + Figures.of(Duration.ofNanos(longestNanos.get())));
   }
 

@@ -41,7 +41,7 @@ final class PauseScene {
     long paused = System.nanoTime();
     stage.cluster().pause(holder);
     stage.say(
-        "kill -STOP %d: %s stands still, as in a long garbage collection."
+        "kill -STOP %s: %s stands still, as in a long garbage collection."
             .formatted(stage.cluster().process(holder).pid(), holder));
     AcquireAnswer second = NodeClient.await(waiting);
     stage.promise(

@@ -35,7 +35,7 @@ final class ResizeScene {
     String stays = leaderLast.get(0);
     holdings.acquire(stays);
     stage.say(
-        "%s holds %d leases (time to live %s), and callers cycle on all nodes."
+        "%s holds %s leases (time to live %s), and callers cycle on all nodes."
             .formatted(stays, Holdings.LEASES, Figures.of(Holdings.TTL)));
     List<NodePlan> more = more();
     try (Load load = Load.on(stage)) {
@@ -61,7 +61,7 @@ final class ResizeScene {
     if (!leader.equals(stays)) {
       stage.cluster().kill(leader);
       stage.say(
-          "kill -9 %d: %s, which led, is gone."
+          "kill -9 %s: %s, which led, is gone."
               .formatted(stage.cluster().process(leader).pid(), leader));
       String next = stage.cluster().leaderOtherThan(leader);
       holdings.promiseHeld(List.of(stays));
@@ -122,7 +122,7 @@ final class ResizeScene {
     var process = stage.cluster().process(id);
     process.terminate();
     int code = process.awaitExit(EXIT_MAX);
-    stage.say("kill -TERM %d: %s has ended with code %d".formatted(process.pid(), id, code));
+    stage.say("kill -TERM %s: %s has ended with code %s".formatted(process.pid(), id, code));
   }
 
   private List<String> members(String asked) {

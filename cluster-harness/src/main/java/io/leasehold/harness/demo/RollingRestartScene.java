@@ -22,7 +22,7 @@ final class RollingRestartScene {
     List<String> nodes = stage.leaderLast();
     nodes.forEach(holdings::acquire);
     stage.say(
-        "Each node holds %d leases (time to live %s), and callers cycle on all of them."
+        "Each node holds %s leases (time to live %s), and callers cycle on all of them."
             .formatted(Holdings.LEASES, Figures.of(Holdings.TTL)));
     try (Load load = Load.on(stage)) {
       for (String restarted : nodes) {
@@ -39,7 +39,7 @@ final class RollingRestartScene {
     process.terminate();
     int code = process.awaitExit(EXIT_MAX);
     stage.say(
-        "kill -TERM %d: %s%s has ended with code %d, after %s"
+        "kill -TERM %s: %s%s has ended with code %s, after %s"
             .formatted(
                 process.pid(),
                 node,

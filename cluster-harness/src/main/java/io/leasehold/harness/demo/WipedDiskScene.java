@@ -33,7 +33,7 @@ final class WipedDiskScene {
     stage.cluster().kill(wiped);
     WorkFolder.remove(plan.store());
     stage.say(
-        "kill -9 %d, and all that %s had is deleted. The others hold %d leases each, and callers cycle on them."
+        "kill -9 %s, and all that %s had is deleted. The others hold %s leases each, and callers cycle on them."
             .formatted(stage.cluster().process(wiped).pid(), wiped, Holdings.LEASES));
     try (Load load = Load.on(stage)) {
       stage.cluster().launch(wiped);
@@ -64,7 +64,7 @@ final class WipedDiskScene {
     String other = others.get(others.size() - 1);
     stage.cluster().kill(other);
     stage.say(
-        "kill -9 %d: %s is gone, so %s is needed for a majority."
+        "kill -9 %s: %s is gone, so %s is needed for a majority."
             .formatted(stage.cluster().process(other).pid(), other, wiped));
     holdings.acquire(wiped);
     holdings.promiseHeld(List.of(wiped, others.get(0)));

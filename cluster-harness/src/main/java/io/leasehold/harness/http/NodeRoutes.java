@@ -5,8 +5,10 @@ import io.leasehold.harness.wire.HealthView;
 import io.leasehold.harness.wire.SnapshotAnswer;
 import io.leasehold.harness.wire.StatusView;
 import io.leasehold.harness.wire.TransferAnswer;
+import io.leasehold.store.BackupReport;
 import io.leasehold.store.Member;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,15 +112,26 @@ final class NodeRoutes {
     }
     Path file = folder.resolve("backup.zip");
     exchange.then(
-        member.backup(file),
-        (index, failure) -> {
-          if (failure != null) {
+        member.backup(file).thenApply(index -> BackupReport.read(file).orElseThrow()),
+        (report, failure) -> {
+          if (failure != null || report == null) {
             delete(folder, file);
-            exchange.refuse(failure);
+            exchange.refuse(Refusal.missing(failure));
           } else {
+            describe(report, exchange.response());
             exchange.answer(file, ZIP, () -> delete(folder, file));
           }
         });
+  }
+
+  private static void describe(BackupReport report, HttpServerResponse response) {
+    if (!response.ended()) {
+      response
+          .putHeader("Leasehold-Backup-Leases", Long.toString(report.leases()))
+          .putHeader("Leasehold-Backup-Index", Long.toString(report.index()))
+          .putHeader(
+              "Leasehold-Backup-Majority-Confirmed", Boolean.toString(report.majorityConfirmed()));
+    }
   }
 
   private static void delete(Path folder, Path file) {

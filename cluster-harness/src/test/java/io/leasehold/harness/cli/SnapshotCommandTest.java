@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.http.HttpNodes;
 import java.io.IOException;
+import java.net.http.HttpHeaders;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -40,13 +41,37 @@ final class SnapshotCommandTest {
 
     assertThat(saved.err()).isEmpty();
     assertThat(saved.code()).isZero();
-    assertThat(saved.out()).startsWith("Saved what the node at ").endsWith(file + "\n");
+    assertThat(saved.out())
+        .startsWith("Saved what the node at ")
+        .endsWith(file + "\nLeases: 3, index: 41\nA majority confirmed this backup.\n");
     assertThat(file).isNotEmptyFile();
     Run nowhere = Run.of("snapshot", "save", folder.resolve("none/leases.zip").toString(), http);
     assertThat(nowhere.err()).contains("there is no folder " + folder.resolve("none"));
     Run again = Run.of("snapshot", "save", file.toString(), http);
     assertThat(again.code()).isEqualTo(1);
     assertThat(again.err()).isEqualTo("leasehold snapshot save: " + file + " is there already\n");
+  }
+
+  @Test
+  void saveWarnsWhenNoMajorityConfirmedTheBackup() {
+    Run run =
+        Run.of(
+            "snapshot",
+            "save",
+            folder.resolve("n2.zip").toString(),
+            "--http=" + nodes.address("n2"));
+
+    assertThat(run.code()).isZero();
+    assertThat(run.out()).contains("Leases: 3, index: 41", "no majority confirmed this backup");
+  }
+
+  @Test
+  void backupResponseCarriesTheReportInHeaders() {
+    HttpHeaders headers = nodes.send("n2", "GET", "/backup", "").headers();
+
+    assertThat(headers.firstValue("Leasehold-Backup-Leases")).hasValue("3");
+    assertThat(headers.firstValue("Leasehold-Backup-Index")).hasValue("41");
+    assertThat(headers.firstValue("Leasehold-Backup-Majority-Confirmed")).hasValue("false");
   }
 
   @Test

@@ -1,0 +1,44 @@
+package io.leasehold.harness.cli;
+
+import io.leasehold.store.BackupReport;
+import io.leasehold.time.DurationText;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Describes a backup file to the operator. */
+record BackupText(Optional<BackupReport> report) {
+
+  static BackupText of(Path file) {
+    try {
+      return new BackupText(BackupReport.read(file));
+    } catch (UncheckedIOException e) {
+      throw new CommandFailedException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  List<String> summary() {
+    if (report.isEmpty()) {
+      return List.of(
+          "Warning: an older version wrote this backup and did not record whether a majority confirmed it.");
+    }
+    BackupReport known = report.get();
+    return List.of(
+        "Leases: %s, index: %s".formatted(known.leases(), known.index()),
+        known.majorityConfirmed()
+            ? "A majority confirmed this backup."
+            : "Warning: no majority confirmed this backup. It has one node's table and log, and may"
+                + " lack acknowledged changes or include uncommitted ones.");
+  }
+
+  String restoreAdvice() {
+    return "Later grants are missing. Stop every old node, then wait for the longest TTL that your applications use"
+        + report
+            .map(BackupReport::longestTtl)
+            .filter(ttl -> !ttl.isZero())
+            .map(ttl -> " (at least " + DurationText.of(ttl) + ")")
+            .orElse("")
+        + " before you start the new cluster.";
+  }
+}
