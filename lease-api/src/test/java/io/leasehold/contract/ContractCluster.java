@@ -3,6 +3,7 @@ package io.leasehold.contract;
 import io.leasehold.LeaseProvider;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -40,6 +41,16 @@ public interface ContractCluster extends AutoCloseable {
 
   /** Returns what this subject can do. */
   Set<Capability> capabilities();
+
+  /**
+   * Reads directly from the store whether a lease has a holder. This lets a subject without an
+   * inspector run the rules that need to know no more.
+   *
+   * @return empty, by default, to use the inspector
+   */
+  default Optional<Boolean> isHeldInStore(String lease) {
+    return Optional.empty();
+  }
 
   /**
    * Returns the provider of a running node. Starts the node when it was never mentioned, was

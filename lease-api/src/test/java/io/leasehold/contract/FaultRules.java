@@ -196,7 +196,7 @@ public interface FaultRules {
     scene.cluster().disconnect(N1);
     scene.until("the shorter one is lost", () -> !lost.checkAlive());
     scene.cluster().reconnect(N1);
-    scene.until("it is given back", () -> scene.find(N2).isEmpty());
+    scene.until("it is given back", () -> !scene.isHeld(N2));
 
     assertThat(kept.checkAlive()).isTrue();
     scene.release(kept);
@@ -261,7 +261,7 @@ public interface FaultRules {
     boolean alive = lease.checkAlive();
     Throwable failure = scene.awaitFailure("the release", released);
     scene.cluster().reconnect(N1);
-    scene.until("the lease is free", () -> scene.find(N2).isEmpty());
+    scene.until("the lease is free", () -> !scene.isHeld(N2));
 
     assertThat(alive).isFalse();
     assertThat(failure).isInstanceOf(LeaseIndeterminateException.class);

@@ -88,7 +88,7 @@ public interface QueueRules {
     assertThat(scene.since(start)).isGreaterThanOrEqualTo(maxWait);
     assertThat(scene.waiters()).isZero();
     scene.release(holder);
-    assertThat(scene.find(N1)).isEmpty();
+    assertThat(scene.isHeld(N1)).isFalse();
     assertThat(waiter.checkAlive()).isFalse();
   }
 
@@ -117,7 +117,7 @@ public interface QueueRules {
     scene.until("the queue is left", () -> scene.waiters() == 0);
     scene.release(holder);
 
-    assertThat(scene.find(N1)).isEmpty();
+    assertThat(scene.isHeld(N1)).isFalse();
     assertThat(waiter.checkAlive()).isFalse();
     assertThat(scene.acquired(waiter)).as("the handle is as good as new").isTrue();
   }
@@ -133,7 +133,7 @@ public interface QueueRules {
       CompletableFuture<Boolean> answer = lease.acquire().toCompletableFuture();
       boolean cancelled = answer.cancel(true);
       if (cancelled) {
-        scene.until("nothing stays held", () -> scene.find(N2).isEmpty());
+        scene.until("nothing stays held", () -> !scene.isHeld(N2));
       }
 
       assertThat(lease.checkAlive()).isEqualTo(!cancelled);
@@ -152,14 +152,14 @@ public interface QueueRules {
       boolean firstLeft = lease.acquire().toCompletableFuture().cancel(true);
       boolean secondLeft = lease.acquire().toCompletableFuture().cancel(true);
       if (firstLeft && secondLeft) {
-        scene.until("nothing stays held", () -> scene.find(N2).isEmpty());
+        scene.until("nothing stays held", () -> !scene.isHeld(N2));
       }
       assertThat(lease.checkAlive()).isEqualTo(!(firstLeft && secondLeft));
       scene.release(lease);
 
       boolean unusedLeft = lease.acquire().toCompletableFuture().cancel(true);
       assertThat(scene.acquired(lease)).isTrue();
-      assertThat(scene.find(N2)).as("after it was told so").isPresent();
+      assertThat(scene.isHeld(N2)).as("after it was told so").isTrue();
       assertThat(lease.checkAlive()).isTrue();
       scene.release(lease);
     }
@@ -202,7 +202,7 @@ public interface QueueRules {
     assertThat(scene.waiters()).isZero();
     assertThat(holder.checkAlive()).isTrue();
     scene.release(holder);
-    assertThat(scene.find(N3)).isEmpty();
+    assertThat(scene.isHeld(N3)).isFalse();
   }
 
   @Test
@@ -240,6 +240,6 @@ public interface QueueRules {
     scene.until("nobody waits", () -> scene.waiters() == 0);
     assertThat(holder.checkAlive()).isTrue();
     scene.release(holder);
-    scene.until("the lease is free", () -> scene.find(N1).isEmpty());
+    scene.until("the lease is free", () -> !scene.isHeld(N1));
   }
 }

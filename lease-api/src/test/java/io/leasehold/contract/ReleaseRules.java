@@ -32,7 +32,7 @@ public interface ReleaseRules {
     assertThat(aliveAfterwards).isFalse();
     assertThat(lease.remaining()).isZero();
     assertThat(lease.fencingToken()).isEmpty();
-    assertThat(scene.find(N2)).isEmpty();
+    assertThat(scene.isHeld(N2)).isFalse();
     assertThat(scene.acquired(scene.lease(N2))).isTrue();
   }
 
@@ -97,7 +97,7 @@ public interface ReleaseRules {
     scene.until("the acquire ends, too", acquired::isDone);
 
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(scene.find(N2)).isEmpty();
+    assertThat(scene.isHeld(N2)).isFalse();
     scene.settle();
     assertThat(lease.checkAlive()).isFalse();
   }
@@ -141,7 +141,7 @@ public interface ReleaseRules {
     assertThat(lease.checkAlive()).isTrue();
     assertThat(scene.acquired(lease)).as("confirmed").isTrue();
     scene.release(lease);
-    assertThat(scene.find(N2)).isEmpty();
+    assertThat(scene.isHeld(N2)).isFalse();
   }
 
   /** CASES.md, 40: the renewals of a node's other leases do not resurrect one that was released. */
@@ -159,7 +159,7 @@ public interface ReleaseRules {
 
     assertThat(kept.checkAlive()).isTrue();
     assertThat(released.checkAlive()).isFalse();
-    assertThat(scene.find(N2)).isEmpty();
+    assertThat(scene.isHeld(N2)).isFalse();
   }
 
   /** CASES.md, 38, 41, 59: at whichever step a call is cancelled. If it fails, replay the seed. */
@@ -191,6 +191,6 @@ public interface ReleaseRules {
 
     scene.until("every acquire ends", () -> answers.stream().allMatch(CompletableFuture::isDone));
     assertThat(leases).noneMatch(Lease::checkAlive);
-    scene.until("the lease is free", () -> scene.find(N1).isEmpty());
+    scene.until("the lease is free", () -> !scene.isHeld(N1));
   }
 }

@@ -132,6 +132,11 @@ public final class Scene {
     return await("the inspector's answer", inspector(node).find(name));
   }
 
+  /** Returns whether the store has a holder for this rule's lease. */
+  public boolean isHeld(String node) {
+    return cluster.isHeldInStore(name).orElseGet(() -> find(node).isPresent());
+  }
+
   /** Returns how many wait for this rule's lease, as the store has it. */
   public int waiters() {
     return find(N1).map(LeaseStatus::waiters).orElse(0);

@@ -1,7 +1,9 @@
 package io.leasehold.etcd;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.leasehold.LeaseProvider;
 import io.leasehold.contract.ContractCluster;
@@ -51,6 +53,12 @@ final class EtcdLeasesIT extends LeaseContract {
     @Override
     public LeaseProvider newLeases() {
       return EtcdLeases.on(client);
+    }
+
+    @Override
+    public boolean isHeld(String lease) {
+      ByteSequence key = ByteSequence.from("leasehold/" + lease, UTF_8);
+      return client.getKVClient().get(key).join().getCount() > 0;
     }
 
     @Override

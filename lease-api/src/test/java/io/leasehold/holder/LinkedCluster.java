@@ -10,6 +10,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -75,6 +76,11 @@ final class LinkedCluster implements ContractCluster {
             Capability.BLOCKING_CALLBACKS);
     capabilities.addAll(all.more());
     return capabilities;
+  }
+
+  @Override
+  public Optional<Boolean> isHeldInStore(String lease) {
+    return Optional.of(all.isHeld(lease));
   }
 
   @Override

@@ -21,6 +21,7 @@ public final class LinkedClusters implements AutoCloseable {
   private final Duration ttl;
   private final Set<Capability> more;
   private final Function<String, Client> opener;
+  private final Client observer;
   private final BlockingQueue<LinkedCluster> idle = new LinkedBlockingQueue<>();
 
   /** A client of the server. */
@@ -28,6 +29,9 @@ public final class LinkedClusters implements AutoCloseable {
 
     /** Returns a new provider on this client. */
     LeaseProvider newLeases();
+
+    /** Reads whether the server has a holder for a lease. */
+    boolean isHeld(String lease);
 
     @Override
     void close();
@@ -57,6 +61,11 @@ public final class LinkedClusters implements AutoCloseable {
     this.ttl = ttl;
     this.more = Set.copyOf(more);
     this.opener = opener;
+    this.observer = opener.apply("http://127.0.0.1:" + port);
+  }
+
+  boolean isHeld(String lease) {
+    return observer.isHeld(lease);
   }
 
   int port() {
@@ -91,5 +100,6 @@ public final class LinkedClusters implements AutoCloseable {
   @Override
   public void close() {
     idle.forEach(LinkedCluster::shutDown);
+    observer.close();
   }
 }

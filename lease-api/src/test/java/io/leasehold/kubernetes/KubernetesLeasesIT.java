@@ -56,6 +56,14 @@ final class KubernetesLeasesIT extends LeaseContract {
     }
 
     @Override
+    public boolean isHeld(String lease) {
+      return new LeaseObject(client, ApiServer.NAMESPACE, lease)
+          .read()
+          .flatMap(LeaseObject.State::holder)
+          .isPresent();
+    }
+
+    @Override
     public void close() {
       client.close();
     }
