@@ -27,8 +27,8 @@ public final class NodeLog {
   private static final int FILES_MAX = 4;
   private static final String FILE_BYTES_MAX = "5MB";
 
-  /** Repeats itself while a member is away. */
-  private static final String TALKER_EACH_SECOND = "org.apache.ratis.grpc.server";
+  /** Logs an error for each request that arrives while a node starts or closes. */
+  private static final String RAFT_SERVER = "org.apache.ratis.server.RaftServer$Division";
 
   /** A hundred constant lines at each start and election; a page for each foreign connection. */
   private static final List<String> NOISY_AT_STARTS =
@@ -59,8 +59,8 @@ public final class NodeLog {
   /**
    * A node logs to a file; the last ones of a bounded size are kept.
    *
-   * @param level for our own packages; what the libraries say is kept from WARN on, and at DEBUG
-   *     from INFO on
+   * @param level for our own packages; Ratis logs errors and other libraries warnings, but with
+   *     DEBUG all of them log at INFO
    */
   public static void toFile(Path file, String level) {
     LoggerContext context = emptied();
@@ -88,9 +88,12 @@ public final class NodeLog {
     Level own = Level.toLevel(level, Level.INFO);
     boolean all = Level.DEBUG.isGreaterOrEqual(own);
     context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(all ? Level.INFO : Level.WARN);
-    // What it means that a member is away, our own lines say, once.
-    context.getLogger(TALKER_EACH_SECOND).setLevel(all ? Level.INFO : Level.ERROR);
-    NOISY_AT_STARTS.forEach(noisy -> context.getLogger(noisy).setLevel(Level.WARN));
+    if (all) {
+      NOISY_AT_STARTS.forEach(noisy -> context.getLogger(noisy).setLevel(Level.WARN));
+    } else {
+      context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
+      context.getLogger(RAFT_SERVER).setLevel(Level.OFF);
+    }
     context.getLogger("io.leasehold").setLevel(own);
   }
 
