@@ -7,6 +7,7 @@ import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +29,11 @@ final class BootTimeTicker implements Ticker {
   @SuppressWarnings("NullAway") // read only after open() has seen it
   private static final MethodHandle CLOCK_GETTIME = find().orElse(null);
 
-  private static final ThreadLocal<Timespec> TIMESPEC = ThreadLocal.withInitial(Timespec::new);
+  /**
+   * A memory segment and its buffer. Only JDK types, so that threads do not pin our class loader.
+   */
+  private static final ThreadLocal<Map.Entry<Object, ByteBuffer>> TIMESPEC =
+      ThreadLocal.withInitial(BootTimeTicker::newTimespec);
 
   private BootTimeTicker() {}
 
@@ -49,17 +54,17 @@ final class BootTimeTicker implements Ticker {
 
   @Override
   public long nanos() {
-    Timespec timespec = TIMESPEC.get();
+    Map.Entry<Object, ByteBuffer> timespec = TIMESPEC.get();
     int failed;
     try {
-      failed = (int) CLOCK_GETTIME.invokeExact(CLOCK_BOOTTIME, timespec.segment);
+      failed = (int) CLOCK_GETTIME.invokeExact(CLOCK_BOOTTIME, timespec.getKey());
     } catch (Throwable e) {
       throw new IllegalStateException("clock_gettime failed", e);
     }
     if (failed != 0) {
       throw new IllegalStateException("clock_gettime refused CLOCK_BOOTTIME");
     }
-    return timespec.memory.getLong(0) * NANOS_PER_SECOND + timespec.memory.getLong(8);
+    return timespec.getValue().getLong(0) * NANOS_PER_SECOND + timespec.getValue().getLong(8);
   }
 
   private static Optional<MethodHandle> find() {
@@ -109,23 +114,20 @@ final class BootTimeTicker implements Ticker {
   }
 
   /** One thread's memory for the answer. */
-  private static final class Timespec {
-    final ByteBuffer memory = ByteBuffer.allocateDirect(16).order(ByteOrder.nativeOrder());
-    final Object segment;
-
-    Timespec() {
-      try {
-        segment =
-            MethodHandles.publicLookup()
-                .findStatic(
-                    Class.forName("java.lang.foreign.MemorySegment"),
-                    "ofBuffer",
-                    MethodType.methodType(
-                        Class.forName("java.lang.foreign.MemorySegment"), java.nio.Buffer.class))
-                .invoke(memory);
-      } catch (Throwable e) {
-        throw new IllegalStateException("no memory for clock_gettime", e);
-      }
+  private static Map.Entry<Object, ByteBuffer> newTimespec() {
+    ByteBuffer memory = ByteBuffer.allocateDirect(16).order(ByteOrder.nativeOrder());
+    try {
+      Object segment =
+          MethodHandles.publicLookup()
+              .findStatic(
+                  Class.forName("java.lang.foreign.MemorySegment"),
+                  "ofBuffer",
+                  MethodType.methodType(
+                      Class.forName("java.lang.foreign.MemorySegment"), java.nio.Buffer.class))
+              .invoke(memory);
+      return Map.entry(segment, memory);
+    } catch (Throwable e) {
+      throw new IllegalStateException("no memory for clock_gettime", e);
     }
   }
 }

@@ -77,7 +77,7 @@ final class ThreadDeathIT {
     }
 
     /** A cancelled timer is in the same state as one whose thread has died. */
-    static void cancelRatisTimers() throws ReflectiveOperationException {
+    private static void cancelRatisTimers() throws ReflectiveOperationException {
       Field timers = TimeoutTimer.class.getDeclaredField("timers");
       timers.setAccessible(true);
       for (Object supplier : (List<?>) timers.get(TimeoutTimer.getInstance())) {

@@ -257,7 +257,7 @@ public final class SnapshotTaker implements AutoCloseable {
         throw e;
       }
       String why =
-          "the table of this member is damaged (%s), and cannot be sent to who needs it: if a majority runs without this member, stop it, empty its folder, start it, and add it on another member (README, A lost disk)"
+          "the table of this member is damaged (%s), and cannot be sent to who needs it: if a majority runs without this member, stop it, empty its folder, start it, and add it on another member (docs/operations.md, A lost disk)"
               .formatted(e.getMessage());
       warning = Optional.of(why);
       LOG.error("node {}: {}", nodeId, why, e);

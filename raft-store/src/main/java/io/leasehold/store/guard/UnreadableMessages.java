@@ -2,6 +2,7 @@ package io.leasehold.store.guard;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.logging.Filter;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -11,7 +12,7 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.internal.SerializingExecutor;
 import org.jspecify.annotations.Nullable;
 
-/** What gRPC's frames may have in them that is no message of a member. Immutable. */
+/** What gRPC's frames may have in them that is no message of a member. Thread-safe. */
 public final class UnreadableMessages {
 
   /** What gRPC says of frames that it cannot read; all else of that code comes from a member. */
@@ -26,6 +27,8 @@ public final class UnreadableMessages {
       List.of(
           Logger.getLogger(SerializingExecutor.class.getName()),
           Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty.NettyServerStream"));
+
+  private static volatile boolean filtering;
 
   private UnreadableMessages() {}
 
@@ -45,15 +48,41 @@ public final class UnreadableMessages {
 
   /** Has gRPC log no stacks of them: they are counted and told as all that is refused. */
   public static synchronized void leaveOutOfLog() {
-    for (Logger noisy : NOISY) {
-      Filter before = noisy.getFilter();
-      if (!(before instanceof LeftOut)) {
-        noisy.setFilter(new LeftOut(before));
+    if (!filtering) {
+      filtering = true;
+      for (Logger noisy : NOISY) {
+        synchronized (noisy) {
+          noisy.setFilter(new LeftOut(noisy.getFilter()));
+        }
       }
     }
   }
 
-  private record LeftOut(@Nullable Filter others) implements Filter {
+  /** Removes the filters, which would keep this class loader reachable from the JVM's loggers. */
+  public static synchronized void restoreLog() {
+    filtering = false;
+    for (Logger noisy : NOISY) {
+      synchronized (noisy) {
+        noisy.setFilter(pruned(noisy.getFilter()));
+      }
+    }
+  }
+
+  /** The chain may have filters of other class loaders, with which only JDK types are shared. */
+  private static @Nullable Filter pruned(@Nullable Filter chain) {
+    return chain instanceof Supplier<?> link
+            && chain.getClass().getName().equals(LeftOut.class.getName())
+        ? (Filter) link.get()
+        : chain;
+  }
+
+  private record LeftOut(@Nullable Filter others) implements Filter, Supplier<@Nullable Filter> {
+
+    /** Returns this chain without the filters that are no longer in use. */
+    @Override
+    public @Nullable Filter get() {
+      return filtering ? new LeftOut(pruned(others)) : pruned(others);
+    }
 
     @Override
     public boolean isLoggable(LogRecord line) {

@@ -130,6 +130,8 @@ final class GroupSearch implements AutoCloseable {
       found.enter(step.group(), step.founds());
     } catch (IOException | RuntimeException e) {
       found.failed(e);
+    } catch (Error e) {
+      found.failed(new IllegalStateException(e));
     }
   }
 

@@ -118,6 +118,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private final RefusalLog refusals;
   private final Optional<MemberTls> tls;
   private final ReplicaReport report;
+  private final Subscription embedding;
   private final Subscription ratisMeters;
   private final AtomicBoolean closed = new AtomicBoolean();
   private final AtomicBoolean stopped = new AtomicBoolean();
@@ -134,10 +135,16 @@ public final class Replica implements LeaseStore, AutoCloseable {
    * @param opened collects the steps that undo a construction that fails halfway
    */
   private Replica(
-      StoreConfig config, NodeFolder folder, Ticker ticker, Clock wallClock, Deque<Runnable> opened)
+      StoreConfig config,
+      NodeFolder folder,
+      Ticker ticker,
+      Clock wallClock,
+      Subscription embedding,
+      Deque<Runnable> opened)
       throws IOException {
     this.config = config;
     this.folder = folder;
+    this.embedding = embedding;
     this.wallClock = wallClock;
     this.supervisor = new Supervisor(config.nodeId(), this::checkThreads, this::stopAborted);
     this.timer = new NodeTimer("leasehold-" + config.nodeId(), supervisor::abort);
@@ -298,7 +305,8 @@ public final class Replica implements LeaseStore, AutoCloseable {
     Deque<Runnable> opened = new ArrayDeque<>();
     try {
       StartChecks.run(config);
-      Embedding.tame();
+      Subscription embedding = Embedding.open();
+      opened.push(embedding::close);
       Exposure.of(config)
           .ifPresent(
               why -> {
@@ -308,7 +316,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
       opened.push(folder::close);
       StartFailures.requireRoom(config);
       StartFailures.requireFreePort(config);
-      Replica replica = new Replica(config, folder, ticker, wallClock, opened);
+      Replica replica = new Replica(config, folder, ticker, wallClock, embedding, opened);
       opened.clear();
       opened.push(replica::close);
       return ServerStart.asDaemon(config.nodeId(), replica::start);
@@ -696,6 +704,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
       } finally {
         new ServerClosing("leasehold-" + config.nodeId() + "-close", this::closeAll).run();
         ratisMeters.close();
+        embedding.close();
       }
     }
   }

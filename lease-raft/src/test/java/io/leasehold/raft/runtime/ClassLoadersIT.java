@@ -1,0 +1,85 @@
+package io.leasehold.raft.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.raft.RaftLeases;
+import java.io.File;
+import java.lang.ref.WeakReference;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Starts and closes a cluster in each of five class loaders, like overlapping redeployments. */
+final class ClassLoadersIT {
+
+  @Test
+  void classLoadersOfClosedNodesAreCollected(@TempDir Path root) throws Exception {
+    ChildJvm.run(Container.class, root, "-XX:SoftRefLRUPolicyMSPerMB=0");
+  }
+
+  static final class Container implements ChildJvm.Scenario {
+
+    @Override
+    public void run(Path root) throws Exception {
+      List<WeakReference<ClassLoader>> loaders = new ArrayList<>();
+      for (int i = 0; i < 5; i++) {
+        loaders.add(deploy(root.resolve("deployment" + i)));
+      }
+
+      // Java 17 itself holds two: the first in its process reaper, the last in a method handle
+      // cache.
+      Nodes.await("the class loaders are collected")
+          .pollInterval(Duration.ofMillis(500))
+          .untilAsserted(
+              () -> {
+                System.gc();
+                assertThat(loaders)
+                    .filteredOn(loader -> !loader.refersTo(null))
+                    .hasSizeLessThanOrEqualTo(2);
+                assertThat(Thread.getAllStackTraces().keySet())
+                    .extracting(Thread::getName)
+                    .noneMatch(name -> name.matches("timer\\d|grpc.*|lease.*"));
+              });
+    }
+
+    /** Returns once the cluster serves; it then closes in the background. */
+    private static WeakReference<ClassLoader> deploy(Path root) throws Exception {
+      List<URL> urls = new ArrayList<>();
+      for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
+        urls.add(Path.of(entry).toUri().toURL());
+      }
+      ClassLoader loader =
+          new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+      CompletableFuture<Boolean> serving = new CompletableFuture<>();
+      Thread thread =
+          new Thread(
+              loader
+                  .loadClass(Application.class.getName())
+                  .asSubclass(Runnable.class)
+                  .getConstructor(Path.class, CompletableFuture.class)
+                  .newInstance(root, serving));
+      thread.setContextClassLoader(loader);
+      thread.start();
+      serving.get(1, TimeUnit.MINUTES);
+      return new WeakReference<>(loader);
+    }
+  }
+
+  /** Two nodes, because only replication starts Ratis' timers. */
+  public record Application(Path root, CompletableFuture<Boolean> serving) implements Runnable {
+
+    @Override
+    public void run() {
+      List<RaftLeases> nodes = Nodes.cluster(root, "n1", "n2");
+      serving.complete(true);
+      Nodes.close(nodes);
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package io.leasehold.raft.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.raft.RaftLeases;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Counts the lines on standard output and error with the logger levels from the manual. {@code
+ * -Ddown.seconds=60} keeps the member down for the full minute.
+ */
+final class QuietLoggingIT {
+
+  private static final List<String> IDS = List.of("n1", "n2", "n3");
+
+  @Test
+  void documentedLevelsKeepANodeQuietButReportFaults(@TempDir Path root) throws Exception {
+    List<String> output =
+        ChildJvm.run(
+            Life.class,
+            root,
+            "-Dlogback.configurationFile=" + configuration(root),
+            "-Ddown.seconds=" + Long.getLong("down.seconds", 5));
+
+    for (String id : IDS) {
+      assertThat(of(id, between(output, "START", "DOWN"))).hasSizeBetween(1, 15);
+      assertThat(of(id, between(output, "DOWN", "BACK"))).hasSizeLessThanOrEqualTo(5);
+    }
+    assertThat(between(output, "DOWN", "BACK"))
+        .anyMatch(line -> line.matches("WARN .*n3 does not answer.*"));
+    assertThat(between(output, "CLOSE", "END"))
+        .isNotEmpty()
+        .allMatch(line -> line.startsWith("INFO "));
+  }
+
+  private static Path configuration(Path root) throws IOException {
+    String levels =
+        Files.readAllLines(Path.of("../docs/monitoring.md")).stream()
+            .filter(line -> line.startsWith("<logger "))
+            .collect(Collectors.joining());
+    return Files.writeString(
+        root.resolve("logback.xml"),
+        """
+        <configuration>
+          <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+            <encoder><pattern>%level %logger %msg%n</pattern></encoder>
+          </appender>
+          <root level="INFO"><appender-ref ref="out"/></root>
+        """
+            + levels
+            + "</configuration>");
+  }
+
+  /** Leaves out the JDK's own warnings and reports of pauses, which a busy machine causes. */
+  private static List<String> between(List<String> output, String from, String to) {
+    return output.subList(output.indexOf(from) + 1, output.indexOf(to)).stream()
+        .filter(line -> !line.startsWith("WARNING: ") && !line.contains(".members.Awake "))
+        .toList();
+  }
+
+  /** A line that names no node counts for all of them. */
+  private static List<String> of(String id, List<String> lines) {
+    return lines.stream()
+        .filter(line -> line.contains("node " + id) || !line.contains("node n"))
+        .toList();
+  }
+
+  static final class Life implements ChildJvm.Scenario {
+
+    @Override
+    public void run(Path root) {
+      System.out.println("START");
+      List<RaftLeases> nodes = Nodes.cluster(root, IDS.toArray(String[]::new));
+      RaftLeases leader = nodes.get(0);
+      Nodes.makeLeader(leader);
+
+      System.out.println("DOWN");
+      nodes.get(2).close();
+      Duration down = Duration.ofSeconds(Long.getLong("down.seconds"));
+      Nodes.await("n3 has been down for " + down)
+          .pollDelay(down)
+          .atMost(down.plusMinutes(1))
+          .until(() -> Nodes.health(leader).serves());
+
+      System.out.println("BACK");
+      RaftLeases back = Nodes.start(root, "n3", leader.status().members());
+      Nodes.awaitServing(back);
+
+      System.out.println("CLOSE");
+      leader.close();
+      nodes.get(1).close();
+      back.close();
+      System.out.println("END");
+    }
+  }
+}
