@@ -12,7 +12,7 @@ public final class LockLostException extends IllegalMonitorStateException {
 
   LockLostException(String lease, long fencingToken) {
     super(
-        "lease %s was lost while it was locked with fencing token %d"
+        "lease %s was lost while it was locked with fencing token %s"
             .formatted(lease, fencingToken));
     this.fencingToken = fencingToken;
   }
