@@ -108,6 +108,14 @@
     <!-- Two in the modules whose unit tests keep only one core busy. -->
     <unit.test.jvms>1</unit.test.jvms>
 
+    <!-- The default build runs every *Test and no *IT, with these exceptions. The profile "long" runs the rest. -->
+    <long.unit.tests>*SimulationTest,PlantedFaultsTest</long.unit.tests>
+    <quick.integration.tests>OldFolderIT,StoreNodeIT,SingleNodeIT</quick.integration.tests>
+    <surefire.included>*Test</surefire.included>
+    <surefire.excluded>${long.unit.tests}</surefire.excluded>
+    <failsafe.included>${quick.integration.tests}</failsafe.included>
+    <failsafe.excluded>none</failsafe.excluded>
+
     <!-- Its pages are for a release; what is wrong in them every compilation says. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
@@ -115,7 +123,6 @@
     <compiler.strictness>-Werror</compiler.strictness>
     <doclint>-Xdoclint:all/private,-missing</doclint>
     <error-prone.excluded>.*/target/generated-(test-)?sources/.*</error-prone.excluded>
-    <error-prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${error-prone.excluded} -Xep:AddressSelection:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:StringSplitter:OFF -XepOpt:NullAway:OnlyNullMarked=true</error-prone>
   </properties>
 
   <dependencyManagement>
@@ -505,38 +512,8 @@
               <arg>-Xlint:all,-classfile,-processing,-serial</arg>
               <arg>${doclint}</arg>
               <arg>${compiler.strictness}</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>${error-prone} -Xep:NullAway:ERROR</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs>
-                  <arg>-Xlint:all,-classfile,-processing,-serial</arg>
-                  <arg>${doclint}</arg>
-                  <arg>${compiler.strictness}</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>${error-prone} -Xep:NullAway:OFF</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -590,6 +567,13 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire-plugins.version}</version>
           <configuration>
+            <includes>
+              <include>${failsafe.included}</include>
+            </includes>
+            <excludes>
+              <exclude>${failsafe.excluded}</exclude>
+              <exclude>**/*$*</exclude>
+            </excludes>
             <!-- Without JaCoCo, which slows them down: coverage is what unit tests reach. -->
             <argLine>${test.jvm.options}</argLine>
             <!-- Classes, not the jar: a shaded jar would hide what a module really depends on. -->
@@ -718,6 +702,13 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire-plugins.version}</version>
           <configuration>
+            <includes>
+              <include>${surefire.included}</include>
+            </includes>
+            <excludes>
+              <exclude>${surefire.excluded}</exclude>
+              <exclude>**/*$*</exclude>
+            </excludes>
             <forkCount>${unit.test.jvms}</forkCount>
             <argLine>@{argLine} ${test.jvm.options}</argLine>
             <trimStackTrace>false</trimStackTrace>
@@ -810,6 +801,75 @@
   </build>
 
   <profiles>
+    <!-- Error Prone on all code and NullAway on main code. They dominate the compile time, so .ci/run turns them on. -->
+    <profile>
+      <id>lint</id>
+      <activation>
+        <property>
+          <name>env.LEASEHOLD_LINT</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <error-prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${error-prone.excluded} -Xep:AddressSelection:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:StringSplitter:OFF -XepOpt:NullAway:OnlyNullMarked=true</error-prone>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>${error-prone} -Xep:NullAway:ERROR</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>${error-prone} -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Exactly the tests that the default build leaves out: long ones, and those that need other programs. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <surefire.included>${long.unit.tests}</surefire.included>
+        <surefire.excluded>none</surefire.excluded>
+        <failsafe.included>*IT</failsafe.included>
+        <failsafe.excluded>${quick.integration.tests}</failsafe.excluded>
+        <jacoco.skip>true</jacoco.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
     <!-- The libraries compile against the oldest supported Micrometer, because newer ones add overloads.
          This profile is not active in a published pom, so applications still get the current version. -->
     <profile>
