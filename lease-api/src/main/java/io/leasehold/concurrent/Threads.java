@@ -1,0 +1,52 @@
+package io.leasehold.concurrent;
+
+import io.leasehold.Internal;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the library's threads. Every thread has a name and is returned unstarted.
+ *
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag")
+public final class Threads {
+
+  /** Returns a daemon thread. */
+  public static Thread daemon(String name, Runnable task) {
+    return create(null, name, true, task);
+  }
+
+  /** Returns a thread that keeps the JVM alive while it runs. */
+  public static Thread nonDaemon(String name, Runnable task) {
+    return create(null, name, false, task);
+  }
+
+  /** Returns a thread that is a daemon only if the calling thread is one. */
+  public static Thread named(String name, Runnable task) {
+    return create(null, name, Thread.currentThread().isDaemon(), task);
+  }
+
+  /** Returns a thread in {@code group}, or in the calling thread's group if that is null. */
+  public static Thread create(
+      @Nullable ThreadGroup group, String name, boolean daemon, Runnable task) {
+    Thread thread = new Thread(group, task, name);
+    thread.setDaemon(daemon);
+    return thread;
+  }
+
+  /** Returns a factory of daemon threads that all have the same name. */
+  public static ThreadFactory daemons(String name) {
+    return task -> daemon(name, task);
+  }
+
+  /** Returns a factory of daemon threads named {@code prefix-1}, {@code prefix-2} and so on. */
+  public static ThreadFactory numberedDaemons(String prefix) {
+    AtomicInteger created = new AtomicInteger();
+    return task -> daemon(prefix + "-" + created.incrementAndGet(), task);
+  }
+
+  private Threads() {}
+}
