@@ -1,0 +1,111 @@
+package com.example.shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.example.support.JavaProcess;
+import io.leasehold.LeaseProvider;
+import io.leasehold.singleton.Singleton;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+import org.springframework.integration.support.locks.RenewableLockRegistry;
+
+final class ShopIT {
+
+  private static ConfigurableApplicationContext shop;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    shop = SingleNode.start(ShopApplication.class, directory);
+    Singleton poller = shop.getBean(Singleton.class);
+    await().atMost(JavaProcess.TIMEOUT).until(() -> poller.fencingToken().isPresent());
+  }
+
+  @AfterAll
+  static void stop() {
+    shop.close();
+  }
+
+  @Test
+  void reportsHealth() {
+    await()
+        .atMost(JavaProcess.TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(actuator("health/leasehold"))
+                    .contains("\"status\":\"UP\"", "\"leader\":\"n1\""));
+  }
+
+  @Test
+  void publishesMeters() throws Exception {
+    assertThat(actuator("metrics/leasehold.acquires")).contains("COUNT", "acquired");
+  }
+
+  @Test
+  void registryLockIsALease() {
+    var registry = shop.getBean(RenewableLockRegistry.class);
+    Lock lock = registry.obtain("stock");
+
+    lock.lock();
+    try {
+      registry.renewLock("stock");
+      assertThat(isHeld("locks/stock")).isTrue();
+    } finally {
+      lock.unlock();
+    }
+
+    assertThat(isHeld("locks/stock")).isFalse();
+  }
+
+  @Test
+  void leaderInitiatorRunsOnTheRegistry() {
+    var initiator = new LockRegistryLeaderInitiator(shop.getBean(RenewableLockRegistry.class));
+
+    initiator.start();
+    await().atMost(JavaProcess.TIMEOUT).until(() -> initiator.getContext().isLeader());
+    assertThat(isHeld("locks/leader")).isTrue();
+
+    initiator.destroy();
+    await().atMost(JavaProcess.TIMEOUT).until(() -> !isHeld("locks/leader"));
+  }
+
+  @Test
+  void shedLockSkipsTheSecondRun() {
+    DailyReport report = shop.getBean(DailyReport.class);
+
+    report.send();
+    report.send();
+
+    assertThat(report.sent()).isEqualTo(1);
+    assertThat(isHeld("daily-report")).isTrue();
+  }
+
+  private static boolean isHeld(String lease) {
+    return shop.getBean(LeaseProvider.class)
+        .inspector()
+        .find(lease)
+        .toCompletableFuture()
+        .join()
+        .isPresent();
+  }
+
+  private static String actuator(String path) {
+    String port = shop.getEnvironment().getRequiredProperty("local.server.port");
+    URI uri = URI.create("http://127.0.0.1:" + port + "/actuator/" + path);
+    return HttpClient.newHttpClient()
+        .sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
+        .join()
+        .body();
+  }
+}
