@@ -28,13 +28,13 @@ final class ClassLoadersIT {
 
     @Override
     public void run(Path root) throws Exception {
+      startJdkThreads();
       List<WeakReference<ClassLoader>> loaders = new ArrayList<>();
       for (int i = 0; i < 5; i++) {
         loaders.add(deploy(root.resolve("deployment" + i)));
       }
 
-      // Java 17 itself holds two: the first in its process reaper, the last in a method handle
-      // cache.
+      // Java 17's method handle caches hold their latest users: the last to start and to close.
       Nodes.await("the class loaders are collected")
           .pollInterval(Duration.ofMillis(500))
           .untilAsserted(
@@ -47,6 +47,13 @@ final class ClassLoadersIT {
                     .extracting(Thread::getName)
                     .noneMatch(name -> name.matches("timer\\d|grpc.*|lease.*"));
               });
+    }
+
+    /** These shared threads would hold whichever class loader first needs them. */
+    private static void startJdkThreads() throws Exception {
+      new CompletableFuture<Boolean>().completeOnTimeout(true, 0, TimeUnit.SECONDS).get();
+      String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+      new ProcessBuilder(java, "-version").start().waitFor();
     }
 
     /** Returns once the cluster serves; it then closes in the background. */
