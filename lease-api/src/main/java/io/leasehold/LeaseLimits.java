@@ -3,6 +3,7 @@ package io.leasehold;
 import io.leasehold.time.DurationText;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +76,11 @@ public final class LeaseLimits {
     }
     if (reason.length() > REASON_CHARS_MAX) {
       return Optional.of(
-          "must have at most %,d characters: has %,d".formatted(REASON_CHARS_MAX, reason.length()));
+          String.format(
+              Locale.ROOT,
+              "must have at most %,d characters: has %,d",
+              REASON_CHARS_MAX,
+              reason.length()));
     }
     return faultInCharacters(reason);
   }
@@ -105,7 +110,7 @@ public final class LeaseLimits {
       char c = text.charAt(i);
       if (Character.isISOControl(c)) {
         return Optional.of(
-            "must not contain control characters: \\u%04x at %d".formatted((int) c, i));
+            "must not contain control characters: \\u%04x at %s".formatted((int) c, i));
       }
       if (isUnpairedSurrogate(text, i)) {
         return Optional.of("must be well-formed Unicode: unpaired surrogate at " + i);

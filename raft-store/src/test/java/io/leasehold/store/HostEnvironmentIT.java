@@ -1,6 +1,7 @@
 package io.leasehold.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -56,6 +57,9 @@ final class HostEnvironmentIT {
               ClusterLifecycle.membersOn("app.1.7f3a", "shop_app_2", "Shop_App_3"),
               config -> config.withTls(files(config.nodeId())))
           .run();
+
+      var ipv6 = StoreConfig.of("c", "n1", Member.parseAll("n1=[::1]:7101"), Path.of("ipv6"));
+      assertThatThrownBy(() -> StoreNode.start(ipv6)).hasMessageContaining("preferIPv4Stack");
     }
 
     private static TlsFiles files(String id) {

@@ -53,6 +53,12 @@ public final class StartFailures {
   }
 
   private static StoreStartException foreignAddress(StoreConfig config, Throwable cause) {
+    if (config.bindHost().contains(":") && Boolean.getBoolean("java.net.preferIPv4Stack")) {
+      return new StoreStartException(
+          "node %s cannot listen on the IPv6 address %s because java.net.preferIPv4Stack is set: unset it, or use IPv4"
+              .formatted(config.nodeId(), config.bindHost()),
+          cause);
+    }
     return new StoreStartException(
         "node %s cannot listen on %s, which is no address of this machine (%s): correct the member's host, or set bindHost to an address that this machine has"
             .formatted(config.nodeId(), config.bindHost(), cause.getMessage()),
