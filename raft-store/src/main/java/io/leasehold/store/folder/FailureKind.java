@@ -45,6 +45,9 @@ enum FailureKind {
   /** Whether the disk lacks the space that a node needs; false if that cannot be measured. */
   static boolean isFull(Path directory) {
     File file = directory.toFile();
+    while (!file.exists() && file.getParentFile() != null) {
+      file = file.getParentFile(); // A full disk may have prevented its creation.
+    }
     return file.getTotalSpace() > 0 && file.getUsableSpace() < StartFailures.FREE_BYTES_MIN;
   }
 
