@@ -60,19 +60,25 @@ final class FileWatch implements AutoCloseable {
   }
 
   private void run(Runnable changed) {
-    try {
-      while (!closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
-        look = new Look(true, ticker.nanos());
-        try {
-          lookOnce(changed);
-        } catch (RuntimeException | Error e) {
-          LOG.error("thread {} goes on after a failure", name, e);
-        } finally {
-          look = new Look(false, 0);
-        }
+    while (closed.getCount() > 0) {
+      try {
+        watch(changed);
+      } catch (InterruptedException | OutOfMemoryError ignored) {
+        // Only close() ends this thread, and logging would need memory.
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // and ends
+    }
+  }
+
+  private void watch(Runnable changed) throws InterruptedException {
+    while (!closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
+      look = new Look(true, ticker.nanos());
+      try {
+        lookOnce(changed);
+      } catch (RuntimeException | Error e) {
+        LOG.error("thread {} goes on after a failure", name, e);
+      } finally {
+        look = new Look(false, 0);
+      }
     }
   }
 

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,5 +114,24 @@ final class FileWatchTest {
     watch.close();
 
     await("the thread has ended").atMost(LIMIT).until(() -> !isRunning());
+  }
+
+  @Test
+  void anInterruptDoesNotEndTheWatch(@TempDir Path directory) throws Exception {
+    Path watched = directory.resolve("watched");
+    Semaphore changes = new Semaphore(0);
+    try (FileWatch interrupted = new FileWatch("interrupted", List.of(watched), () -> 0)) {
+      interrupted.start(
+          () -> {
+            Thread.currentThread().interrupt();
+            changes.release();
+          });
+      Files.createFile(watched);
+      assertThat(changes.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
+
+      Files.delete(watched);
+
+      assertThat(changes.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
+    }
   }
 }
