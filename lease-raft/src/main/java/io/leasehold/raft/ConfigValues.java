@@ -1,7 +1,5 @@
 package io.leasehold.raft;
 
-import static org.assertj.core.api.Assertions.entry;
-
 import io.leasehold.text.Padding;
 import io.leasehold.text.Quoted;
 import java.util.ArrayList;
