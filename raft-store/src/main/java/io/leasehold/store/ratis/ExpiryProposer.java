@@ -30,9 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ExpiryProposer {
 
-  /** Most commands in one batch, so that those of nodes do not wait behind it for long. */
-  static final int COMMANDS_MAX = 500;
-
   /** How soon it tries again what has failed, or what the index could not settle. */
   private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -40,7 +37,7 @@ final class ExpiryProposer {
    * A batch of at least this size is followed by a pause as long as the batch took. A mass expiry
    * then uses about half of the apply thread, and followers keep up.
    */
-  private static final int PACED_COMMANDS_MIN = 100;
+  private static final int PACED_COMMANDS_MIN = ExpiryBatchSize.MIN / 2;
 
   private static final Duration PACING_MAX = Duration.ofMillis(100);
 
@@ -57,6 +54,9 @@ final class ExpiryProposer {
 
   @GuardedBy("lock")
   private final ExpiryIndex index = new ExpiryIndex();
+
+  @GuardedBy("lock")
+  private final ExpiryBatchSize batchSize = new ExpiryBatchSize();
 
   /** Which leadership this is; what belongs to an earlier one is ignored. */
   @GuardedBy("lock")
@@ -117,6 +117,7 @@ final class ExpiryProposer {
       view.revoked().forEach(revoked -> index.putRevoked(revoked.claim(), revoked.expiryNanos()));
       reign++;
       leading = true;
+      batchSize.reset();
       termStartNanos = view.state().leaseTimeNanos();
       recordedNanos = termStartNanos;
       underWay = false;
@@ -208,6 +209,7 @@ final class ExpiryProposer {
   private void look(long ofReign) {
     List<ExpiryIndex.Suspect> suspects;
     long now;
+    int limit;
     synchronized (lock) {
       if (reign != ofReign || !leading || underWay) {
         return;
@@ -220,10 +222,11 @@ final class ExpiryProposer {
       }
       now = reading.getAsLong();
       suspects = index.dueBy(now);
+      limit = batchSize.get();
     }
     List<Command> due;
     try {
-      due = table.look(view -> due(view, suspects, now));
+      due = table.look(view -> due(view, suspects, now, limit));
     } catch (TableException e) {
       LOG.debug("the table is closed or being replaced; whoever leads then looks again", e);
       due = List.of();
@@ -231,9 +234,10 @@ final class ExpiryProposer {
     proposeDue(due, now, ofReign);
   }
 
-  private List<Command> due(ExpiryView view, List<ExpiryIndex.Suspect> suspects, long now) {
+  private List<Command> due(
+      ExpiryView view, List<ExpiryIndex.Suspect> suspects, long now, int limit) {
     observe(suspects, view);
-    return isAnythingDueBy(now) ? Expiry.due(view, now, COMMANDS_MAX) : List.of();
+    return isAnythingDueBy(now) ? Expiry.due(view, now, limit) : List.of();
   }
 
   private void observe(List<ExpiryIndex.Suspect> suspects, ExpiryView view) {
@@ -286,8 +290,10 @@ final class ExpiryProposer {
         wakeAt(Long.MIN_VALUE, PAUSE);
       } else if (commands >= PACED_COMMANDS_MIN) {
         long tookNanos = clock.tick().orElse(startNanos) - startNanos;
+        batchSize.completed(tookNanos);
         wakeAt(Long.MIN_VALUE, Duration.ofNanos(Math.min(tookNanos, PACING_MAX.toNanos())));
       } else {
+        batchSize.reset();
         scheduleSoon();
       }
     }

@@ -34,6 +34,8 @@ final class ExpiryProposerTest {
   private final ExpiryProposer proposer =
       new ExpiryProposer(clock, question -> question.apply(table), this::propose, time);
   private final List<Long> proposedAtMillis = new ArrayList<>();
+  private final List<Integer> sizes = new ArrayList<>();
+  private Duration perCommand = Duration.ZERO;
   private long term = 1;
 
   @BeforeEach
@@ -81,7 +83,18 @@ final class ExpiryProposerTest {
     run(2);
 
     assertThat(table.state().leases()).isZero();
-    assertThat(proposedAtMillis).containsExactly(2_000L, 2_020L, 2_040L);
+    assertThat(proposedAtMillis).startsWith(2_000L, 2_020L, 2_040L);
+  }
+
+  @Test
+  void batchesGrowWhileFastAndShrinkWhenSlow() {
+    perCommand = Duration.ofNanos(400_000);
+    acquire(1_500, Duration.ofSeconds(1));
+
+    run(4);
+
+    assertThat(table.state().leases()).isZero();
+    assertThat(sizes).startsWith(32, 64, 96, 128, 64, 96);
   }
 
   private void run(int seconds) {
@@ -108,7 +121,10 @@ final class ExpiryProposerTest {
     LeaderClock.Reading stamp = clock.read();
     proposedAtMillis.add(Duration.ofNanos(stamp.nanos()).toMillis());
     CompletableFuture<BatchReply> reply = new CompletableFuture<>();
-    time.schedule(COMMIT, () -> reply.complete(apply(batch, stamp)));
+    sizes.add(batch.commands().size());
+    time.schedule(
+        COMMIT.plus(perCommand.multipliedBy(batch.commands().size())),
+        () -> reply.complete(apply(batch, stamp)));
     return reply;
   }
 
