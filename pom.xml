@@ -811,7 +811,8 @@
         </property>
       </activation>
       <properties>
-        <error-prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${error-prone.excluded} -Xep:AddressSelection:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:StringSplitter:OFF -XepOpt:NullAway:OnlyNullMarked=true</error-prone>
+        <!-- InvalidBlockTag rejects the standard tag @hidden; doclint checks tags. -->
+        <error-prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${error-prone.excluded} -Xep:AddressSelection:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:InvalidBlockTag:OFF -Xep:StringSplitter:OFF -XepOpt:NullAway:OnlyNullMarked=true</error-prone>
       </properties>
       <build>
         <plugins>
