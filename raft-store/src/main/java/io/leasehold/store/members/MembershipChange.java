@@ -103,7 +103,7 @@ public final class MembershipChange {
                       .build();
               if (Members.of(local.division().getRaftConf()).has(peer.getId(), !votes)) {
                 throw refused(
-                    "%s %s: to make it the other, take it out, empty its folder, and add it anew"
+                    "%s %s: to change its role, remove it, start it with a new data directory, and add it again"
                         .formatted(
                             member.id(),
                             votes ? "is a listener already" : "is a member that votes already"));
