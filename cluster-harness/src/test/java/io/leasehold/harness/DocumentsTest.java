@@ -44,9 +44,9 @@ final class DocumentsTest {
 
   @BeforeAll
   static void read() throws IOException {
-    cases = Files.readString(TOP.resolve("lease-api/docs/CASES.md"));
-    guide = Files.readString(TOP.resolve("lease-api/docs/GUIDE.md"));
-    correctness = Files.readString(TOP.resolve("raft-store/docs/CORRECTNESS.md"));
+    cases = Files.readString(TOP.resolve("docs/cases.md"));
+    guide = Files.readString(TOP.resolve("docs/guide.md"));
+    correctness = Files.readString(TOP.resolve("docs/correctness.md"));
     sources = new HashMap<>();
     for (String module : MODULES) {
       try (Stream<Path> files = Files.walk(TOP.resolve(module).resolve("src"))) {
@@ -75,7 +75,7 @@ final class DocumentsTest {
 
   @Test
   void placesThatCasesAndGuideReferToAreInTheOtherDocuments() throws IOException {
-    Path contract = TOP.resolve("lease-api/docs/CONTRACT.md");
+    Path contract = TOP.resolve("docs/contract.md");
     Set<String> known = found("(?m)^\\*\\*(R\\d+) ", Files.readString(contract));
     known.addAll(placesOfCorrectness());
 

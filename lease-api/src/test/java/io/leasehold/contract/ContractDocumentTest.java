@@ -62,6 +62,7 @@ final class ContractDocumentTest {
   }
 
   private static String document() throws IOException {
-    return Files.readString(Path.of(System.getProperty("basedir", "."), "docs", "CONTRACT.md"));
+    return Files.readString(
+        Path.of(System.getProperty("basedir", "."), "..", "docs", "contract.md"));
   }
 }

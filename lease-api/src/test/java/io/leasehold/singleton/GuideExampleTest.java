@@ -57,7 +57,7 @@ final class GuideExampleTest {
             .stripTrailing()
             .stripIndent();
 
-    assertThat(Files.readString(Path.of("docs", "GUIDE.md")))
+    assertThat(Files.readString(Path.of("..", "docs", "guide.md")))
         .contains("```java\n" + example + "\n```\n");
   }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** The table of meters says what a node exports, and nothing else. */
 final class MetersDocumentTest {
 
-  private static final Path DOCUMENT = Path.of("docs", "METERS.md");
+  private static final Path DOCUMENT = Path.of("..", "docs", "metrics.md");
 
   /** Those of the harness are compared there. */
   private static final String HARNESS = "leasehold.http.";

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What three running nodes export is what the document, the dashboard and the alerts name. */
 final class MetricsIT {
 
-  private static final Path DOCS = Path.of("..", "lease-raft", "docs");
+  private static final Path DOCS = Path.of("..", "docs");
   private static final Duration TTL = Duration.ofSeconds(10);
 
   /** Longer than a member is silent before the others say so. */
@@ -82,7 +82,7 @@ final class MetricsIT {
     PrometheusNamingConvention naming = new PrometheusNamingConvention();
     return found(
             "(?m)^\\| `(leasehold\\.[^`]+)` \\| (\\w+) \\| ([\\w-]+) \\|",
-            Files.readString(DOCS.resolve("METERS.md")))
+            Files.readString(DOCS.resolve("metrics.md")))
         .stream()
         .collect(
             toMap(
