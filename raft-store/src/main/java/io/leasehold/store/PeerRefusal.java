@@ -3,26 +3,25 @@ package io.leasehold.store;
 /** Why something was refused that came to a member's port, or that answered at another one's. */
 public enum PeerRefusal {
   /** It speaks as members do without TLS, and this node speaks TLS only. */
-  PLAIN_TEXT("it speaks without TLS: give that node its TLS files"),
+  PLAIN_TEXT("the peer uses plaintext; configure TLS on that node"),
   /** It speaks TLS, and this node has none. */
-  TLS("it speaks TLS, and this node does not: give this node its TLS files"),
+  TLS("the peer uses TLS and this node does not; configure TLS on this node"),
   /** It is neither TLS nor what members speak: a scanner, a health check, a mistaken address. */
-  UNREADABLE("what it sends is not what members send: nothing but members should come here"),
+  UNREADABLE("the peer does not use the member protocol; allow only members to reach this port"),
   /** It has no certificate, or one that is expired, of a foreign authority or another cluster. */
-  CERTIFICATE("its certificate is not accepted: renew it, or find out who that is"),
+  CERTIFICATE("the peer's certificate is not accepted; renew it or investigate the peer"),
   /** It says that it is another node than its certificate names. */
-  IDENTITY("it speaks for a node that its certificate does not name: find out who that is"),
+  IDENTITY("the peer claims a node id that its certificate does not name; investigate the peer"),
   /** It is of another cluster. */
-  OTHER_CLUSTER("it is of another cluster: correct the addresses"),
+  OTHER_CLUSTER("the peer belongs to another cluster; correct the addresses"),
   /** It asks for what nobody is given, or only members. */
-  NOT_OFFERED("it asks for what is not offered to it: find out who that is"),
+  NOT_OFFERED("the request is not permitted for this peer; investigate the peer"),
   /** It sends a message that is larger than any of a member. */
-  TOO_LARGE("it sends a larger message than members do: find out who that is"),
+  TOO_LARGE("the message exceeds the size limit; investigate the peer"),
   /** It leaves messages unfinished, and they take memory that others need. */
-  UNFINISHED("it begins messages and does not finish them: find out who that is"),
+  UNFINISHED("the peer leaves messages incomplete; investigate the peer"),
   /** It had not said who it is, and made room for others that came; or there was none for it. */
-  TOO_MANY(
-      "there are too many connections, and it has not said who it is: find out who opens them");
+  TOO_MANY("there are too many connections and the peer is unidentified; find their source");
 
   private final String meaning;
 

@@ -297,7 +297,7 @@ public record StoreConfig(
 
   private static List<Member> requireMembers(@Nullable List<Member> members) {
     if (members == null || members.stream().anyMatch(Objects::isNull)) {
-      throw new IllegalArgumentException("members must not be null, nor any of them: " + members);
+      throw new IllegalArgumentException("members must not be null or contain null: " + members);
     }
     return members;
   }

@@ -66,7 +66,7 @@ public record TlsFiles(
 
   private static void require(String name, @Nullable Path file) {
     if (file == null) {
-      throw new IllegalArgumentException("the file for TLS with the " + name + " must not be null");
+      throw new IllegalArgumentException("the TLS file '" + name + "' must not be null");
     }
   }
 }

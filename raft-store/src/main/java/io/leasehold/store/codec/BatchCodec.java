@@ -72,7 +72,7 @@ public final class BatchCodec {
       }
       return fromProto(BatchProto.parseFrom(bytes));
     } catch (InvalidProtocolBufferException | MalformedFieldException e) {
-      throw new MalformedBatchException("not a batch of this version: " + e.getMessage(), e);
+      throw new MalformedBatchException("malformed or unsupported batch: " + e.getMessage(), e);
     }
   }
 

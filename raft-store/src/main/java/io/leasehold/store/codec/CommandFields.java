@@ -70,7 +70,7 @@ final class CommandFields {
     } else if (command instanceof Command.AbandonSession) {
       proto.setAbandonSession(AbandonSessionProto.getDefaultInstance());
     } else {
-      throw new IllegalStateException("no bytes are defined for " + command);
+      throw new IllegalStateException("no encoding for " + command);
     }
     return proto.build();
   }

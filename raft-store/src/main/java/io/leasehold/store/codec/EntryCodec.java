@@ -51,7 +51,7 @@ public final class EntryCodec {
       out.writeTag(LogEntryProto.BATCH_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
       out.writeUInt32NoTag(batchLength);
     } catch (IOException e) {
-      throw new UncheckedIOException("an array of the right size is too small", e);
+      throw new UncheckedIOException("the entry header exceeds its computed size", e);
     }
     out.checkNoSpaceLeft();
     return header;
@@ -87,7 +87,7 @@ public final class EntryCodec {
   private StampedBatch fromProto(LogEntryProto proto) {
     Fields.requireKnown(proto);
     if (proto.getFormat() < 1) {
-      throw new MalformedFieldException("there is no format " + proto.getFormat());
+      throw new MalformedFieldException("invalid format " + proto.getFormat());
     }
     Fields.require(proto.hasStampNanos(), "stamp");
     Fields.require(proto.hasStampTerm(), "term of the stamp");

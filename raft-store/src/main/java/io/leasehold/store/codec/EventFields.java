@@ -47,7 +47,7 @@ final class EventFields {
     } else if (event instanceof Event.SessionEnded) {
       proto.setSessionEnded(EventProto.SessionEnded.getDefaultInstance());
     } else {
-      throw new IllegalStateException("no bytes are defined for " + event);
+      throw new IllegalStateException("no encoding for " + event);
     }
     return proto.build();
   }

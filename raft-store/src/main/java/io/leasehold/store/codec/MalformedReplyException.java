@@ -1,6 +1,6 @@
 package io.leasehold.store.codec;
 
-/** Bytes from a member are not a reply of this version. */
+/** Bytes from a member are malformed or unsupported reply. */
 public final class MalformedReplyException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

@@ -40,7 +40,7 @@ public final class ReplyCodec {
     try {
       return fromProto(BatchReplyProto.parseFrom(bytes.duplicate()));
     } catch (InvalidProtocolBufferException | MalformedFieldException e) {
-      throw new MalformedReplyException("not a reply of this version: " + e.getMessage(), e);
+      throw new MalformedReplyException("malformed or unsupported reply: " + e.getMessage(), e);
     }
   }
 

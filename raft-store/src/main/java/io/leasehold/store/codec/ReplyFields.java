@@ -52,7 +52,7 @@ final class ReplyFields {
       }
       proto.setHeld(holds);
     } else {
-      throw new IllegalStateException("no bytes are defined for " + reply);
+      throw new IllegalStateException("no encoding for " + reply);
     }
     return proto.build();
   }

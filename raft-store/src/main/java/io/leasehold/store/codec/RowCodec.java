@@ -210,7 +210,7 @@ public final class RowCodec {
     try {
       return decoding.run();
     } catch (InvalidProtocolBufferException | MalformedFieldException e) {
-      throw new MalformedRowException("not a row of this version: " + e.getMessage(), e);
+      throw new MalformedRowException("malformed or unsupported row: " + e.getMessage(), e);
     }
   }
 

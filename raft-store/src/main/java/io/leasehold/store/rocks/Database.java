@@ -62,7 +62,7 @@ final class Database implements AutoCloseable {
     try {
       Files.createDirectories(folder);
     } catch (IOException e) {
-      throw new TableException("cannot create the folder of the table, " + folder, e);
+      throw new TableException("cannot create the table directory " + folder, e);
     }
     requireWhole(folder, true);
     NativeLibrary.load(folder);
@@ -104,10 +104,10 @@ final class Database implements AutoCloseable {
       Optional<String> lost = lostFile(folder, mayBeNew);
       if (lost.isPresent()) {
         throw TableException.corrupt(
-            "the table in %s has lost its file %s".formatted(folder, lost.get()), null);
+            "the table in %s is missing the file %s".formatted(folder, lost.get()), null);
       }
     } catch (IOException e) {
-      throw new TableException("cannot read the folder of the table, " + folder, e);
+      throw new TableException("cannot read the table directory " + folder, e);
     }
   }
 
@@ -216,7 +216,7 @@ final class Database implements AutoCloseable {
               flush(false);
             }
           } catch (RocksDBException e) {
-            throw failed("read the state of memory", e);
+            throw failed("read the memtable count", e);
           }
           return true;
         });
@@ -323,7 +323,8 @@ final class Database implements AutoCloseable {
     try {
       flushNow();
     } catch (TableException e) {
-      LOG.warn("the table in {} is closed without a flush; the log will be replayed", folder, e);
+      LOG.warn(
+          "the table in {} was closed without a flush; the Raft log will be replayed", folder, e);
     }
   }
 

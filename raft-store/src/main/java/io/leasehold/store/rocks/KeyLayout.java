@@ -137,10 +137,10 @@ final class KeyLayout {
     return switch ((char) key[0]) {
       case 'F' -> "the format of the table";
       case 'A' -> "the last applied entry";
-      case 'N' -> "the numbers of the store";
+      case 'N' -> "the store counters";
       case 'L' -> "lease \"" + leaseName(key) + "\"";
       case 'S' -> "session " + sessionId(key);
-      case 'W' -> "the news of session " + sessionId(key);
+      case 'W' -> "the pending events of session " + sessionId(key);
       case 'R' -> "the last reply to session " + sessionId(key);
       case 'C' -> "a claim of session " + sessionId(key);
       case 'X' -> "the revoked lease \"" + claim(key).name() + "\"";

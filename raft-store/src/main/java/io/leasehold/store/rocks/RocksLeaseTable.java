@@ -128,7 +128,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   private static void requireKnownFormat(Database database, Optional<Integer> format) {
     if (format.isEmpty()) {
       throw TableException.corrupt(
-          "the table in " + database.folder() + " does not say its format", null);
+          "the table in " + database.folder() + " has no format version", null);
     } else if (format.get() > FORMAT) {
       throw new TableException(
           ("the table in %s was written by a newer version (format %s, this node reads %s):"
@@ -136,7 +136,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
               .formatted(database.folder(), format.get(), FORMAT));
     } else if (format.get() < 1) {
       throw TableException.corrupt(
-          "the table in %s is corrupt: there is no format %s"
+          "the table in %s is corrupt: invalid format %s"
               .formatted(database.folder(), format.get()),
           null);
     }
@@ -282,7 +282,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   private void requireIntact() {
     if (broken) {
       throw new TableException(
-          "the table in %s has failed after entry %s: start this node again"
+          "the table in %s failed after entry %s; restart this node"
               .formatted(database.folder(), applied.index()));
     }
   }
@@ -342,7 +342,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
         Files.delete(log);
       }
     } catch (IOException | DirectoryIteratorException e) {
-      LOG.debug("a reading of the copy in {} has left its log", folder, e);
+      LOG.debug("cannot delete RocksDB's info log from the checkpoint in {}", folder, e);
     }
   }
 
@@ -382,7 +382,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
           writeOut();
         } catch (TableException e) {
           LOG.warn(
-              "the table in {} is closed as it was at index {}; the log will be replayed",
+              "the table in {} was closed with unwritten entries after index {}; the Raft log will be replayed",
               database.folder(),
               written,
               e);

@@ -98,7 +98,7 @@ public final class TableReader implements ExpiryView, AutoCloseable {
   private LeaseReading reading(HeldLease lease, Optional<Session> session) {
     if (session.isEmpty()) {
       throw TableException.corrupt(
-          "the table in %s is corrupt: lease \"%s\" is of session %s, which is not there"
+          "the table in %s is corrupt: lease \"%s\" belongs to missing session %s"
               .formatted(database.folder(), lease.name(), lease.holder().session()),
           null);
     }
@@ -127,7 +127,7 @@ public final class TableReader implements ExpiryView, AutoCloseable {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every Java has SHA-256", e);
+      throw new AssertionError("every JVM supports SHA-256", e);
     }
   }
 

@@ -306,7 +306,7 @@ final class MalformedBytesTest {
             entry().setFormat(-1),
             "log entry 17 was written by a newer version (format 4294967295, this node reads 2):"
                 + " upgrade this node"),
-        argumentSet("never", entry().setFormat(0), "log entry 17 is corrupt: there is no format 0"),
+        argumentSet("never", entry().setFormat(0), "log entry 17 is corrupt: invalid format 0"),
         argumentSet(
             "negative time",
             entry().setStampNanos(-1),

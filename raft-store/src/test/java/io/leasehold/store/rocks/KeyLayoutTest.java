@@ -54,10 +54,10 @@ final class KeyLayoutTest {
     return Stream.of(
         argumentSet("format", KeyLayout.FORMAT, "the format of the table"),
         argumentSet("applied", KeyLayout.APPLIED, "the last applied entry"),
-        argumentSet("state", KeyLayout.STATE, "the numbers of the store"),
+        argumentSet("state", KeyLayout.STATE, "the store counters"),
         argumentSet("lease", KeyLayout.lease("printer"), "lease \"printer\""),
         argumentSet("session", KeyLayout.session(A), "session " + A),
-        argumentSet("news", KeyLayout.news(A), "the news of session " + A),
+        argumentSet("news", KeyLayout.news(A), "the pending events of session " + A),
         argumentSet("reply", KeyLayout.lastReply(A), "the last reply to session " + A),
         argumentSet("claim", KeyLayout.claim(claim), "a claim of session " + A),
         argumentSet("claims", KeyLayout.claims(A), "a claim of session " + A),

@@ -77,7 +77,7 @@ final class RocksLeaseTableTest {
     assertThatThrownBy(() -> table.write(broken, 1, 2)).isInstanceOf(RuntimeException.class);
     assertThatThrownBy(table::reader)
         .isInstanceOf(TableException.class)
-        .hasMessage("the table in %s has failed after entry 1: start this node again", path);
+        .hasMessage("the table in %s failed after entry 1; restart this node", path);
     table.close();
 
     try (RocksLeaseTable again = RocksLeaseTable.open(path)) {
@@ -245,7 +245,7 @@ final class RocksLeaseTableTest {
 
     assertThatThrownBy(() -> RocksLeaseTable.open(file.resolve("table")))
         .isInstanceOf(TableException.class)
-        .hasMessageStartingWith("cannot create the folder of the table, " + file);
+        .hasMessageStartingWith("cannot create the table directory " + file);
   }
 
   @Test
@@ -266,7 +266,7 @@ final class RocksLeaseTableTest {
     put(KeyLayout.FORMAT, new byte[] {0, 0, 0, 0});
     assertThatThrownBy(() -> RocksLeaseTable.open(folder))
         .isInstanceOf(TableException.class)
-        .hasMessageEndingWith("is corrupt: there is no format 0");
+        .hasMessageEndingWith("is corrupt: invalid format 0");
 
     put(KeyLayout.FORMAT, new byte[] {1});
     assertThatThrownBy(() -> RocksLeaseTable.open(folder))
@@ -277,7 +277,7 @@ final class RocksLeaseTableTest {
     put(another, KeyLayout.APPLIED, new byte[] {8, 1, 16, 1});
     assertThatThrownBy(() -> RocksLeaseTable.open(another))
         .isInstanceOf(TableException.class)
-        .hasMessageEndingWith("does not say its format");
+        .hasMessageEndingWith("has no format version");
   }
 
   @Test
@@ -298,7 +298,7 @@ final class RocksLeaseTableTest {
         TableReader reader = table.reader()) {
       assertCorrupt(() -> table.lease("printer"), "lease \"printer\"");
       assertCorrupt(() -> table.session(A), "session " + A);
-      assertCorrupt(() -> table.news(A), "the news of session " + A);
+      assertCorrupt(() -> table.news(A), "the pending events of session " + A);
       assertCorrupt(() -> table.lastReply(A), "the last reply to session " + A);
       assertCorrupt(reader::leases, "lease \"printer\"");
       assertCorrupt(reader::revoked, "the revoked lease \"printer\"");
@@ -313,7 +313,7 @@ final class RocksLeaseTableTest {
 
     Path another = folder.resolve("another");
     put(another, KeyLayout.STATE, new byte[] {99});
-    assertCorrupt(() -> RocksLeaseTable.open(another), "the numbers of the store");
+    assertCorrupt(() -> RocksLeaseTable.open(another), "the store counters");
   }
 
   private static void assertCorrupt(ThrowingCallable call, String row) {
@@ -330,7 +330,7 @@ final class RocksLeaseTableTest {
       try (TableReader reader = table.reader()) {
         assertThatThrownBy(reader::leases)
             .isInstanceOf(TableException.class)
-            .hasMessageContaining("lease \"printer\" is of session " + A + ", which is not there");
+            .hasMessageContaining("lease \"printer\" belongs to missing session " + A);
         assertThatThrownBy(() -> reader.find("printer")).isInstanceOf(TableException.class);
       }
     }
@@ -420,7 +420,7 @@ final class RocksLeaseTableTest {
         .hasMessageStartingWith("cannot write in the table in ");
     assertThatThrownBy(() -> table.write(List.of(), 1, 3))
         .isInstanceOf(TableException.class)
-        .hasMessageContaining("has failed after entry 2");
+        .hasMessageContaining("failed after entry 2");
     assertThatCode(table::close).doesNotThrowAnyException();
   }
 
