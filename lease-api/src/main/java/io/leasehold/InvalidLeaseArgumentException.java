@@ -10,10 +10,9 @@ public final class InvalidLeaseArgumentException extends IllegalArgumentExceptio
   private final String field;
 
   /**
-   * Says what is wrong with one field.
-   *
-   * @param field its name
-   * @param message the rest of the sentence, with the value and the limit
+   * Creates an exception for one invalid field.
+   * @param field the field's name, which starts the message
+   * @param message the rest of the message, with the value and the limit
    */
   public InvalidLeaseArgumentException(String field, String message) {
     super(field + " " + message);

@@ -3,23 +3,27 @@ package io.leasehold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that happened to a lease.
- *
- * @param kind what happened
- * @param name the lease
- * @param owner whom it concerns: the new holder of a grant, the former holder otherwise; null for
- *     {@link Kind#FREE}
+ * A change to a lease, or its state at the start of a watch.
+ * @param kind the event type
+ * @param name the lease name
+ * @param owner the new or current holder, or the former holder if a grant ended; null for {@link Kind#FREE}
  * @param node that holder's process; null for {@link Kind#FREE}
- * @param fencingToken that hold's token; 0 for {@link Kind#FREE}
+ * @param fencingToken the grant's token; 0 for {@link Kind#FREE}
  */
 public record LeaseEvent(
     Kind kind, String name, @Nullable String owner, @Nullable String node, long fencingToken) {
 
-  /** What happened. */
+  /**
+   * The event type.
+   */
   public enum Kind {
-    /** The state when the watch began or was resumed: held by this one. */
+    /**
+     * The lease was held when the watch started or resumed.
+     */
     CURRENT,
-    /** The state when the watch began or was resumed: held by nobody. */
+    /**
+     * The lease was free when the watch started or resumed.
+     */
     FREE,
     /** Granted to a new holder. */
     GRANTED,
@@ -27,11 +31,12 @@ public record LeaseEvent(
     RELEASED,
     /** Free because the holder's session was not renewed in time. */
     EXPIRED,
-    /** Ended because another holder took it over; that one's grant follows. */
+    /**
+     * Taken over by another holder, whose {@link #GRANTED} event follows.
+     */
     TAKEN_OVER,
     /**
-     * Ended by an operator. The lease is free at once after {@link LeaseInspector#revokeUnsafely};
-     * otherwise {@link #RELEASED} or {@link #EXPIRED} with the same token follows when it is.
+     * Revoked by an operator. After {@link LeaseInspector#revokeUnsafely} the lease is free immediately. Otherwise {@link #RELEASED} or {@link #EXPIRED} follows, with the same token, when it becomes free.
      */
     REVOKED
   }

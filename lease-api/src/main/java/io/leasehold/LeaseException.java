@@ -3,9 +3,7 @@ package io.leasehold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a lease operation could not be answered. A user treats the two kinds differently: {@link
- * LeaseUnavailableException} is safe to try again, {@link LeaseIndeterminateException} may have had
- * an effect.
+ * A failed lease operation. After {@link LeaseUnavailableException} the operation had no effect and is safe to retry. After {@link LeaseIndeterminateException} it may have taken effect.
  */
 public abstract sealed class LeaseException extends RuntimeException
     permits LeaseUnavailableException, LeaseIndeterminateException {

@@ -3,13 +3,12 @@ package io.leasehold;
 import static java.util.Objects.requireNonNull;
 
 /**
- * What a former holder is told about the end of its hold.
- *
- * @param lease the lease's name
- * @param owner the owner that lost it
- * @param fencingToken the token of the hold that ended
- * @param reason why it ended
- * @param message one sentence for people
+ * Notifies a former holder that it has lost a lease.
+ * @param lease the lease name
+ * @param owner the owner that lost the lease
+ * @param fencingToken the token of the lost grant
+ * @param reason the cause of the loss
+ * @param message a human-readable explanation
  */
 public record LeaseLost(
     String lease, String owner, long fencingToken, Reason reason, String message) {
@@ -21,21 +20,33 @@ public record LeaseLost(
     requireNonNull(message, "message");
   }
 
-  /** Why a hold ended other than by its own release. */
+  /**
+   * The cause of a loss.
+   */
   public enum Reason {
-    /** The store ended it: the session was not renewed for the lease's time to live. */
+    /**
+     * The store expired the lease because the session was not renewed within the TTL.
+     */
     EXPIRED,
-    /** The local deadline passed while the store was silent. */
+    /**
+     * The local deadline passed without a response from the store.
+     */
     UNREACHABLE,
     /**
-     * Another holder was granted the lease after it had run out, or the same owner reclaimed it.
+     * Another holder acquired the lease after its expiry, or the same owner reclaimed it.
      */
     TAKEN_OVER,
-    /** An operator ended it. */
+    /**
+     * An operator revoked the lease.
+     */
     REVOKED,
-    /** The store does not know this process' session any more. */
+    /**
+     * The store no longer has this process's session.
+     */
     SESSION_LOST,
-    /** The provider ended without being able to release it. */
+    /**
+     * The provider closed without releasing the lease.
+     */
     CLOSED
   }
 }

@@ -5,22 +5,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Hands out leases to one process, and is that process' one session with the store. Safe for many
- * threads.
- *
- * <p>Implementations: {@link io.leasehold.memory.InMemoryLeases} for tests and single processes,
- * {@code RaftLeases} of the module lease-raft for clusters; for applications that move from one
- * store to another, {@code io.leasehold.etcd.EtcdLeases} and {@code
- * io.leasehold.kubernetes.KubernetesLeases}, which do not keep every rule and say which.
+ * Creates lease handles for one process and maintains its session with the store. Thread-safe.
+ * <p>Use {@code RaftLeases} (module lease-raft) for clusters, and {@link io.leasehold.memory.InMemoryLeases} for tests and single processes. {@code io.leasehold.etcd.EtcdLeases} and {@code io.leasehold.kubernetes.KubernetesLeases} support migration between stores; each lists the contract rules that it does not meet.
  */
 public interface LeaseProvider extends AutoCloseable {
 
   /**
-   * Returns a handle for a lease; nothing is sent. Handles with the same name and owner share one
-   * hold; their other settings apply to the acquisitions made through them.
-   *
-   * @throws IllegalArgumentException when {@code settings} is null
-   * @throws IllegalStateException when this provider is closed
+   * Returns a handle for a lease. No request is sent. Handles with the same name and owner share one grant; a handle's other settings apply to acquires made through that handle.
+   * @throws IllegalArgumentException if {@code settings} is null
+   * @throws IllegalStateException if this provider is closed
    */
   Lease lease(LeaseSettings settings);
 
@@ -28,7 +21,7 @@ public interface LeaseProvider extends AutoCloseable {
    * Returns a handle for a lease that is held until a fixed time, independently of this provider's
    * session. No request is sent. A decorator must forward this method.
    *
-   * @param owner shown to operators, possibly with a suffix; handles never share a hold
+   * @param owner shown to operators, possibly with a suffix; handles never share a grant
    * @return empty if the store does not support timed leases, which is the default
    * @throws IllegalArgumentException if the name or owner is outside {@link LeaseLimits}
    * @throws IllegalStateException if this provider is closed
@@ -37,31 +30,22 @@ public interface LeaseProvider extends AutoCloseable {
     return Optional.empty();
   }
 
-  /** Returns the view for observers and operators. */
+  /**
+   * Returns the interface for listing, watching and revoking leases.
+   */
   LeaseInspector inspector();
 
   /**
-   * Has work under leases of this provider stop before {@link #close()} gives them up: first it
-   * runs every action, then it waits for what they return, at most for the longest time to live
-   * that was asked for. If work is still running then, all leases are left to expire. What an
-   * action throws, or its stage fails with, is logged.
-   *
-   * @param stop begins to stop the work, and must not block; its stage completes when nothing of it
-   *     runs any more
-   * @return ends the registration
+   * Registers an action that stops work before {@link #close()} releases the leases. Closing runs all actions and then waits for their stages, for at most the longest TTL requested from this provider. If work is still running then, all leases are left to expire. Exceptions from an action or its stage are logged.
+   * @param stop starts stopping the work and must not block; its stage completes when the work has stopped
+   * @return a subscription that removes the action when closed
    */
   Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop);
 
   /**
-   * Shuts down in order: the work that {@link #beforeClose} knows of is stopped, then no new
-   * acquires (they fail with {@link LeaseUnavailableException}), all leases of this process
-   * released together, then everything this provider started is stopped. Returns within a bounded
-   * time, also without a quorum; then the holds that could not be released are lost with {@link
-   * LeaseLost.Reason#CLOSED} and run out in the store. An interrupt that is pending does not
-   * shorten it, and is kept. Idempotent; throws nothing.
-   *
-   * <p>Leases marked with {@link Lease#expireOnClose()} and {@linkplain TimedLease timed leases}
-   * are not released.
+   * Shuts down gracefully: stops the work registered with {@link #beforeClose}, rejects new acquires with {@link LeaseUnavailableException}, releases all leases together, and stops everything this provider started.
+   * <p>Returns within a bounded time even without a quorum. Leases that could not be released are then lost with {@link LeaseLost.Reason#CLOSED} and expire in the store. A pending interrupt is preserved and does not shorten the shutdown. Idempotent; never throws.
+   * <p>Leases marked with {@link Lease#expireOnClose()} and {@linkplain TimedLease timed leases} are not released.
    */
   @Override
   void close();

@@ -5,24 +5,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a lease is asked for with.
- *
- * @param name which lease; at most {@value LeaseLimits#NAME_BYTES_MAX} bytes of UTF-8, never
- *     truncated or normalised
- * @param owner the claimant's own name for itself, such as a pod's name; at most {@value
- *     LeaseLimits#OWNER_BYTES_MAX} bytes of UTF-8. Parts of one process that must exclude each
- *     other need different owners: handles with the same name and owner share one hold
- * @param ttl how long the lease outlives the last renewal; 100 ms to 24 h. Choose it several times
- *     the election timeout and longer than the longest pause that should be survived
- * @param renewalInterval how often it is renewed at least; 10 ms to half the ttl. A process renews
- *     all its leases together, at the smallest interval among them
- * @param acquireRetries attempts for each {@link Lease#acquire()}, at least 1, which means a single
- *     one; no matter to an acquire that waits in the queue
- * @param acquireRetryDelay pause between two attempts; up to 24 h
- * @param reclaim whether the same owner in a newer process takes over at once. Only for owners that
- *     are unique among living processes (a StatefulSet's pods): if the older process is merely
- *     paused it may believe in its hold until it hears of the takeover or reaches its deadline, so
- *     exclusion rests on the fencing token alone for that time
+ * The settings of a lease handle.
+ * @param name the lease name; at most {@value LeaseLimits#NAME_BYTES_MAX} bytes of UTF-8, never truncated or normalised
+ * @param owner identifies the holder, for example by pod name; at most {@value LeaseLimits#OWNER_BYTES_MAX} bytes of UTF-8. Components of one process need different owners to exclude each other, because handles with the same name and owner share one grant
+ * @param ttl the time from the last renewal to expiry; 100 ms to 24 h. Choose several times the election timeout, and more than the longest pause that the lease should survive
+ * @param renewalInterval the maximum time between renewals; 10 ms to half the TTL. A process renews all its leases together, at the shortest of their intervals
+ * @param acquireRetries the total number of attempts per {@link Lease#acquire()}, at least 1; ignored by an acquire that waits in the queue
+ * @param acquireRetryDelay the delay between two attempts; up to 24 h
+ * @param reclaim whether the same owner in a newer process takes over immediately. Use it only for owners that are unique among live processes, such as StatefulSet pods. An older process that is only paused considers its grant valid until it learns of the takeover or reaches its deadline; until then, only the fencing token excludes it
  */
 public record LeaseSettings(
     String name,
@@ -37,7 +27,8 @@ public record LeaseSettings(
   private static final Duration DEFAULT_ACQUIRE_RETRY_DELAY = Duration.ofMillis(100);
 
   /**
-   * @throws InvalidLeaseArgumentException naming the field, the value and the limit
+   * Validates the settings.
+   * @throws InvalidLeaseArgumentException if a value is outside its limits
    */
   public LeaseSettings {
     refuse("name", LeaseLimits.faultInName(name));
@@ -53,8 +44,7 @@ public record LeaseSettings(
   }
 
   /**
-   * Settings with the defaults: renewal every third of the ttl, 3 attempts 100 ms apart, no
-   * reclaim.
+   * Returns default settings: renewal every third of the TTL, 3 attempts 100 ms apart, no reclaim.
    */
   public static LeaseSettings of(String name, String owner, Duration ttl) {
     refuse("ttl", LeaseLimits.faultInTtl(ttl));
@@ -68,43 +58,57 @@ public record LeaseSettings(
         false);
   }
 
-  /** These settings for another lease. */
+  /**
+   * Returns a copy with the given lease name.
+   */
   public LeaseSettings withName(String newName) {
     return new LeaseSettings(
         newName, owner, ttl, renewalInterval, acquireRetries, acquireRetryDelay, reclaim);
   }
 
-  /** These settings for another owner. */
+  /**
+   * Returns a copy with the given owner.
+   */
   public LeaseSettings withOwner(String newOwner) {
     return new LeaseSettings(
         name, newOwner, ttl, renewalInterval, acquireRetries, acquireRetryDelay, reclaim);
   }
 
-  /** These settings with another ttl; the renewal interval becomes a third of it. */
+  /**
+   * Returns a copy with the given TTL, and a renewal interval of one third of it.
+   */
   public LeaseSettings withTtl(Duration newTtl) {
     refuse("ttl", LeaseLimits.faultInTtl(newTtl));
     return new LeaseSettings(
         name, owner, newTtl, newTtl.dividedBy(3), acquireRetries, acquireRetryDelay, reclaim);
   }
 
-  /** These settings with another renewal interval. */
+  /**
+   * Returns a copy with the given renewal interval.
+   */
   public LeaseSettings withRenewalInterval(Duration newInterval) {
     return new LeaseSettings(
         name, owner, ttl, newInterval, acquireRetries, acquireRetryDelay, reclaim);
   }
 
-  /** These settings with another number of attempts. */
+  /**
+   * Returns a copy with the given total number of attempts.
+   */
   public LeaseSettings withAcquireRetries(int newRetries) {
     return new LeaseSettings(
         name, owner, ttl, renewalInterval, newRetries, acquireRetryDelay, reclaim);
   }
 
-  /** These settings with another pause between attempts. */
+  /**
+   * Returns a copy with the given delay between attempts.
+   */
   public LeaseSettings withAcquireRetryDelay(Duration newDelay) {
     return new LeaseSettings(name, owner, ttl, renewalInterval, acquireRetries, newDelay, reclaim);
   }
 
-  /** These settings with or without reclaim. */
+  /**
+   * Returns a copy with reclaim enabled or disabled.
+   */
   public LeaseSettings withReclaim(boolean newReclaim) {
     return new LeaseSettings(
         name, owner, ttl, renewalInterval, acquireRetries, acquireRetryDelay, newReclaim);

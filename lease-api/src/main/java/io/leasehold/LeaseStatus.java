@@ -3,16 +3,15 @@ package io.leasehold;
 import java.time.Duration;
 
 /**
- * One lease as the store has it.
- *
- * @param name the lease
- * @param owner the holder's name for itself
- * @param node the process that holds it
- * @param fencingToken the hold's token
- * @param ttl the hold's time to live
- * @param remaining time until its expiry by the store's replicated clock, if no renewal comes
- * @param waiters how many are queued
- * @param revoked whether an operator has revoked it and the holder has not confirmed yet
+ * The state of a lease in the store.
+ * @param name the lease name
+ * @param owner the holder's owner name
+ * @param node the holder's process
+ * @param fencingToken the grant's token
+ * @param ttl the grant's TTL
+ * @param remaining the time until expiry unless renewed, by the store's replicated clock
+ * @param waiters the number of queued waiters
+ * @param revoked whether the lease is revoked and awaits the holder's acknowledgement
  */
 public record LeaseStatus(
     String name,

@@ -3,27 +3,24 @@ package io.leasehold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operation certainly had no effect, for example because no leader could be reached in time, a
- * limit of the store was reached or the provider is closed. Trying again later is safe.
+ * An operation failed without effect, for example because no leader was reachable in time, a store limit was reached or the provider is closed. It is safe to retry.
  */
 public final class LeaseUnavailableException extends LeaseException {
 
   private static final long serialVersionUID = 1L;
 
   /**
-   * Without a cause.
-   *
-   * @param message what happened, and what to do next
+   * Creates an exception without a cause.
+   * @param message the reason and the remedy
    */
   public LeaseUnavailableException(String message) {
     super(message, null);
   }
 
   /**
-   * With a cause.
-   *
-   * @param message what happened, and what to do next
-   * @param cause what failed underneath; null if nothing did
+   * Creates an exception with a cause.
+   * @param message the reason and the remedy
+   * @param cause the underlying failure, or null
    */
   public LeaseUnavailableException(String message, @Nullable Throwable cause) {
     super(message, cause);

@@ -4,8 +4,7 @@ package io.leasehold;
 public interface Subscription extends AutoCloseable {
 
   /**
-   * Ends the registration; idempotent, throws nothing. A call of the handler under way is not
-   * awaited.
+   * Unsubscribes without waiting for a running handler. Idempotent; never throws.
    */
   @Override
   void close();

@@ -1,7 +1,5 @@
 /**
- * Leases: named, exclusive claims with a time to live. A {@link io.leasehold.LeaseProvider} hands
- * out {@link io.leasehold.Lease} handles to one process and is that process' one session with the
- * store.
+ * Named, exclusive leases with a time to live (TTL). A {@link io.leasehold.LeaseProvider} maintains one process's session with the store and creates {@link io.leasehold.Lease} handles.
  *
  * <pre>{@code
  * Lease lease = leases.lease(LeaseSettings.of("printer", "pod-7", Duration.ofSeconds(10)));
@@ -15,9 +13,7 @@
  * }
  * }</pre>
  *
- * <p>The rules that every backend keeps stand in {@code docs/CONTRACT.md} of this module, and as
- * tests in {@code io.leasehold.contract.LeaseContract} of its test jar. Methods neither take nor
- * return null unless they say so.
+ * <p>{@code docs/contract.md} specifies the behaviour of a backend, and {@code io.leasehold.contract.LeaseContract} in this module's test jar checks it. Methods neither accept nor return null unless documented.
  */
 @NullMarked
 package io.leasehold;

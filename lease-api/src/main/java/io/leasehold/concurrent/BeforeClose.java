@@ -16,8 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has to stop before a provider gives up its leases: for those who write providers, as {@link
- * io.leasehold.LeaseProvider#beforeClose} asks. Safe for many threads.
+ * Implements {@link io.leasehold.LeaseProvider#beforeClose} for provider authors: tracks the work that must stop before leases are released. Thread-safe.
  */
 public final class BeforeClose {
 
@@ -28,17 +27,23 @@ public final class BeforeClose {
   private final AtomicLong longestTtlNanos = new AtomicLong();
   private @Nullable CompletableFuture<Void> stopped;
 
-  /** Notes that a lease of this time to live was asked for: work under it is waited for so long. */
+  /**
+   * Raises the {@link #limit()} to at least the TTL of a requested lease.
+   */
   public void allow(Duration ttl) {
     longestTtlNanos.accumulateAndGet(ttl.toNanos(), Math::max);
   }
 
-  /** Returns how long all of it is waited for: the longest time to live that was asked for. */
+  /**
+   * Returns the timeout for stopping all work, which is the longest TTL requested.
+   */
   public Duration limit() {
     return Duration.ofNanos(longestTtlNanos.get());
   }
 
-  /** Adds work that has to stop; at once, if the rest has been told to. */
+  /**
+   * Registers a stop action. It runs immediately if {@link #begin()} was already called.
+   */
   public Subscription add(Supplier<? extends CompletionStage<?>> stop) {
     Entry entry = new Entry(requireNonNull(stop, "stop"));
     synchronized (lock) {
@@ -58,8 +63,7 @@ public final class BeforeClose {
   }
 
   /**
-   * Has all of it stop, the first time that it is called; returns what completes, never
-   * exceptionally, when it has.
+   * Runs the stop actions, on the first call only. The result completes when all work has stopped, and never fails.
    */
   public CompletableFuture<Void> begin() {
     CompletableFuture<Void> all;
@@ -79,8 +83,7 @@ public final class BeforeClose {
   }
 
   /**
-   * As {@link #begin()}, and waits for it, within the {@link #limit()}; so does every other caller.
-   * An interrupt does not shorten that, and is kept.
+   * Calls {@link #begin()} and waits for up to {@link #limit()}. Concurrent callers also wait. An interrupt is preserved and does not shorten the wait.
    */
   public void run() {
     CompletableFuture<Void> stopped = begin();
@@ -101,7 +104,7 @@ public final class BeforeClose {
                 + limit()
                 + "; the provider is closed, and its leases are left to expire");
       } catch (ExecutionException e) {
-        throw new AssertionError("a failure to stop is logged, not passed on", e);
+        throw new AssertionError("unexpected failure of a stop action", e);
       }
     }
     if (interrupted) {
@@ -119,7 +122,9 @@ public final class BeforeClose {
     }
   }
 
-  /** One piece of work, distinct from an equal one. */
+  /**
+   * A registration, compared by identity.
+   */
   private static final class Entry {
     private final Supplier<? extends CompletionStage<?>> action;
 
@@ -137,7 +142,7 @@ public final class BeforeClose {
 
     private static boolean logged(@Nullable Throwable failure) {
       if (failure != null) {
-        LOGGER.log(System.Logger.Level.WARNING, "Work under a lease did not stop well", failure);
+        LOGGER.log(System.Logger.Level.WARNING, "A beforeClose action failed", failure);
       }
       return failure == null;
     }

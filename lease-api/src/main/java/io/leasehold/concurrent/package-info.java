@@ -1,4 +1,6 @@
-/** What providers, and what is built on leases, share about threads and about their end. */
+/**
+ * Threading and shutdown support shared by providers and integrations.
+ */
 @NullMarked
 package io.leasehold.concurrent;
 

@@ -27,9 +27,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A claim whose identity is an etcd lease of its own. The key is written with it, so revoking it
- * frees what it has, leaves every other claim's key alone, and makes a write that is still on its
- * way fail: etcd attaches nothing to a lease that is not there. Safe for many threads.
+ * A claim identified by its own etcd lease, to which the key is attached. Revoking that lease deletes only this claim's key. It also makes in-flight writes fail, because etcd rejects a put with an unknown lease. Thread-safe.
  */
 final class EtcdClaim implements Claim {
 
@@ -65,7 +63,6 @@ final class EtcdClaim implements Claim {
     this.connected = connected;
   }
 
-  // --- Asking ---------------------------------------------------------------------------------
 
   @Override
   public CompletionStage<OptionalLong> ask() {
@@ -92,7 +89,9 @@ final class EtcdClaim implements Claim {
         .thenCompose(this::write);
   }
 
-  /** etcd counts in whole seconds: rounded up, it lets go after the holder in any case. */
+  /**
+   * etcd counts whole seconds. Rounding up keeps the expiry after the holder's deadline.
+   */
   private static long wholeSeconds(Duration ttl) {
     return ttl.plusSeconds(1).minusNanos(1).toSeconds();
   }
@@ -104,8 +103,8 @@ final class EtcdClaim implements Claim {
   private CompletableFuture<OptionalLong> write(LeaseGrantResponse granted) {
     synchronized (this) {
       if (givenBack) {
-        // It runs out by itself.
-        throw new LeaseUnavailableException("it was given back while it was being acquired");
+        // The unused etcd lease will expire.
+        throw new LeaseUnavailableException("the acquire was withdrawn before it completed");
       }
       etcdLease = granted.getID();
     }
@@ -151,7 +150,6 @@ final class EtcdClaim implements Claim {
         .findFirst();
   }
 
-  // --- Keeping --------------------------------------------------------------------------------
 
   /**
    * A key can be deleted without its etcd lease, so both are checked. The key comes first: if it is
@@ -183,7 +181,6 @@ final class EtcdClaim implements Claim {
             });
   }
 
-  // --- Giving back ----------------------------------------------------------------------------
 
   @Override
   public CompletionStage<Void> giveBack() {

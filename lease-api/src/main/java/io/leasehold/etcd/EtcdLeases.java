@@ -8,8 +8,7 @@ import io.leasehold.holder.StoreLeases;
 import io.leasehold.time.ExecutorTimer;
 
 /**
- * Leases in etcd, so that an application which has one can begin with it, or move from it. Needs
- * {@code io.etcd:jetcd-core}, which is an optional dependency. Safe for many threads.
+ * Stores leases in etcd, for applications that already run it or are migrating from it. Requires the optional dependency {@code io.etcd:jetcd-core}. Thread-safe.
  *
  * <pre>{@code
  * try (Client client = Client.builder().endpoints("http://127.0.0.1:2379").build();
@@ -19,32 +18,16 @@ import io.leasehold.time.ExecutorTimer;
  * }
  * }</pre>
  *
- * <p>Each hold is one key, {@code leasehold/printer}, with the owner as its value, written only if
- * there is none and attached to an etcd lease of its own. The fencing token is the key's create
- * revision, so it grows in the whole store; it is etcd's revision and thus lower than tokens of
- * {@code RaftLeases}. The local deadline counts from the sending of the renewal that was
- * acknowledged last, less a fifth of the time to live, on {@link System#nanoTime()}.
- *
- * <p>Use etcd 3.4.31, 3.5.13, 3.6 or later: with older versions, a stalled leader can give a lease
- * two holders. On first use, the provider queries each member at its advertised client URL and
- * warns about an older one. Restoring an etcd snapshot lowers the tokens unless the revision is
- * bumped; see docs/backends.md.
- *
- * <p>Of the contract's rules these do not hold:
- *
+ * <p>Each grant is one key, such as {@code leasehold/printer}, with the owner as its value. The key is created only if absent and is attached to its own etcd lease. The fencing token is the key's create revision, so tokens increase store-wide and are lower than those of {@code RaftLeases}. The local deadline is four fifths of the TTL after the last acknowledged renewal was sent, measured with {@link System#nanoTime()}.
+ * <p>Use etcd 3.4.31, 3.5.13, 3.6 or later: with older versions, a stalled leader can give a lease two holders. On first use, the provider queries each member at its advertised client URL and warns about an older one. Restoring an etcd snapshot lowers the tokens unless the revision is bumped; see docs/backends.md.
+ * <p>Differences from docs/contract.md:
  * <ul>
- *   <li>Times to live are whole seconds in etcd, and have a minimum there (2 s by default): the
- *       store lets go that much later than was asked for. The holder counts what was asked for.
- *   <li>Waiters are not served in order (R36), and have no place in a queue that could be lost
- *       (R61) or seen: each watches the key, and asks when it is deleted.
- *   <li>A renewal for each hold instead of one for the node, and one request for each in the end:
- *       only an etcd lease of its own gives each hold its ttl, and frees no more than it.
- *   <li>There is no reclaim (R71 to R74): settings that ask for it are refused.
- *   <li>There is no inspector (R75 to R86): {@code etcdctl get --prefix leasehold/} shows the
- *       holds, and {@code etcdctl del leasehold/printer} frees one at once, unsafely: its holder
- *       hears of it with its next renewal, as {@link io.leasehold.LeaseLost.Reason#REVOKED}.
- *   <li>A suspend of the whole machine is not noticed by the local deadline: only the fencing token
- *       excludes the old holder then.
+ * <li>etcd's TTLs are whole seconds with a minimum (2 s by default), so a lease can expire later than requested. The local deadline uses the requested TTL.
+ * <li>Waiters are not served in order (R36) and have no queue entry to observe or lose (R61). Each watches the key and retries when it is deleted.
+ * <li>Each lease is renewed, and released on close, with its own request. It needs a separate etcd lease to have its own TTL and to be released independently.
+ * <li>Reclaim (R71 to R74) is not supported; settings that enable it are rejected.
+ * <li>There is no inspector (R75 to R86). {@code etcdctl get --prefix leasehold/} lists the holders. {@code etcdctl del leasehold/printer} frees a lease immediately, which is unsafe: the holder gets {@link io.leasehold.LeaseLost.Reason#REVOKED} only at its next renewal.
+ * <li>The local deadline does not detect a system suspend. Only the fencing token excludes the old holder after one.
  * </ul>
  */
 public final class EtcdLeases {
@@ -54,19 +37,17 @@ public final class EtcdLeases {
   private EtcdLeases() {}
 
   /**
-   * Returns a provider whose keys begin with {@code leasehold/}.
-   *
-   * @param client stays the caller's, who closes it after the provider
+   * Returns a provider with the key prefix {@code leasehold/}.
+   * @param client owned by the caller; close it after the provider
    */
   public static LeaseProvider on(Client client) {
     return on(client, PREFIX);
   }
 
   /**
-   * Returns a provider.
-   *
-   * @param client stays the caller's, who closes it after the provider
-   * @param prefix what the keys begin with; processes exclude each other if they have the same
+   * Returns a provider with the given key prefix.
+   * @param client owned by the caller; close it after the provider
+   * @param prefix processes exclude each other only if they use the same prefix
    */
   public static LeaseProvider on(Client client, String prefix) {
     requireNonNull(client, "client");

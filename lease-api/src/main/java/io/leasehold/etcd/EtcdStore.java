@@ -13,10 +13,7 @@ import io.leasehold.holder.ClaimStore;
 import io.leasehold.time.Timer;
 
 /**
- * A key for each lease that is held, under one prefix.
- *
- * @param client stays its owner's
- * @param prefix of all keys
+ * Stores one key per held lease under a common prefix. Does not close the client.
  */
 record EtcdStore(Client client, String prefix, Timer timer, VersionCheck versionCheck)
     implements ClaimStore {
@@ -31,7 +28,9 @@ record EtcdStore(Client client, String prefix, Timer timer, VersionCheck version
         versionCheck::start);
   }
 
-  /** The first hint is that it watches from now on: what came before it is not missed. */
+  /**
+   * Also fires when the watch is established, so that an earlier deletion is not missed.
+   */
   @Override
   public Subscription watch(String name, Runnable freed) {
     WatchOption deletions = WatchOption.builder().withNoPut(true).withCreateNotify(true).build();

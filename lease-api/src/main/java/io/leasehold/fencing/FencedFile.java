@@ -22,22 +22,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
 /**
- * A file that keeps the fencing token of its last writer, eight bytes in front of the data, and
- * refuses writers with a smaller one. A write is whole or not at all, and on disk when it returns.
- *
- * <p>Processes exclude each other by a lock on the file {@code NAME.lock} beside it, for the moment
- * of a write: one that is paused in that moment holds up the others until it goes on or dies. That
- * needs a file system with working locks. {@code NAME.new} is where a write begins.
- *
- * <p>Safe for many threads, and for many objects with one path: those of one process wait for each
- * other before they lock that file, which the system lets go when any of them closes it. Links to
- * the folder are followed, links to the file are not.
+ * A file that stores its last writer's fencing token in an eight-byte header and rejects smaller tokens. Writes are atomic, and durable on return.
+ * <p>Each write locks the sibling file {@code NAME.lock} and stages its data in {@code NAME.new}, so the file system must support locks. A process that pauses during a write blocks other writers until it resumes or dies.
+ * <p>Thread-safe, even with several instances for one path. Writers within a process are serialized before they open the lock file, because closing any of its channels releases the operating system's lock. Links to the directory are followed; links to the file are not.
  */
 public final class FencedFile {
 
   /**
-   * Closing a channel drops all locks that its process has on the file. Each file has one of these;
-   * files that share one wait for each other.
+   * In-process locks, striped by path. Needed because closing a channel drops all of the process's locks on that file.
    */
   private static final List<Lock> WRITING =
       Stream.<Lock>generate(ReentrantLock::new).limit(64).toList();
@@ -45,7 +37,8 @@ public final class FencedFile {
   private final Path file;
 
   /**
-   * @param file need not exist; its folder has to
+   * Creates a fenced view of a file.
+   * @param file need not exist, but its directory must
    */
   public FencedFile(Path file) {
     this.file = requireNonNull(file, "file").toAbsolutePath().normalize();
@@ -57,11 +50,10 @@ public final class FencedFile {
   }
 
   /**
-   * Replaces the data unless a greater token has been here.
-   *
-   * @throws StaleTokenException when a greater token has been here; nothing is written
-   * @throws IllegalArgumentException when the token is not positive
-   * @throws IOException when it cannot be written; readers see the data of before, or the new one
+   * Replaces the data unless the file has a greater token.
+   * @throws StaleTokenException if the file has a greater token; nothing is written
+   * @throws IllegalArgumentException if the token is not positive
+   * @throws IOException if the write fails; readers see either the old or the new data
    */
   public void write(long token, byte[] data) throws IOException {
     Tokens.requireValid(token);
@@ -77,7 +69,7 @@ public final class FencedFile {
   }
 
   private Lock writing() throws IOException {
-    Path folder = requireNonNull(file.getParent(), "a file has a folder").toRealPath();
+    Path folder = requireNonNull(file.getParent(), "the file must have a parent directory").toRealPath();
     Path real = folder.resolve(requireNonNull(file.getFileName()));
     return WRITING.get(Math.floorMod(real.hashCode(), WRITING.size()));
   }
@@ -90,7 +82,7 @@ public final class FencedFile {
     try {
       byte[] all = Files.readAllBytes(file);
       if (all.length < Long.BYTES) {
-        throw new IOException("no fencing token in front of the data: " + file);
+        throw new IOException("file is too short, it has no fencing token header: " + file);
       }
       return Optional.of(all);
     } catch (NoSuchFileException unwritten) {
@@ -107,7 +99,7 @@ public final class FencedFile {
       out.force(true);
     }
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    // Else the file of before, with its smaller token, could be back after a power failure.
+    // Sync the directory, or a power failure could restore the old file with its smaller token.
     try (FileChannel folder = FileChannel.open(file.resolveSibling("."), READ)) {
       folder.force(true);
     }

@@ -4,37 +4,33 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets writes with the greatest fencing token so far pass, one at a time, and refuses those with a
- * smaller one. For a resource that one process serves to all: the gate stands there, not with the
- * holders.
- *
- * <p>It remembers the token in memory. What outlives the process has to keep it with the data, as
- * {@link FencedFile} does, or to begin with the last one. Safe for many threads.
+ * Serializes writes and rejects those whose fencing token is smaller than the greatest seen. Place the gate in the process that serves the resource, not in the lease holders. Thread-safe.
+ * <p>The token is kept in memory. A resource that outlives the process must store the token with its data, as {@link FencedFile} does, or pass the last token to the constructor.
  */
 public final class FencingGate {
 
   private final Lock passing = new ReentrantLock();
   private long seen;
 
-  /** A gate that has seen no token. */
+  /**
+   * Creates a gate that has seen no token.
+   */
   public FencingGate() {
     this(Tokens.NONE);
   }
 
   /**
-   * @param seen the greatest token seen before, zero for none
+   * Creates a gate that resumes from a known token.
+   * @param seen the greatest token seen so far, or zero for none
    */
   public FencingGate(long seen) {
     this.seen = seen;
   }
 
   /**
-   * Runs a write unless a greater token has been here. Other writes wait for its end, so that none
-   * with a smaller token is still under way when one with a greater token begins. A write that
-   * throws was let through all the same.
-   *
-   * @throws StaleTokenException when a greater token has been here; the write is not run
-   * @throws IllegalArgumentException when the token is not positive
+   * Runs a write unless a greater token has been seen. Writes run one at a time, so an old holder's write never overlaps with a new holder's. The token is recorded even if the write throws.
+   * @throws StaleTokenException if a greater token has been seen; the write is not run
+   * @throws IllegalArgumentException if the token is not positive
    */
   public void admit(long token, Runnable write) {
     Tokens.requireValid(token);

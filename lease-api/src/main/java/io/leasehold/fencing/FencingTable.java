@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  *
  * <pre>{@code
  * connection.setAutoCommit(false);
- * fencing.admit(connection, "printer", token); // first of all
+ * fencing.admit(connection, "printer", token); // before any other statement
  * … // writes
  * connection.commit();
  * }</pre>
@@ -41,28 +41,24 @@ public final class FencingTable {
   private final AtomicBoolean warnedOfCollation = new AtomicBoolean();
 
   /**
-   * @param table the table's name, which may be qualified by that of its schema
-   * @throws IllegalArgumentException when that is not a name of letters, digits and underscores
+   * Uses an existing table.
+   * @param table the table name, optionally schema-qualified
+   * @throws IllegalArgumentException unless the name consists of letters, digits and underscores
    */
   public FencingTable(String table) {
     if (!NAME.matcher(requireNonNull(table, "table")).matches()) {
-      throw new IllegalArgumentException("not the name of a table: " + table);
+      throw new IllegalArgumentException("invalid table name: " + table + "; use only letters, digits and underscores");
     }
     this.table = table;
   }
 
   /**
-   * Lets a transaction go on unless one with a greater token has been here. Call it before anything
-   * else in the transaction.
-   *
-   * @param lease the name of the lease that the token is of
-   * @throws StaleTokenException when a greater token has been here; roll the transaction back
-   * @throws IllegalArgumentException when the token is not positive
-   * @throws IllegalStateException when the connection commits by itself, and so would not keep the
-   *     writes that follow together with this one
-   * @throws SQLException when the database fails. Retry the transaction after SQLSTATE 40001 and,
-   *     on databases other than PostgreSQL and MariaDB, after a duplicate key, which two concurrent
-   *     first transactions of a lease can cause
+   * Admits a transaction unless a greater token is stored. Call it first in the transaction.
+   * @param lease the name of the lease that issued the token
+   * @throws StaleTokenException if a greater token is stored; roll the transaction back
+   * @throws IllegalArgumentException if the token is not positive
+   * @throws IllegalStateException if auto-commit is on, since later writes would not be atomic with the check
+   * @throws SQLException if the database fails. Retry the transaction after SQLSTATE 40001 and, on databases other than PostgreSQL and MariaDB, after a duplicate key, which two concurrent first transactions of a lease can cause
    */
   public void admit(Connection transaction, String lease, long token) throws SQLException {
     Tokens.requireValid(token);

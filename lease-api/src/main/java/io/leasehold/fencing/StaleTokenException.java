@@ -1,8 +1,7 @@
 package io.leasehold.fencing;
 
 /**
- * A write was refused, and had no effect: a later holder of the lease has been here. Whoever gets
- * it has lost the lease, and should stop; trying again is pointless until it is acquired anew.
+ * A write was rejected without effect because the resource has seen a later holder's token. The caller has lost the lease and should stop; retries fail until it acquires the lease again.
  */
 public final class StaleTokenException extends RuntimeException {
 
@@ -17,7 +16,9 @@ public final class StaleTokenException extends RuntimeException {
     this.seen = seen;
   }
 
-  /** Returns the token that was refused. */
+  /**
+   * Returns the rejected token.
+   */
   public long refused() {
     return refused;
   }

@@ -2,7 +2,9 @@ package io.leasehold.fencing;
 
 import io.leasehold.InvalidLeaseArgumentException;
 
-/** The one comparison that all resources make. */
+/**
+ * The token checks shared by all fenced resources.
+ */
 final class Tokens {
 
   /** Less than every token. */

@@ -13,26 +13,32 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One way to a hold, shared by all calls of acquire made until the next release: confirm what is
- * held, or ask, wait and ask again, each time with a claim of its own. Confined to the node's lock.
+ * An acquire, shared by all calls until the next release. Confirms an existing grant, or requests the lease and retries with a new claim each time. Guarded by the client's lock.
  */
 final class Acquisition implements Step {
 
   private enum Phase {
-    /** Has not begun, or another holder has it and the next try comes later. */
+    /**
+     * Not started, or waiting to retry.
+     */
     IDLE,
-    /** A request is on its way. */
+    /**
+     * A request is in flight.
+     */
     ASKED,
-    /** Over. */
     ENDED
   }
 
-  /** Waiters ask again so often within the time to live, whether or not the store gives a hint. */
+  /**
+   * Waiters poll this many times per TTL, in addition to reacting to watch events.
+   */
   private static final int TRIES_PER_TTL = 5;
 
   private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
-  /** How long an answer is waited for, if it could be trusted for so long. */
+  /**
+   * The request timeout, unless a grant would be valid for less than this.
+   */
   private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
   private static final Duration ENDLESS = Duration.ofDays(36_500);
@@ -52,10 +58,14 @@ final class Acquisition implements Step {
   /** Whether the lease may have become free since the last request. */
   private boolean freed;
 
-  /** The request that counts; answers to others come too late. */
+  /**
+   * The number of the current request. Responses to earlier requests are ignored.
+   */
   private long request;
 
-  /** What was asked with last. */
+  /**
+   * The claim of the latest attempt.
+   */
   private @Nullable Claim claimed;
 
   Acquisition(Node node, Hold hold, LeaseSettings settings) {
@@ -65,7 +75,6 @@ final class Acquisition implements Step {
     this.triesLeft = settings.acquireRetries();
   }
 
-  // --- Callers --------------------------------------------------------------------------------
 
   /** One call of acquire. */
   private record Caller(CompletableFuture<Boolean> answer, boolean waits, long untilNanos) {}
@@ -80,7 +89,9 @@ final class Acquisition implements Step {
     askIfIdle();
   }
 
-  /** The caller has completed its stage itself: without callers there is nothing to wait for. */
+  /**
+   * Removes a caller that completed its own stage. Stops waiting if it was the last.
+   */
   void forget(CompletableFuture<Boolean> answer) {
     boolean left = callers.removeIf(caller -> caller.answer == answer);
     if (left && callers.isEmpty()) {
@@ -88,7 +99,9 @@ final class Acquisition implements Step {
     }
   }
 
-  /** What it gets is to be given back by a release. */
+  /**
+   * Passes any resulting grant to the given release.
+   */
   void undo(Release release) {
     if (undoneBy == null) {
       undoneBy = release;
@@ -124,7 +137,6 @@ final class Acquisition implements Step {
     }
   }
 
-  // --- Asking ---------------------------------------------------------------------------------
 
   private long asked(Runnable unanswered) {
     timer.cancel();
@@ -146,7 +158,7 @@ final class Acquisition implements Step {
   }
 
   private void confirm(Tenure held) {
-    long number = asked(() -> fail(indeterminate("the store did not answer in time", null)));
+    long number = asked(() -> fail(indeterminate("timed out waiting for the store", null)));
     held.renew(
         confirmed -> {
           if (isAwaited(number)) {
@@ -155,7 +167,7 @@ final class Acquisition implements Step {
         },
         failure -> {
           if (isAwaited(number)) {
-            fail(indeterminate("the store did not confirm it", failure));
+            fail(indeterminate("the store did not confirm the grant", failure));
           }
         });
   }
@@ -164,10 +176,10 @@ final class Acquisition implements Step {
     if (confirmed && (undoneBy != null || hold.tenure() == held)) {
       succeed(held);
     } else if (undoneBy != null) {
-      fail(unavailable("it was released while it was being acquired"));
+      fail(unavailable("released while the acquire was in progress"));
     } else if (!held.isTrusted()) {
-      // It is being given back, and until then it would be refused to itself.
-      fail(indeterminate("it was confirmed too late to be trusted, and is given back", null));
+      // The grant is being released; until then it would block a new attempt.
+      fail(indeterminate("the confirmation arrived after the local deadline; releasing it", null));
     } else {
       ask();
     }
@@ -184,7 +196,7 @@ final class Acquisition implements Step {
         asked(
             () -> {
               giveBack(claim);
-              fail(indeterminate("the store did not answer in time", null));
+              fail(indeterminate("timed out waiting for the store", null));
             });
     node.ask(
         claim::ask,
@@ -222,7 +234,7 @@ final class Acquisition implements Step {
       }
     } else {
       giveBack(claim);
-      fail(indeterminate("the store failed, and it may have been granted", failure));
+      fail(indeterminate("the request failed, but the lease may have been granted", failure));
     }
   }
 
@@ -237,7 +249,7 @@ final class Acquisition implements Step {
   private void granted(Claim claim, Tenure granted) {
     if (!granted.isTrusted()) {
       giveBack(claim);
-      fail(indeterminate("it was granted too late to be trusted, and given back", null));
+      fail(indeterminate("the grant arrived after its local deadline; releasing it", null));
     } else if (isUnwanted()) {
       giveBack(claim);
       succeed(granted);
@@ -247,7 +259,6 @@ final class Acquisition implements Step {
     }
   }
 
-  // --- Waiting --------------------------------------------------------------------------------
 
   private void refused() {
     phase = Phase.IDLE;
@@ -280,7 +291,9 @@ final class Acquisition implements Step {
     return caller.waits ? !canWait(caller) : triesLeft <= 0;
   }
 
-  /** How long a caller lets pass until the next try. */
+  /**
+   * Returns a caller's delay before the next attempt.
+   */
   private long pauseNanos(Caller caller) {
     if (!caller.waits) {
       return settings.acquireRetryDelay().toNanos();
@@ -318,9 +331,10 @@ final class Acquisition implements Step {
     }
   }
 
-  // --- Ending ---------------------------------------------------------------------------------
 
-  /** Tells the callers that the lease is theirs. */
+  /**
+   * Completes all callers with true.
+   */
   private void succeed(Tenure granted) {
     granted.recipients().expect(callers.size());
     for (Caller caller : callers) {
@@ -358,7 +372,7 @@ final class Acquisition implements Step {
 
   @Override
   public void close() {
-    LeaseException why = unavailable("the provider was closed meanwhile");
+    LeaseException why = unavailable("the provider was closed before the operation completed");
     if (!begun) {
       callers.forEach(caller -> node.later(() -> caller.answer.completeExceptionally(why)));
       callers.clear();

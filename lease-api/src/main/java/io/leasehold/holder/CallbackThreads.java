@@ -8,8 +8,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Daemon threads for users' code in real time, as many as are blocked in it and one. Safe for many
- * threads.
+ * An unbounded pool of daemon threads for user callbacks, which may block. Thread-safe.
  */
 public final class CallbackThreads implements Executor, AutoCloseable {
 
@@ -44,12 +43,14 @@ public final class CallbackThreads implements Executor, AutoCloseable {
     try {
       pool.execute(callback);
     } catch (RejectedExecutionException closed) {
-      // A call that came after the end is still answered.
+      // Stages of calls made after close must still complete.
       newThread(callback).start();
     }
   }
 
-  /** Lets the callbacks under way end, within a limit, unless it is one of them that closes. */
+  /**
+   * Waits up to one second for running callbacks, unless called from a callback.
+   */
   @Override
   public void close() {
     pool.shutdown();

@@ -5,8 +5,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 
 /**
- * Users' code that is to run: collected under the lock, started after it is left. Safe for many
- * threads.
+ * Queues user callbacks under a lock, to be dispatched after unlocking. Thread-safe.
  */
 public final class Callbacks {
 
@@ -14,20 +13,21 @@ public final class Callbacks {
   private final Queue<Runnable> due = new ConcurrentLinkedQueue<>();
 
   /**
-   * @param executor runs users' code
+   * Creates a queue that dispatches to the given executor.
    */
   public Callbacks(Executor executor) {
     this.executor = executor;
   }
 
-  /** Keeps a callback for the next {@link #start()}. */
+  /**
+   * Queues a callback for the next {@link #start()}.
+   */
   public void add(Runnable callback) {
     due.add(callback);
   }
 
   /**
-   * Starts what was collected. With an executor that runs on the spot, a callback may come here
-   * again, and then runs what its own calls caused before it goes on: so it can wait for it.
+   * Dispatches the queued callbacks. Reentrant: with a direct executor, completions caused by a callback's own calls run before those calls return, so the callback can wait for them.
    */
   public void start() {
     for (Runnable next = due.poll(); next != null; next = due.poll()) {

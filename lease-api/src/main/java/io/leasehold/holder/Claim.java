@@ -6,37 +6,25 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One attempt to become the holder of a lease, and the hold that comes of it: what the store knows
- * by an identity that no other claim has. The methods hand a request over and return at once; the
- * stages complete on any thread. They are called outside every lock. Safe for many threads.
+ * One acquire attempt and the resulting grant, with a unique identity in the store. Methods are called with no lock held and must not block; their stages may complete on any thread. Thread-safe.
  */
 public interface Claim {
 
   /**
-   * Asks for the lease, once for each claim. The time to live begins when the store has applied it,
-   * so not before this call.
-   *
-   * @return completes with the fencing token, or empty when another holder definitely has it and
-   *     this claim has nothing; fails with {@link io.leasehold.LeaseUnavailableException} or {@link
-   *     RequestRejectedException} when this claim certainly has nothing, and with anything else
-   *     when that is not known
+   * Requests the lease, once per claim. The TTL starts when the store applies the request, so never before this call.
+   * @return completes with the fencing token, or empty if another holder definitely has the lease and this claim does not. Fails with {@link io.leasehold.LeaseUnavailableException} or {@link RequestRejectedException} if nothing was granted; any other failure means that the outcome is unknown
    */
   CompletionStage<OptionalLong> ask();
 
   /**
-   * Asks for another time to live. Called again while an earlier call is unanswered.
-   *
-   * @return completes empty when this claim still has the lease, by a reading made after this call,
-   *     and otherwise with why it has not; fails when that is not known
+   * Renews the lease for another TTL. May be called while an earlier renewal is in flight.
+   * @return completes empty if a read made after this call shows that the claim still holds the lease, and otherwise with the reason for the loss; fails if the outcome is unknown
    */
   CompletionStage<Optional<LeaseLost.Reason>> renew();
 
   /**
-   * Gives back what this claim has or may still get, by a request that is on its way; leaves every
-   * other claim alone. May be repeated.
-   *
-   * @return completes when this claim has nothing and will get nothing; fails when that is not
-   *     known
+   * Releases this claim's grant, including one that an in-flight request may still obtain. Does not affect other claims. Idempotent.
+   * @return completes when this claim has no grant and cannot obtain one; fails if the outcome is unknown
    */
   CompletionStage<Void> giveBack();
 }

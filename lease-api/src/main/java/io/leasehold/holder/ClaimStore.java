@@ -3,15 +3,18 @@ package io.leasehold.holder;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 
-/** A store that keeps one record for each lease. Safe for many threads. */
+/**
+ * A store with one record per lease. Thread-safe.
+ */
 public interface ClaimStore {
 
-  /** Returns a new claim; nothing is sent. */
+  /**
+   * Returns a new claim. No request is sent.
+   */
   Claim claim(LeaseSettings settings);
 
   /**
-   * Has an action run whenever a lease may have become free. A hint: who waits for a lease asks
-   * again now and then without it. Called outside every lock; the action may run on any thread.
+   * Runs an action, on any thread, whenever a lease may have become free. This is only a hint, since waiters also poll. Called with no lock held.
    */
   default Subscription watch(String name, Runnable freed) {
     return () -> {};

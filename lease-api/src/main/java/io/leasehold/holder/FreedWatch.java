@@ -4,8 +4,7 @@ import io.leasehold.Subscription;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A waiter's watch on a lease, opened and closed once. A store that cannot watch now only makes the
- * wait longer. Safe for many threads.
+ * A waiter's watch on a lease, opened and closed once. If the watch cannot be opened, the waiter relies on polling. Thread-safe.
  */
 final class FreedWatch {
 
@@ -28,7 +27,7 @@ final class FreedWatch {
     try {
       subscription = store.watch(name, freed);
     } catch (RuntimeException failure) {
-      Node.logged("a waiter cannot watch its lease, and asks now and then", failure);
+      Node.logged("Cannot watch a lease; falling back to polling", failure);
     }
   }
 

@@ -7,8 +7,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Gives a claim back, again and again, until the store has confirmed it or the time to live has
- * passed, which ends in the store what nobody renews. Confined to the node's lock.
+ * Retries the release of a claim until the store confirms it or the TTL elapses, by which time the lease has expired. Guarded by the client's lock.
  */
 final class GiveBack {
 
@@ -20,7 +19,7 @@ final class GiveBack {
   private final Duration pause;
   private final Consumer<Optional<String>> ended;
   private final Timer.Cancellable limit;
-  private String lastFailure = "the store did not answer for the time to live";
+  private String lastFailure = "the store did not confirm the release within the TTL";
   private boolean over;
 
   private GiveBack(
@@ -34,10 +33,8 @@ final class GiveBack {
   }
 
   /**
-   * Begins to give a claim back.
-   *
-   * @param ended is told once: empty when the store has confirmed it, otherwise why that is not
-   *     known
+   * Starts releasing a claim.
+   * @param ended called once: with empty on success, otherwise with the reason that the outcome is unknown
    */
   static void begin(
       Node node, LeaseSettings settings, Claim claim, Consumer<Optional<String>> ended) {
@@ -54,15 +51,17 @@ final class GiveBack {
         claim::giveBack,
         done -> end(Optional.empty()),
         failure -> {
-          lastFailure = "the release failed for the time to live: " + OutageLog.describe(failure);
-          Node.logged("a lease could not be given back yet", failure);
+          lastFailure = "the release did not succeed within the TTL: " + OutageLog.describe(failure);
+          Node.logged("Cannot release a lease, retrying", failure);
           Timer.Cancellable unusedForItLooksItself = node.schedule(pause, this::send);
         });
   }
 
-  /** Does not wait for the store any longer. */
+  /**
+   * Stops waiting for the store.
+   */
   void abandon() {
-    end(Optional.of("the provider was closed meanwhile"));
+    end(Optional.of("the provider was closed before the operation completed"));
   }
 
   private void end(Optional<String> fault) {

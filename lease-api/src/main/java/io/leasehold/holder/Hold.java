@@ -15,7 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A hold on a store that answers later: the grant, and the acquires and releases in order. */
+/**
+ * The client's state for one lease name and owner: the current grant, and pending acquires and releases in call order. The {@link SharedHold} methods are thread-safe; the others require the client's lock.
+ */
 final class Hold implements SharedHold {
 
   private final Node node;
@@ -23,7 +25,9 @@ final class Hold implements SharedHold {
   private final String owner;
   private final List<Registration> handlers = new ArrayList<>();
 
-  /** The first one is under way. */
+  /**
+   * The first operation is in progress.
+   */
   private final Deque<Step> steps = new ArrayDeque<>();
 
   private volatile @Nullable Tenure tenure;
@@ -35,7 +39,6 @@ final class Hold implements SharedHold {
     this.owner = owner;
   }
 
-  // --- Any thread -----------------------------------------------------------------------------
 
   @Override
   public boolean isAlive() {
@@ -90,7 +93,6 @@ final class Hold implements SharedHold {
     expiresOnClose = true;
   }
 
-  // --- Acquiring ------------------------------------------------------------------------------
 
   private void acquire(
       LeaseSettings settings, Duration maxWait, CompletableFuture<Boolean> answer) {
@@ -109,7 +111,9 @@ final class Hold implements SharedHold {
     }
   }
 
-  /** The caller has completed its stage itself, by cancelling it or with a timeout. */
+  /**
+   * Removes a caller that completed its own stage, by cancellation or timeout.
+   */
   private void forget(CompletableFuture<Boolean> answer) {
     acquisitions().forEach(acquisition -> acquisition.forget(answer));
   }
@@ -130,14 +134,18 @@ final class Hold implements SharedHold {
     return tenure;
   }
 
-  /** Takes a grant in. */
+  /**
+   * Installs a grant and starts renewing it.
+   */
   void granted(Tenure granted) {
     tenure = granted;
     granted.begin();
     updateUse();
   }
 
-  /** Ends a grant that nobody has heard of; an acquire under way may yet want it. */
+  /**
+   * Releases a grant whose callers all cancelled, unless a pending acquire may still use it.
+   */
   void giveBackIfAllHaveLeft() {
     Tenure held = tenure;
     if (held != null && held.recipients().haveLeft() && acquisitions().isEmpty()) {
@@ -146,14 +154,15 @@ final class Hold implements SharedHold {
     }
   }
 
-  /** Gives back what nobody here believes in; later acquires wait for it. */
+  /**
+   * Releases a claim that is no longer valid locally. Later acquires wait for the release.
+   */
   void giveBack(LeaseSettings settings, Claim claim) {
     Release unasked = new Release(node, this, name);
     unasked.giveBack(settings, claim);
     add(unasked);
   }
 
-  // --- Releasing ------------------------------------------------------------------------------
 
   private void release(CompletableFuture<Void> released) {
     noticeDeadline();
@@ -177,7 +186,6 @@ final class Hold implements SharedHold {
     undone.forEach(acquisition -> acquisition.undo(started));
   }
 
-  // --- Steps ----------------------------------------------------------------------------------
 
   private void add(Step step) {
     steps.add(step);
@@ -187,10 +195,12 @@ final class Hold implements SharedHold {
     }
   }
 
-  /** A step is over. */
+  /**
+   * Removes the finished operation and starts the next.
+   */
   void ended(Step step) {
     if (steps.peek() != step) {
-      throw new IllegalStateException("a step ended that was not under way");
+      throw new IllegalStateException("an operation ended that was not in progress");
     }
     steps.remove();
     updateUse();
@@ -201,7 +211,6 @@ final class Hold implements SharedHold {
     giveBackIfAllHaveLeft();
   }
 
-  // --- Losing ---------------------------------------------------------------------------------
 
   private void noticeDeadline() {
     Tenure held = tenure;
@@ -210,7 +219,9 @@ final class Hold implements SharedHold {
     }
   }
 
-  /** Ends a grant as lost; without effect on any other. */
+  /**
+   * Ends a grant as lost, if it is still the current one.
+   */
   void lose(Tenure lost, LeaseLost.Reason reason, String message) {
     if (tenure != lost) {
       return;
@@ -231,12 +242,11 @@ final class Hold implements SharedHold {
     updateUse();
   }
 
-  // --- The node -------------------------------------------------------------------------------
 
   /** Ends all operations and releases the grant, unless it may still be in use. */
   void close(boolean workStopped) {
     noticeDeadline();
-    // The last one first, so that none begins because the one before it has ended.
+    // Close in reverse order, so that ending one operation does not start the next.
     List<Step> backwards = new ArrayList<>();
     steps.descendingIterator().forEachRemaining(backwards::add);
     backwards.forEach(Step::close);

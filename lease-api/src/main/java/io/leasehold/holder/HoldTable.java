@@ -16,11 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The holds of a node, one for each name and owner however many handles there are. One that is
- * neither in use nor referred to by a handle is forgotten, so that names cost nothing in the long
- * run. Confined to the lock of its node.
- *
- * @param <H> what a hold is
+ * A registry with one state per lease name and owner, shared by all its handles. A state that is not in use and has no handle is garbage-collected, so old names do not leak memory. Guarded by the client's lock.
+ * @param <H> the backend's state type
  */
 public final class HoldTable<H extends SharedHold> {
 
@@ -29,11 +26,10 @@ public final class HoldTable<H extends SharedHold> {
   private final Set<H> inUse = new LinkedHashSet<>();
 
   /**
-   * Returns a new handle, for the hold of the settings' name and owner.
-   *
-   * @param refusal why there is none any more, if so
-   * @param creator makes the hold if it is not there
-   * @throws IllegalStateException if the node refuses
+   * Returns a new handle for the settings' name and owner.
+   * @param refusal present if the client no longer accepts requests
+   * @param creator creates the state if none exists
+   * @throws IllegalStateException if {@code refusal} is present
    */
   public Lease newHandle(
       LeaseSettings settings, Optional<LeaseUnavailableException> refusal, Supplier<H> creator) {
@@ -56,12 +52,16 @@ public final class HoldTable<H extends SharedHold> {
             });
   }
 
-  /** Returns the hold of a name and owner, if it is there. */
+  /**
+   * Returns the state for a name and owner, if any.
+   */
   public Optional<H> find(String name, String owner) {
     return Optional.ofNullable(entries.get(new Key(name, owner))).map(Reference::get);
   }
 
-  /** Keeps a hold while it is held, being acquired, or has handlers. */
+  /**
+   * Keeps a strong reference to a state while it has a grant, an operation or a handler.
+   */
   public void setInUse(H hold, boolean used) {
     if (used) {
       inUse.add(hold);
@@ -70,7 +70,9 @@ public final class HoldTable<H extends SharedHold> {
     }
   }
 
-  /** Returns the holds in use, in the order in which they came into use. */
+  /**
+   * Returns the states in use, in the order in which they came into use.
+   */
   public List<H> inUse() {
     return List.copyOf(inUse);
   }

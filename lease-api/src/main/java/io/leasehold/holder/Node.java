@@ -17,8 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One process' side: its lock, and what leaves it. Methods that say so are safe for many threads;
- * the others are confined to the lock.
+ * One provider's client of a {@link ClaimStore}. Owns the lock that guards all lease state, and runs requests and callbacks outside it. Methods require the lock unless marked thread-safe.
  */
 final class Node {
 
@@ -53,18 +52,17 @@ final class Node {
   }
 
   HoldTable<Hold> holds() {
-    assert Thread.holdsLock(lock) : "the table belongs to the node's lock";
+    assert Thread.holdsLock(lock) : "the client's lock must be held";
     return holds;
   }
 
-  /** Safe for many threads. */
+  /** Thread-safe. */
   long nanos() {
     return ticker.nanos();
   }
 
   /**
-   * Runs an action under the lock and then, outside it, what the action has sent and called back.
-   * Safe for many threads.
+   * Runs an action under the lock, then dispatches its requests and callbacks after unlocking. Thread-safe.
    */
   <T> T call(Supplier<T> action) {
     T result;
@@ -80,7 +78,7 @@ final class Node {
     return result;
   }
 
-  /** As {@link #call}, without a result. Safe for many threads. */
+  /** As {@link #call}, without a result. Thread-safe. */
   void run(Runnable action) {
     boolean unusedResult =
         call(
@@ -90,12 +88,16 @@ final class Node {
             });
   }
 
-  /** Has something done outside the lock. */
+  /**
+   * Queues a task to run after unlocking.
+   */
   void send(Runnable request) {
     requests.add(request);
   }
 
-  /** Hands a request to the store, and hears the answer under the lock. */
+  /**
+   * Sends a request to the store and handles the response under the lock.
+   */
   <R> void ask(
       Supplier<CompletionStage<R>> request, Consumer<R> answered, Consumer<Throwable> failed) {
     send(
@@ -133,24 +135,31 @@ final class Node {
     return timer.schedule(delay, () -> run(task));
   }
 
-  /** As {@link #schedule(Duration, Runnable)}, at a moment of {@link #nanos()}. */
+  /**
+   * Schedules a task for the given {@link #nanos()} reading.
+   */
   Timer.Cancellable scheduleAt(long nanos, Runnable task) {
     return schedule(Duration.ofNanos(Math.max(0, nanos - nanos())), task);
   }
 
-  /** Runs users' code outside the lock. */
+  /**
+   * Queues a user callback to run after unlocking.
+   */
   void later(Runnable callback) {
     callbacks.add(callback);
   }
 
-  /** Notes something that went wrong and that nobody waits for. */
+  /**
+   * Logs a background failure at DEBUG.
+   */
   static void logged(String what, Throwable failure) {
     LOGGER.log(System.Logger.Level.DEBUG, what, failure);
   }
 
-  // --- The end --------------------------------------------------------------------------------
 
-  /** Returns why nothing new is begun; empty while the node runs. */
+  /**
+   * Returns the exception for new requests once closed; empty until then.
+   */
   Optional<LeaseUnavailableException> refusal() {
     return closed
         ? Optional.of(new LeaseUnavailableException("the provider is closed"))
@@ -168,16 +177,15 @@ final class Node {
 
   private void settle() {
     if (closed && givenBack.isEmpty()) {
-      // Nobody but the thread that closes depends on it.
+      // Safe under the lock: only the closing thread depends on this future.
       everythingGivenBack.complete(null);
     }
   }
 
   /**
-   * Begins the end: nothing new, and what is held is given back.
-   *
+   * Rejects new requests and starts releasing all held leases.
    * @param workStopped if false, held leases are left to expire instead
-   * @return completes when that is done
+   * @return completes when all releases have ended
    */
   CompletableFuture<Void> close(boolean workStopped) {
     if (!closed) {
@@ -188,7 +196,9 @@ final class Node {
     return everythingGivenBack;
   }
 
-  /** Ends the end: what could not be given back by now is not waited for. */
+  /**
+   * Abandons the releases that are still pending.
+   */
   void abandon() {
     List.copyOf(givenBack).forEach(GiveBack::abandon);
   }

@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /**
  * Logs failures that are retried in the background, with one warning per outage regardless of the
- * number of leases. Confined to the node's lock.
+ * number of leases. Guarded by the client's lock.
  */
 final class OutageLog {
 

@@ -3,34 +3,34 @@ package io.leasehold.holder;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The calls that are told of a grant: those that were granted it, and those that had it confirmed
- * later. Each may be cancelled before it is told. A grant that all of them have left without
- * hearing of is nobody's, and has to be given back; as long as one has heard of it, or may still,
- * it is held. Safe for many threads.
+ * Tracks the delivery of a grant to the calls that acquired or confirmed it. Each call can be cancelled before delivery. If all are, the grant has no user and must be released. Thread-safe.
  */
 public final class Recipients {
 
   private final AtomicInteger untold = new AtomicInteger();
   private volatile boolean heard;
 
-  /** So many more calls are about to be told. */
+  /**
+   * Adds pending deliveries.
+   */
   public void expect(int calls) {
     untold.addAndGet(calls);
   }
 
   /**
-   * One of them was told.
-   *
-   * @param hasHeard whether it was still there
+   * Records the outcome of one delivery.
+   * @param hasHeard false if the call had been cancelled
    */
   public void told(boolean hasHeard) {
     if (hasHeard) {
-      heard = true; // first: who finds nobody left to be told has to see this
+      heard = true; // must be visible before the count reaches zero
     }
     untold.decrementAndGet();
   }
 
-  /** Whether all that were to be told had left. */
+  /**
+   * Returns whether no delivery is pending and none succeeded.
+   */
   public boolean haveLeft() {
     return untold.get() == 0 && !heard;
   }

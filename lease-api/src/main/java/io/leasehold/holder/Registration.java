@@ -5,7 +5,9 @@ import io.leasehold.Subscription;
 import io.leasehold.concurrent.Strand;
 import java.util.function.Consumer;
 
-/** One handler of losses. Safe for many threads. */
+/**
+ * A registered loss handler, called for one loss at a time and in order. Thread-safe.
+ */
 public final class Registration implements Subscription {
 
   private final Consumer<LeaseLost> handler;
@@ -15,8 +17,9 @@ public final class Registration implements Subscription {
   private volatile boolean open = true;
 
   /**
-   * @param later runs users' code outside every lock
-   * @param closed is told when the registration ends
+   * Creates a registration.
+   * @param later runs user callbacks with no lock held
+   * @param closed called when the registration is closed
    */
   public Registration(
       Consumer<LeaseLost> handler, Consumer<Runnable> later, Consumer<Registration> closed) {
@@ -25,7 +28,9 @@ public final class Registration implements Subscription {
     this.closed = closed;
   }
 
-  /** Has the handler called later. */
+  /**
+   * Queues a call of the handler.
+   */
   public void tell(LeaseLost lost) {
     strand.add(
         () -> {

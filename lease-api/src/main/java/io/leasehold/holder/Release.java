@@ -9,9 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives up what is held, and what the acquires before it get; shared by all calls of release until
- * the next acquire. Without a call, it gives back what nobody here believes in any more, before the
- * next acquire asks. Confined to the node's lock.
+ * Releases the current grant and any grant that earlier acquires obtain. Shared by all release calls until the next acquire. Also runs without a caller, to clean up an invalid claim before the next acquire. Guarded by the client's lock.
  */
 final class Release implements Step {
 
@@ -33,7 +31,9 @@ final class Release implements Step {
     waiting.add(released);
   }
 
-  /** Gives a claim back; it begins at once, and the release lasts until it has ended. */
+  /**
+   * Starts releasing a claim immediately. This operation waits for the result.
+   */
   void giveBack(LeaseSettings settings, Claim claim) {
     givenBack++;
     GiveBack.begin(
@@ -62,7 +62,7 @@ final class Release implements Step {
 
   @Override
   public void close() {
-    // What it gives back is waited for, or abandoned, by the node.
+    // The client awaits or abandons the background releases.
   }
 
   private void endWhenDone() {

@@ -9,8 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * What one owner has of one lease on one node; all handles for them share it. The methods are those
- * of {@link io.leasehold.Lease}, with arguments that have been checked. Safe for many threads.
+ * The state shared by a provider's handles for one lease name and owner. The methods match those of {@link io.leasehold.Lease} and receive validated arguments. Thread-safe.
  */
 public interface SharedHold {
 

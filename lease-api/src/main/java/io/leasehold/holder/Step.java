@@ -1,14 +1,22 @@
 package io.leasehold.holder;
 
-/** An acquire or a release of a hold; they take effect one after the other. */
+/**
+ * An acquire or a release. The operations of one {@link LeaseState} run sequentially.
+ */
 interface Step {
 
-  /** The steps before it have ended. It says itself when it has. */
+  /**
+   * Starts the operation, which calls {@link LeaseState#ended} when it finishes.
+   */
   void begin();
 
-  /** Whether somebody has called for it. */
+  /**
+   * Returns true for a user's operation and false for internal cleanup.
+   */
   boolean isAwaited();
 
-  /** The provider is being closed. */
+  /**
+   * Called when the provider closes.
+   */
   void close();
 }

@@ -19,8 +19,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Leases in a store that answers later. It has no inspector and no reclaim, and its waiters are not
- * served in any order. Safe for many threads.
+ * A provider on a {@link ClaimStore}. It has no inspector, reclaim or FIFO queue. Thread-safe.
  */
 public final class StoreLeases implements LeaseProvider {
 
@@ -32,8 +31,8 @@ public final class StoreLeases implements LeaseProvider {
   private final BeforeClose beforeClose = new BeforeClose();
 
   /**
-   * @param closeLimit how long to wait in the end for what is given back
-   * @param closeThreads is run in the end
+   * @param closeLimit how long {@link #close()} waits for releases
+   * @param closeThreads runs as the last step of closing
    */
   StoreLeases(
       ClaimStore store,
@@ -48,10 +47,8 @@ public final class StoreLeases implements LeaseProvider {
   }
 
   /**
-   * Returns a provider in real time. Its two kinds of daemon threads, {@code lease-timer} and
-   * {@code lease-callbacks}, end with it.
-   *
-   * @param closed is run when the provider is closed
+   * Returns a provider on the system clock. Its daemon threads, {@code lease-timer} and {@code lease-callbacks}, stop when it closes.
+   * @param closed runs when the provider closes
    */
   public static StoreLeases inRealTime(ClaimStore store, Runnable closed) {
     ExecutorTimer timer = new ExecutorTimer("lease-timer");
@@ -70,9 +67,8 @@ public final class StoreLeases implements LeaseProvider {
   }
 
   /**
-   * As the interface says; also, settings that ask for reclaim are refused.
-   *
-   * @throws InvalidLeaseArgumentException when the settings ask for reclaim
+   * {@inheritDoc}
+   * @throws InvalidLeaseArgumentException if the settings enable reclaim
    */
   @Override
   public Lease lease(LeaseSettings settings) {
@@ -81,7 +77,7 @@ public final class StoreLeases implements LeaseProvider {
     }
     if (settings.reclaim()) {
       throw new InvalidLeaseArgumentException(
-          "reclaim", "must be false: this store does not know which process is the newer one");
+          "reclaim", "must be false: this store cannot determine which process is newer");
     }
     beforeClose.allow(settings.ttl());
     return node.call(() -> newHandle(settings));
@@ -94,13 +90,12 @@ public final class StoreLeases implements LeaseProvider {
   }
 
   /**
-   * There is none.
-   *
+   * Not supported.
    * @throws UnsupportedOperationException always
    */
   @Override
   public LeaseInspector inspector() {
-    throw new UnsupportedOperationException("these leases cannot be looked into");
+    throw new UnsupportedOperationException("This backend has no inspector; use etcdctl or kubectl, see docs/backends.md");
   }
 
   @Override

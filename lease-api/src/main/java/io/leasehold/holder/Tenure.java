@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A grant as its node believes in it, and its renewals. It is trusted until the local deadline;
- * once somebody has seen it past that it is never trusted again. Methods that say so are safe for
- * many threads; the others are confined to the node's lock.
+ * The client's view of a grant; sends and retries its renewals. A grant is valid until its local deadline, and permanently invalid once any thread has seen the deadline pass. Methods require the client's lock unless marked thread-safe.
  */
 final class Tenure {
 
-  /** A renewal that is not answered is repeated so often within the time to live. */
+  /**
+   * An unacknowledged renewal is retried this many times per TTL.
+   */
   private static final int TRIES_PER_TTL = 10;
 
   private final Node node;
@@ -34,13 +34,15 @@ final class Tenure {
 
   private final Recipients recipients = new Recipients();
 
-  /** When the next renewal is due, if no answer changes that. */
+  /**
+   * The time of the next renewal, unless a response reschedules it.
+   */
   private long dueNanos;
 
   private Timer.Cancellable timer = () -> {};
 
   /**
-   * @param sentNanos when the request that was granted was handed over
+   * @param sentNanos when the granted request was sent
    */
   Tenure(Node node, Hold hold, LeaseSettings settings, Claim claim, long token, long sentNanos) {
     this.node = node;
@@ -62,14 +64,13 @@ final class Tenure {
     return claim;
   }
 
-  /** Safe for many threads. */
+  /** Thread-safe. */
   long token() {
     return token;
   }
 
   /**
-   * Whether it can be trusted now. The answer never turns from false to true, also when an
-   * acknowledgement moves the deadline at the same moment. Safe for many threads.
+   * Returns whether the grant is valid. The result never changes from false to true, even if an acknowledgement extends the deadline concurrently. Thread-safe.
    */
   boolean isTrusted() {
     if (distrusted) {
@@ -82,22 +83,25 @@ final class Tenure {
     return true;
   }
 
-  /** Safe for many threads. */
+  /** Thread-safe. */
   long remainingNanos() {
     return deadlineNanos - node.nanos();
   }
 
-  /** Who is told of it. */
   Recipients recipients() {
     return recipients;
   }
 
-  /** Begins to renew it and to notice its deadline. */
+  /**
+   * Starts renewals and deadline checks.
+   */
   void begin() {
     setTimer();
   }
 
-  /** Ends the renewals. */
+  /**
+   * Stops renewals.
+   */
   void end() {
     ended = true;
     timer.cancel();
@@ -130,7 +134,9 @@ final class Tenure {
     }
   }
 
-  /** Ends the hold if it is past its deadline. */
+  /**
+   * Reports the grant as lost if its deadline has passed.
+   */
   void noticeDeadline() {
     if (!ended && !isTrusted()) {
       hold.lose(
@@ -141,10 +147,9 @@ final class Tenure {
   }
 
   /**
-   * Renews it now.
-   *
-   * @param answered hears whether the store has it and it is trusted, also after its release
-   * @param failed hears why that is not known
+   * Sends a renewal immediately.
+   * @param answered receives whether the store confirmed the grant and it is still valid; also called after a release
+   * @param failed receives the failure if the outcome is unknown
    */
   void renew(Consumer<Boolean> answered, Consumer<Throwable> failed) {
     long sentNanos = node.nanos();
@@ -164,7 +169,7 @@ final class Tenure {
       return;
     }
     if (lost.isPresent()) {
-      hold.lose(this, lost.get(), "the store says that it is not held any more");
+      hold.lose(this, lost.get(), "the store reports that the lease is no longer held");
       return;
     }
     lastFailure = "";

@@ -2,20 +2,20 @@ package io.leasehold.holder;
 
 import io.leasehold.LeaseSettings;
 
-/** How long a holder trusts a grant: less than the time to live, so that it gives up first. */
+/**
+ * Computes a grant's local validity, which is less than the TTL so that the holder gives up first.
+ */
 public final class Trust {
 
   /**
-   * One part in this many of the ttl is the margin by which the holder gives up before the store
-   * does; a fifth covers clocks whose rates are 11 % apart.
+   * The safety margin is the TTL divided by this. A fifth covers clock rates that differ by 11 %.
    */
   private static final int MARGIN_DIVISOR = 5;
 
   private Trust() {}
 
   /**
-   * Returns the nanoseconds for which a grant is trusted, counted from the first sending of the
-   * request that was acknowledged last.
+   * Returns a grant's validity in nanoseconds, counted from when the last acknowledged request was first sent.
    */
   public static long nanosOf(LeaseSettings settings) {
     long ttlNanos = settings.ttl().toNanos();

@@ -18,10 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A claim whose identity is the holder's identity in the object: the owner, and a part that no
- * other claim has. Every write is bound to the version that was read, and what conflicts is read
- * again. Requests block, so they run on an executor. Renewals and the release wait only for the
- * acquire: a renewal that hangs on a silent connection must not delay its own retry. Thread-safe.
+ * A claim identified by the object's {@code holderIdentity}: the owner plus a unique suffix. Every write is conditional on the resource version, and a conflict causes a new read. Requests block, so they run on an executor. Renewals and the release wait only for the acquire: a renewal that hangs on a silent connection must not delay its own retry. Thread-safe.
  */
 final class KubernetesClaim implements Claim {
 
@@ -54,7 +51,6 @@ final class KubernetesClaim implements Claim {
     return acquire.handleAsync((token, failure) -> request.get(), executor);
   }
 
-  // --- Asking ---------------------------------------------------------------------------------
 
   @Override
   public synchronized CompletionStage<OptionalLong> ask() {
@@ -67,14 +63,14 @@ final class KubernetesClaim implements Claim {
     Optional<LeaseObject.State> found = readFirst();
     for (int conflicts = 0; conflicts < CONFLICTS_MAX; conflicts++) {
       if (found.isPresent() && found.get().isHeldBy(identity)) {
-        // The client may have sent the write twice, and been told of the second one.
+        // The client may have retried a successful write and reported the retry's conflict.
         return granted(found.get());
       }
       if (found.isPresent() && isHeldByOther(found.get())) {
         return OptionalLong.empty();
       }
       if (givenBack) {
-        throw new LeaseUnavailableException("it was given back while it was being acquired");
+        throw new LeaseUnavailableException("the acquire was withdrawn before it completed");
       }
       Optional<LeaseObject.State> mine = write(found);
       if (mine.isPresent()) {
@@ -129,7 +125,6 @@ final class KubernetesClaim implements Claim {
     return OptionalLong.of(mine.transitions());
   }
 
-  // --- Keeping --------------------------------------------------------------------------------
 
   @Override
   public CompletionStage<Optional<LeaseLost.Reason>> renew() {
@@ -155,11 +150,9 @@ final class KubernetesClaim implements Claim {
     throw tooManyConflicts();
   }
 
-  // --- Giving back ----------------------------------------------------------------------------
 
   /**
-   * A request that the client has given up may still reach Kubernetes after it. Nobody renews what
-   * that gets, so it ends with the time to live.
+   * An acquire that timed out in the client may still reach Kubernetes after this release. Its grant is never renewed, so it expires after the TTL.
    */
   @Override
   public CompletionStage<Void> giveBack() {
@@ -181,6 +174,6 @@ final class KubernetesClaim implements Claim {
 
   private IllegalStateException tooManyConflicts() {
     return new IllegalStateException(
-        "the object of lease " + settings.name() + " is being changed all the time");
+        "too many update conflicts on lease " + settings.name() + "; check for other writers");
   }
 }

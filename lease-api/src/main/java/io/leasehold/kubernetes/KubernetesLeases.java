@@ -9,10 +9,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Leases in Kubernetes' {@code coordination.k8s.io/v1} objects, so that an application which runs
- * there can begin with them, or move from them. Needs {@code io.fabric8:kubernetes-client}, which
- * is an optional dependency, and the verbs {@code get}, {@code create} and {@code update} on {@code
- * leases}. Safe for many threads.
+ * Stores leases as Kubernetes {@code coordination.k8s.io/v1} objects, for applications that run on Kubernetes or are migrating from its leases. Requires the optional dependency {@code io.fabric8:kubernetes-client}, and the verbs {@code get}, {@code create} and {@code update} on {@code leases}. Thread-safe.
  *
  * <pre>{@code
  * try (KubernetesClient client = new KubernetesClientBuilder().build();
@@ -22,36 +19,17 @@ import java.util.concurrent.Executors;
  * }
  * }</pre>
  *
- * <p>Each lease is one object, written as client-go's leader election does, under the lease's name
- * if Kubernetes allows that, and else under a hash of it with the name in an annotation. It stays
- * when the lease is released. Every write is bound to the version that was read. A lease has
- * expired for a process that has seen its object unchanged for the time to live by its own
- * monotonic clock; wall clocks are written for people and never compared. The local deadline counts
- * from the sending of the renewal that was acknowledged last, less a fifth of the time to live, on
- * {@link System#nanoTime()}. Requests block threads named {@code lease-kubernetes}. An unanswered
- * renewal is retried every tenth of the time to live without waiting for the client's request
- * timeout.
- *
- * <p>Of the contract's rules these do not hold:
- *
+ * <p>Each lease is one object in the format of client-go's leader election. The object has the lease's name if Kubernetes allows it, and otherwise a hash, with the name in an annotation. It remains after a release. Every write is conditional on the resource version.
+ * <p>A process considers a lease expired once it has seen the object unchanged for the TTL on its own monotonic clock. Wall-clock timestamps are informational. The local deadline is four fifths of the TTL after the last acknowledged renewal was sent, measured with {@link System#nanoTime()}. Requests block threads named {@code lease-kubernetes}. An unacknowledged renewal is retried every tenth of the TTL without waiting for the client's request timeout.
+ * <p>Differences from docs/contract.md:
  * <ul>
- *   <li>The fencing token is the object's {@code leaseTransitions}: it grows with each grant of the
- *       lease, and not in the whole store (R6). It begins again when the object is deleted, so do
- *       not delete it.
- *   <li>Times to live are whole seconds: rounded up for the others, the holder counts what was
- *       asked for. A process that first looks at a lease waits a whole time to live from then on
- *       before it takes over, and looks each fifth of it, or every 5 s. So a short-lived process
- *       that only calls {@code acquire()} never takes over from a dead holder: call {@code
- *       acquire(maxWait)} with twice the time to live.
- *   <li>Waiters are not served in order (R36), and have no place in a queue that could be lost
- *       (R61) or seen; a release is noticed when they look again (R35).
- *   <li>A renewal for each hold instead of one for the node, and one request for each in the end.
- *   <li>There is no reclaim (R71 to R74): settings that ask for it are refused.
- *   <li>There is no inspector (R75 to R86): {@code kubectl get leases} shows the holds. An object
- *       whose holder is removed by hand is free at once, unsafely: the former holder hears of it
- *       with its next renewal, as {@link io.leasehold.LeaseLost.Reason#REVOKED}.
- *   <li>A suspend of the whole machine is not noticed by the local deadline: only the fencing token
- *       excludes the old holder then.
+ * <li>The fencing token is the object's {@code leaseTransitions}, which increases per lease, not store-wide (R6). Do not delete the object: that resets the token.
+ * <li>The stored TTL is rounded up to whole seconds; the local deadline uses the requested TTL. A process waits a full TTL from its first read before taking over, and polls every fifth of the TTL, at least every 5 s. A short-lived process that only calls {@code acquire()} therefore never takes over from a dead holder: call {@code acquire(maxWait)} with twice the TTL.
+ * <li>Waiters are not served in order (R36) and have no queue entry to observe or lose (R61). They detect a release at their next poll (R35).
+ * <li>Each lease is renewed, and released on close, with its own request.
+ * <li>Reclaim (R71 to R74) is not supported; settings that enable it are rejected.
+ * <li>There is no inspector (R75 to R86). {@code kubectl get leases} lists the holders. Clearing an object's holder frees the lease immediately, which is unsafe: the holder gets {@link io.leasehold.LeaseLost.Reason#REVOKED} only at its next renewal.
+ * <li>The local deadline does not detect a system suspend. Only the fencing token excludes the old holder after one.
  * </ul>
  */
 public final class KubernetesLeases {
@@ -59,10 +37,9 @@ public final class KubernetesLeases {
   private KubernetesLeases() {}
 
   /**
-   * Returns a provider.
-   *
-   * @param client stays the caller's, who closes it after the provider
-   * @param namespace where the objects are; processes exclude each other if they have the same
+   * Returns a provider that keeps its objects in the given namespace.
+   * @param client owned by the caller; close it after the provider
+   * @param namespace processes exclude each other only if they use the same namespace
    */
   public static LeaseProvider on(KubernetesClient client, String namespace) {
     requireNonNull(client, "client");

@@ -7,10 +7,7 @@ import io.leasehold.holder.ClaimStore;
 import java.util.concurrent.Executor;
 
 /**
- * An object for each lease, in one namespace. There is no watch: who waits looks again, as
- * client-go does.
- *
- * @param client stays its owner's
+ * Stores one object per lease in one namespace. Waiters poll instead of watching, as in client-go. Does not close the client.
  */
 record KubernetesStore(
     KubernetesClient client, String namespace, Observations observations, Executor executor)

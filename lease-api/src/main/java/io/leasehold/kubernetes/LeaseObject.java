@@ -19,17 +19,17 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The object of one lease, as client-go's leader election writes it. Its times are for people: no
- * decision is made by them. Safe for many threads; each method is a request that blocks.
- *
- * @param client stays its owner's
- * @param lease the lease's own name
+ * Reads and writes one Lease object in the format of client-go's leader election. Its timestamps are informational. Each method makes a blocking request. Thread-safe.
+ * @param client owned by the caller
+ * @param lease the lease name, which may differ from the object's name
  */
 record LeaseObject(KubernetesClient client, String namespace, String lease) {
 
   private static final String NAME_ANNOTATION = "leasehold.io/name";
 
-  /** What was read of it. */
+  /**
+   * A snapshot of the object.
+   */
   record State(Lease object) {
 
     /** Changes with every change of the object. */
@@ -45,7 +45,9 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
       return holder().filter(identity::equals).isPresent();
     }
 
-    /** How many holders it has had. */
+    /**
+     * Returns the number of grants so far.
+     */
     int transitions() {
       return spec().map(LeaseSpec::getLeaseTransitions).orElse(0);
     }
@@ -59,7 +61,9 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
     }
   }
 
-  /** Returns what it is now; empty when it is not there. */
+  /**
+   * Returns the current state, or empty if the object does not exist.
+   */
   Optional<State> read() {
     try {
       return Optional.ofNullable(leases().withName(ObjectName.of(lease)).get()).map(State::new);
@@ -69,9 +73,8 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
   }
 
   /**
-   * Creates it for its first holder.
-   *
-   * @return empty when it is there already
+   * Creates the object for its first holder.
+   * @return empty if it already exists
    */
   Optional<State> create(String holder, Duration ttl) {
     Lease first =
@@ -87,17 +90,15 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
   }
 
   /**
-   * Makes somebody the holder.
-   *
-   * @return empty when it has changed since it was read
+   * Sets a new holder.
+   * @return empty if the object has changed since it was read
    */
   Optional<State> grant(State read, String holder, Duration ttl) {
     return replace(read, grantedTo(holder, ttl, Math.addExact(read.transitions(), 1)));
   }
 
   /**
-   * Says that the holder lives; as {@link #grant}. The time always changes, for Kubernetes does not
-   * write what has not changed, and then nobody would see that the holder lives.
+   * Updates the renewal time; returns as {@link #grant} does. The time must always change, because Kubernetes skips no-op updates and other processes would not see the renewal.
    */
   Optional<State> renew(State read) {
     LeaseSpec spec = read.object().getSpec();
@@ -147,7 +148,9 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
         .build();
   }
 
-  /** Kubernetes counts in whole seconds: rounded up, the others wait for longer in any case. */
+  /**
+   * Kubernetes counts whole seconds. Rounding up keeps the expiry after the holder's deadline.
+   */
   private static int wholeSeconds(Duration ttl) {
     return Math.toIntExact(ttl.plusSeconds(1).minusNanos(1).toSeconds());
   }

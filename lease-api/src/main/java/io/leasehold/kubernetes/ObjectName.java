@@ -6,7 +6,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
-/** The name of the object for a lease: different for different leases. */
+/**
+ * Maps each lease name to a distinct, valid object name.
+ */
 final class ObjectName {
 
   private static final int LENGTH_MAX = 253;

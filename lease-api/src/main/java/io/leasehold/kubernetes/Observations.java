@@ -7,14 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Since when this process has seen each lease unchanged, by its own clock. Only what was seen with
- * the same resource version for the time to live has expired: the holder's clock does not matter,
- * and a process that looks for the first time has to look again a time to live later. Safe for many
- * threads.
+ * Tracks how long this process has seen each lease unchanged, on its own clock. A lease has expired once its resource version has stayed the same for the TTL. The holder's clock is irrelevant, and a new observer must wait a full TTL. Thread-safe.
  */
 final class Observations {
 
-  /** What is forgotten beyond this is seen for the first time again, which only takes longer. */
+  /**
+   * Eviction restarts an observation, which only delays a takeover.
+   */
   private static final int LEASES_MAX = 10_000;
 
   private final Ticker ticker;
@@ -35,9 +34,8 @@ final class Observations {
   }
 
   /**
-   * Notes that a lease was seen.
-   *
-   * @return whether it has been unchanged for so long
+   * Records an observation.
+   * @return whether the lease has been unchanged for the TTL
    */
   synchronized boolean hasStood(String name, String resourceVersion, Duration ttl) {
     Observation before = byName.get(name);

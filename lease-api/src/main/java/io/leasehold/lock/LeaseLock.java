@@ -19,30 +19,12 @@ import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Lease} as a {@link Lock}: at most one thread has it, of all threads of all processes,
- * for as long as the lease lasts.
- *
- * <p>Threads of this process first line up for the lock itself, first come, first served; the one
- * in front acquires the lease. So make one lock for a lease and share it: two of them for the same
- * name and owner are views of one hold, and do not exclude each other. For the same reason leave
- * the lease to its lock: acquire or release it in no other way.
- *
- * <p>Like the lease it is owned by no thread: whoever has been told so may unlock it. Therefore it
- * is <b>not reentrant</b>: a thread that locks it twice waits for itself. It may be used on virtual
- * threads; no carrier thread is held while one waits.
- *
- * <p>Locking returns normally only with the lease. When the store cannot be asked, it throws the
- * {@link LeaseException} that the lease gave, with nothing locked: a majority that is gone, or a
- * closed provider, would otherwise keep a thread for ever, and only the caller knows how long to go
- * on trying. A wait that ends by an interrupt, or because its time is over, is taken back in the
- * store, also when the grant is already on its way.
- *
- * <p>If the provider closes while this is locked, the lease is left to expire, because the critical
- * section may still be running.
- *
- * <p>What is locked can be lost, by a pause longer than the time to live for example: {@link
- * #checkAlive()} tells before each step, {@link #unlock()} tells at the end, and {@link
- * #fencingToken()} keeps late writes out. Safe for many threads.
+ * Adapts a {@link Lease} to {@link Lock}. While the lease is valid, at most one thread across all processes holds the lock. Thread-safe.
+ * <p>Threads of this process queue locally in FIFO order, and the first one acquires the lease. Create one lock per lease and share it: two locks with the same name and owner share one grant and do not exclude each other. For the same reason, do not acquire or release the lease directly.
+ * <p>The lock has no owning thread, so any thread may unlock it. It is <b>not reentrant</b>: a thread that locks it twice deadlocks. A waiting virtual thread does not pin its carrier.
+ * <p>If the store is unavailable, the locking methods throw the lease's {@link LeaseException} and the lock is not acquired. The caller decides how long to retry, since a lost quorum or a closed provider could otherwise block a thread forever. An interrupt or timeout withdraws the request, even if the grant is already in flight.
+ * <p>If the provider closes while this is locked, the lease is left to expire, because the critical section may still be running.
+ * <p>A held lock can be lost, for example in a pause longer than the TTL. Call {@link #checkAlive()} before each step, and use {@link #fencingToken()} to reject late writes. {@link #unlock()} also reports a loss.
  */
 public final class LeaseLock implements Lock {
 
@@ -51,14 +33,19 @@ public final class LeaseLock implements Lock {
 
   private final Lease lease;
 
-  /** Has a permit while nobody of this process is locking, or has locked. */
+  /**
+   * Taken while a thread of this process acquires or holds the lock.
+   */
   private final Semaphore entrance = new Semaphore(1, true);
 
-  /** The fencing token of the grant that it is locked with. */
+  /**
+   * The fencing token of the current grant.
+   */
   private final AtomicLong token = new AtomicLong(NOT_LOCKED);
 
   /**
-   * @param lease is this lock's alone from now on
+   * Creates a lock.
+   * @param lease must be used only through this lock from now on
    */
   public LeaseLock(Lease lease) {
     this.lease = requireNonNull(lease, "lease");
@@ -66,9 +53,8 @@ public final class LeaseLock implements Lock {
   }
 
   /**
-   * Waits for the lease, however long. An interrupt does not end the wait, and is kept.
-   *
-   * @throws LeaseException when the store could not be asked; nothing is locked
+   * Waits indefinitely for the lock. An interrupt is preserved and does not end the wait.
+   * @throws LeaseException if the store is unavailable; the lock is not acquired
    */
   @Override
   public void lock() {
@@ -84,10 +70,9 @@ public final class LeaseLock implements Lock {
   }
 
   /**
-   * Waits for the lease until the thread is interrupted.
-   *
-   * @throws InterruptedException when it was; nothing is locked, nor will be by this call
-   * @throws LeaseException when the store could not be asked; nothing is locked
+   * Waits for the lock until the thread is interrupted.
+   * @throws InterruptedException if interrupted; the request is withdrawn
+   * @throws LeaseException if the store is unavailable; the lock is not acquired
    */
   @Override
   public void lockInterruptibly() throws InterruptedException {
@@ -103,12 +88,9 @@ public final class LeaseLock implements Lock {
   }
 
   /**
-   * Locks if nobody else has it. Where no other thread of this process has, the store is asked, by
-   * {@link Lease#acquire()}: that takes a round trip, and with another holder as many attempts as
-   * {@link LeaseSettings#acquireRetries()}. It is not interruptible.
-   *
-   * @return false when another thread has it, or another holder definitely has the lease
-   * @throws LeaseException when the store could not be asked; nothing is locked
+   * Acquires the lock if it is free. Unless another local thread has it, this calls {@link Lease#acquire()}, which takes one round trip, or up to {@link LeaseSettings#acquireRetries()} attempts under contention. Not interruptible.
+   * @return false if another thread has the lock or another holder definitely has the lease
+   * @throws LeaseException if the store is unavailable; the lock is not acquired
    */
   @Override
   public boolean tryLock() {
@@ -125,12 +107,11 @@ public final class LeaseLock implements Lock {
   }
 
   /**
-   * Waits for the lease, at most for the given time, also when the store does not answer.
-   *
+   * Waits for the lock for at most the given time, even if the store does not respond.
    * @param time zero or less is the same as {@link #tryLock()}
-   * @return false when the time was over; nothing is locked, nor will be by this call
-   * @throws InterruptedException when the thread was interrupted; nothing is locked either
-   * @throws LeaseException when the store could not be asked; nothing is locked
+   * @return false on timeout; the request is withdrawn
+   * @throws InterruptedException if interrupted; the request is withdrawn
+   * @throws LeaseException if the store is unavailable; the lock is not acquired
    */
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
@@ -156,15 +137,10 @@ public final class LeaseLock implements Lock {
   }
 
   /**
-   * Unlocks and releases the lease. Whatever it throws, the lock is free for other threads of this
-   * process afterwards. It waits for the store's answer, which an interrupt does not shorten.
-   *
-   * @throws LockLostException when the lease had been lost before: what was done under the lock may
-   *     have met another holder's doing
-   * @throws io.leasehold.LeaseIndeterminateException when the lease lasted until here, but the
-   *     store did not confirm the release; it is repeated in the background, and other processes
-   *     may have to wait until the time to live has run out
-   * @throws IllegalMonitorStateException when it is not locked
+   * Releases the lease and waits uninterruptibly for the store's response. The lock becomes available to other local threads even if this method throws.
+   * @throws LockLostException if the lease had been lost, so another holder may have overlapped with the critical section
+   * @throws io.leasehold.LeaseIndeterminateException if the lease was held to the end but the store did not confirm the release. It is retried in the background; other processes may have to wait for expiry
+   * @throws IllegalMonitorStateException if the lock is not locked
    */
   @Override
   public void unlock() {
@@ -183,16 +159,16 @@ public final class LeaseLock implements Lock {
   }
 
   /**
+   * Not supported.
    * @throws UnsupportedOperationException always
    */
   @Override
   public Condition newCondition() {
-    throw new UnsupportedOperationException("a lease has no conditions");
+    throw new UnsupportedOperationException("LeaseLock does not support conditions");
   }
 
   /**
-   * Returns whether this is locked and the lease can be proved to be held; see {@link
-   * Lease#checkAlive()}. Local, and takes no lock.
+   * Returns whether this is locked and its lease is still valid; see {@link Lease#checkAlive()}. Local and non-blocking.
    */
   public boolean checkAlive() {
     long current = token.get();
@@ -200,10 +176,8 @@ public final class LeaseLock implements Lock {
   }
 
   /**
-   * Returns the fencing token of the grant that this is locked with. It stays the same when the
-   * lease is lost, so that a resource that has seen the next holder's refuses it.
-   *
-   * @throws IllegalMonitorStateException when it is not locked
+   * Returns the fencing token obtained when locking. It does not change after a loss, so a resource that has seen the next holder's token rejects it.
+   * @throws IllegalMonitorStateException if the lock is not locked
    */
   public long fencingToken() {
     long current = token.get();
@@ -213,7 +187,9 @@ public final class LeaseLock implements Lock {
     return current;
   }
 
-  /** Takes note of the grant; false when it is none, or has been lost already. */
+  /**
+   * Records the token. Returns false if the lease was not granted or is already lost.
+   */
   private boolean noteGrant(boolean answer) {
     long granted = answer ? lease.fencingToken().orElse(NOT_LOCKED) : NOT_LOCKED;
     token.set(granted);
@@ -230,7 +206,9 @@ public final class LeaseLock implements Lock {
     }
   }
 
-  /** Waits for an answer, and takes back what was asked for when it cannot wait any longer. */
+  /**
+   * Waits for an acquire, and withdraws it on timeout or interrupt.
+   */
   private boolean await(CompletionStage<Boolean> stage, long limitNanos)
       throws InterruptedException {
     CompletableFuture<Boolean> answer = stage.toCompletableFuture();
@@ -248,7 +226,9 @@ public final class LeaseLock implements Lock {
     }
   }
 
-  /** Cancels an acquire; true when the grant was there first. */
+  /**
+   * Cancels an acquire. Returns true if it had already succeeded.
+   */
   private static boolean isGrantedAllTheSame(CompletableFuture<Boolean> answer) {
     return !answer.cancel(false) && !answer.isCompletedExceptionally() && answer.join();
   }

@@ -1,8 +1,7 @@
 package io.leasehold.lock;
 
 /**
- * The lease was lost before the lock was unlocked: the end of what was done under it was not
- * protected, and another holder may have begun meanwhile. The lock is unlocked all the same.
+ * Thrown on unlock if the lease had been lost. The end of the critical section was unprotected and may have overlapped with another holder. The lock is unlocked regardless.
  */
 public final class LockLostException extends IllegalMonitorStateException {
 

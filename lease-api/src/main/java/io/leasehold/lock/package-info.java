@@ -1,5 +1,5 @@
 /**
- * A lease as a {@link java.util.concurrent.locks.Lock}, for code that is written against one.
+ * Blocking access to a lease, as a {@link java.util.concurrent.locks.Lock} or a try-with-resources {@link io.leasehold.lock.LeaseScope}.
  *
  * <pre>{@code
  * LeaseLock lock = new LeaseLock(leases.lease(settings)); // one for the lease, shared by all threads
@@ -13,8 +13,7 @@
  * }
  * }</pre>
  *
- * <p>A lock that is lost while its holder is at work is what sets it apart from a lock of Java's:
- * read {@link io.leasehold.Lease#checkAlive()} and {@link io.leasehold.fencing}.
+ * <p>Unlike a local lock, a lease can be lost inside the critical section. See {@link io.leasehold.Lease#checkAlive()} and {@link io.leasehold.fencing}.
  */
 @NullMarked
 package io.leasehold.lock;

@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Those who wait for the end of an attempt: its callers, and the releases that undo it. They are
- * told once; what comes later is ignored. Confined to the shared store's lock.
+ * Completes the futures that wait for an acquire: its callers, and the releases that undo it. Only the first outcome counts. Guarded by the store's lock.
  */
 final class Answers {
 
@@ -27,16 +26,17 @@ final class Answers {
     return told;
   }
 
-  /** The releases that have to be done when the attempt has succeeded. */
+  /**
+   * Returns the releases to perform if the acquire succeeds.
+   */
   List<CompletableFuture<Void>> releases() {
     return releases;
   }
 
   /**
-   * Tells the callers that the lease is theirs; the releases are still to come.
-   *
-   * @param recipients who is told of the grant, these callers included
-   * @param allHaveLeft is run, outside the lock, when none of them had stayed until it was told
+   * Completes the callers with true. The releases remain pending.
+   * @param recipients tracks all deliveries of the grant
+   * @param allHaveLeft runs outside the lock if every recipient cancelled before delivery
    */
   void granted(Recipients recipients, Runnable allHaveLeft) {
     told = true;
@@ -52,7 +52,9 @@ final class Answers {
     }
   }
 
-  /** Tells that another holder has the lease, and the releases that nothing is held. */
+  /**
+   * Completes the callers with false, and the releases normally.
+   */
   void refused() {
     if (!told) {
       told = true;
@@ -61,7 +63,9 @@ final class Answers {
     }
   }
 
-  /** Tells the callers why it failed, and the releases that nothing is held. */
+  /**
+   * Fails the callers, and completes the releases normally.
+   */
   void failed(LeaseException why) {
     if (!told) {
       told = true;

@@ -14,19 +14,23 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One way to a hold, shared by all calls of acquire made while it is under way: confirm what is
- * held, or ask, pause and ask again, or wait in the queue. Confined to the shared store's lock.
+ * An acquire, shared by all calls made while it is in progress. Confirms an existing grant, requests the lease with retries, or waits in the queue. Guarded by the store's lock.
  */
 final class Attempt {
 
   private enum Phase {
-    /** A request is on its way. */
+    /**
+     * A request is in flight.
+     */
     ASKED,
-    /** Another holder has it; the next try comes after the delay. */
+    /**
+     * Another holder has the lease; waiting to retry.
+     */
     PAUSING,
-    /** Has a place in the queue. */
+    /**
+     * Waiting in the store's queue.
+     */
     QUEUED,
-    /** Over. */
     ENDED
   }
 
@@ -36,10 +40,14 @@ final class Attempt {
   private final long trustNanos;
   private final List<Caller> callers = new ArrayList<>();
 
-  /** Releases that are to undo it. */
+  /**
+   * Releases that will undo this acquire.
+   */
   private final List<CompletableFuture<Void>> releases = new ArrayList<>();
 
-  /** Calls that came after an acquire after such a release: they have to wait for all this. */
+  /**
+   * Deferred calls: the first acquire after such a release, and all later calls.
+   */
   private final List<Runnable> followers = new ArrayList<>();
 
   private Phase phase = Phase.ASKED;
@@ -58,7 +66,6 @@ final class Attempt {
     this.triesLeft = settings.acquireRetries();
   }
 
-  // --- Callers --------------------------------------------------------------------------------
 
   /** One call of acquire. */
   private final class Caller {
@@ -90,17 +97,23 @@ final class Attempt {
     }
   }
 
-  /** Whether a release has come that undoes it: later acquires have to follow it. */
+  /**
+   * Returns whether a release will undo this acquire, so later acquires must be deferred.
+   */
   boolean isBeingUndone() {
     return released || !releases.isEmpty();
   }
 
-  /** Whether calls wait for the end of this attempt. */
+  /**
+   * Returns whether any call is deferred until this operation ends.
+   */
   boolean hasFollowers() {
     return !followers.isEmpty();
   }
 
-  /** Runs a call once this attempt has ended and its releases are sent. */
+  /**
+   * Defers a call until this operation has ended and its releases are sent.
+   */
   void follow(Runnable call) {
     followers.add(call);
   }
@@ -117,7 +130,9 @@ final class Attempt {
     }
   }
 
-  /** The caller has completed its stage itself: without callers the attempt is withdrawn. */
+  /**
+   * Removes a caller that completed its own stage. Withdraws the acquire if it was the last.
+   */
   void forget(CompletableFuture<Boolean> answer) {
     Optional<Caller> leaving =
         callers.stream().filter(caller -> caller.answer == answer).findFirst();
@@ -135,9 +150,10 @@ final class Attempt {
     return callers.stream().anyMatch(caller -> caller.waits);
   }
 
-  // --- Asking ---------------------------------------------------------------------------------
 
-  /** Starts: with a confirmation if there is something to confirm. */
+  /**
+   * Confirms the current grant if there is one, and otherwise requests the lease.
+   */
   void begin(Optional<Grant> held) {
     if (held.isPresent()) {
       confirm(held.get());
@@ -160,7 +176,7 @@ final class Attempt {
     if (confirmed && (released || hold.has(held))) {
       succeed(held);
     } else if (released || !releases.isEmpty()) {
-      fail(unavailable("it was released while it was being acquired"));
+      fail(unavailable("released while the acquire was in progress"));
     } else {
       ask();
     }
@@ -182,7 +198,7 @@ final class Attempt {
   }
 
   private void unanswered() {
-    fail(indeterminate("the store did not answer in time"));
+    fail(indeterminate("timed out waiting for the store"));
   }
 
   private void answered(StoreReply reply) {
@@ -202,7 +218,7 @@ final class Attempt {
   private void granted(long token) {
     Grant granted = hold.granted(token, settings);
     if (granted == null) {
-      fail(indeterminate("it was granted too late to be trusted, and given back"));
+      fail(indeterminate("the grant arrived after its local deadline; releasing it"));
     } else {
       succeed(granted);
     }
@@ -230,13 +246,14 @@ final class Attempt {
     }
   }
 
-  // --- Waiting --------------------------------------------------------------------------------
 
   private void startWaits() {
     List.copyOf(callers).forEach(Caller::startWait);
   }
 
-  /** One caller has waited long enough; the last one takes the place in the queue along. */
+  /**
+   * Times out one caller. The last caller also leaves the queue.
+   */
   private void endWait(Caller caller) {
     if (callers.size() == 1 && callers.contains(caller)) {
       withdraw();
@@ -246,9 +263,8 @@ final class Attempt {
   }
 
   /**
-   * The queue has come to this attempt.
-   *
-   * @return false when it has nothing to do with it
+   * Handles a hand-over from the queue.
+   * @return false if the grant is not for this operation
    */
   boolean hearGranted(long itsAcquisitionId, long token) {
     if (phase != Phase.QUEUED || acquisitionId != itsAcquisitionId) {
@@ -260,14 +276,16 @@ final class Attempt {
 
   void hearSkipped(long itsAcquisitionId) {
     if (phase == Phase.QUEUED && acquisitionId == itsAcquisitionId) {
-      fail(unavailable("not renewed while waiting, so its place in the queue is lost"));
+      fail(unavailable("removed from the queue because the session was not renewed in time"));
     }
   }
 
-  /** Waiting is pointless once a grant could not be trusted any more. */
+  /**
+   * Fails a queued acquire once any grant would already be past its local deadline.
+   */
   void noticeDeadline() {
     if (phase == Phase.QUEUED && node.renewal().isPastDeadline(trustNanos)) {
-      fail(indeterminate("the store was silent while waiting in the queue"));
+      fail(indeterminate("lost contact with the store while waiting in the queue"));
     }
   }
 
@@ -275,14 +293,17 @@ final class Attempt {
     return phase == Phase.QUEUED ? Optional.of(settings) : Optional.empty();
   }
 
-  // --- Ending ---------------------------------------------------------------------------------
 
-  /** The hold that is being confirmed has been released. */
+  /**
+   * Records that the grant being confirmed has been released.
+   */
   void releasedMeanwhile() {
     released = true;
   }
 
-  /** Ends with nothing held: at once while waiting, else after the answer that is on its way. */
+  /**
+   * Undoes the acquire: immediately if it is waiting, otherwise after the pending response.
+   */
   void undo(CompletableFuture<Void> done) {
     releases.add(done);
     if (phase != Phase.ASKED) {
@@ -306,7 +327,9 @@ final class Attempt {
     calls.forEach(Runnable::run);
   }
 
-  /** Takes back what was asked for, and then says that another holder has it. */
+  /**
+   * Withdraws the request, then completes the callers with false.
+   */
   private void withdraw() {
     boolean queued = phase == Phase.QUEUED;
     Answers answers = finish();
@@ -329,15 +352,17 @@ final class Attempt {
             null,
             () -> answers.failed(closedMeanwhile()));
     if (!answers.areTold()) {
-      // The request itself is repeated until it is answered: no place in a queue stays behind.
+      // Only the callers time out. The request stays pending, so the queue entry does not leak.
       Timer.Cancellable unusedLimit =
           node.schedule(
               Duration.ofNanos(trustNanos),
-              () -> answers.failed(indeterminate("the store did not answer in time")));
+              () -> answers.failed(indeterminate("timed out waiting for the store")));
     }
   }
 
-  /** Ends without an answer; a place in the queue is given up as soon as the store hears of it. */
+  /**
+   * Fails the callers. Any queue entry is removed once the store is reachable.
+   */
   private void fail(LeaseException why) {
     boolean queued = phase == Phase.QUEUED;
     Answers answers = finish();
@@ -348,7 +373,9 @@ final class Attempt {
     runFollowers();
   }
 
-  /** The provider is being closed. */
+  /**
+   * Called when the provider closes.
+   */
   void close() {
     fail(closedMeanwhile());
   }
@@ -375,7 +402,7 @@ final class Attempt {
   }
 
   private LeaseException closedMeanwhile() {
-    return unavailable("the provider was closed meanwhile");
+    return unavailable("the provider was closed before the operation completed");
   }
 
   private static long saturatedNanos(Duration duration) {

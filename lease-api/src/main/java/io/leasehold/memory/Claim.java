@@ -1,12 +1,11 @@
 package io.leasehold.memory;
 
 /**
- * Who holds a lease or waits for it. Immutable.
- *
- * @param session the node incarnation
- * @param owner the claimant's own name
- * @param ttlNanos how long the claim outlives the session's last renewal
- * @param acquisitionId names the acquire within its session for ever; later ones are greater
+ * A holder or waiter as recorded in the store. Immutable.
+ * @param session the client's session
+ * @param owner the owner name
+ * @param ttlNanos the time from the session's last renewal to this claim's expiry
+ * @param acquisitionId identifies the acquire within its session; strictly increasing
  */
 record Claim(Session session, String owner, long ttlNanos, long acquisitionId) {
 

@@ -5,9 +5,7 @@ import io.leasehold.holder.Recipients;
 import io.leasehold.holder.Trust;
 
 /**
- * A hold as its node believes in it. It is trusted until {@link #trustNanos} past the node's last
- * acknowledged request; once somebody has seen it past that deadline it is never trusted again.
- * Confined to the shared store's lock, except what says otherwise.
+ * The client's view of a grant. It is valid for {@link #trustNanos} from the last acknowledged request, and permanently invalid once any thread has seen that deadline pass. Methods require the store's lock unless marked thread-safe.
  */
 final class Grant {
 
@@ -27,19 +25,22 @@ final class Grant {
     return token;
   }
 
-  /** Returns what it was acquired with. */
+  /**
+   * Returns the settings of the acquire.
+   */
   LeaseSettings settings() {
     return settings;
   }
 
-  /** How long past an acknowledged request it is trusted. */
+  /**
+   * Returns how long the grant is valid after an acknowledged request was sent.
+   */
   long trustNanos() {
     return trustNanos;
   }
 
   /**
-   * Whether it can be trusted now. The answer never turns from false to true, also when an
-   * acknowledgement moves the deadline at the same moment. Safe for many threads.
+   * Returns whether the grant is valid. The result never changes from false to true, even if an acknowledgement extends the deadline concurrently. Thread-safe.
    */
   boolean isTrusted(Renewal renewal) {
     if (distrusted) {
@@ -52,7 +53,9 @@ final class Grant {
     return true;
   }
 
-  /** Who is told of it. Safe for many threads. */
+  /**
+   * Thread-safe.
+   */
   Recipients recipients() {
     return recipients;
   }

@@ -18,8 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one owner has of one lease on one node; all handles for them share it. Methods that say so
- * are safe for many threads; the others are confined to the shared store's lock.
+ * The client's state for one lease name and owner. The {@link SharedHold} methods are thread-safe; the others require the store's lock unless marked otherwise.
  */
 final class Hold implements SharedHold {
 
@@ -39,21 +38,22 @@ final class Hold implements SharedHold {
     this.owner = owner;
   }
 
-  // --- Any thread -----------------------------------------------------------------------------
 
   @Override
   public boolean isAlive() {
     return aliveGrant() != null;
   }
 
-  /** Returns the grant if it can be trusted now; safe for many threads. */
+  /**
+   * Returns the grant if it is valid. Thread-safe.
+   */
   @Nullable Grant aliveGrant() {
     Grant seen = grant;
     if (seen == null || !seen.isTrusted(node.renewal())) {
       return null;
     }
-    // A loss clears the grant before an acknowledgement moves the deadline: whoever has read the
-    // later deadline sees here that it is not for the grant it has read.
+    // A loss clears the grant before an acknowledgement extends the deadline. Reading the grant
+    // again keeps a lost grant from being checked against the new deadline.
     return grant == seen ? seen : null;
   }
 
@@ -107,7 +107,6 @@ final class Hold implements SharedHold {
     expiresOnClose = true;
   }
 
-  // --- Acquiring ------------------------------------------------------------------------------
 
   private void acquire(
       LeaseSettings settings, Duration maxWait, CompletableFuture<Boolean> answer) {
@@ -140,14 +139,18 @@ final class Hold implements SharedHold {
     updateUse();
   }
 
-  /** The caller has completed its stage itself, by cancelling it or with a timeout. */
+  /**
+   * Removes a caller that completed its own stage, by cancellation or timeout.
+   */
   private void forget(CompletableFuture<Boolean> answer) {
     if (attempt != null) {
       attempt.forget(answer);
     }
   }
 
-  /** An attempt is over, one way or the other. */
+  /**
+   * Called when an acquire ends, with any outcome.
+   */
   void attemptEnded(Attempt ended) {
     if (attempt == ended) {
       attempt = null;
@@ -156,9 +159,8 @@ final class Hold implements SharedHold {
   }
 
   /**
-   * Takes a grant in, unless it comes too late to be trusted: then it is given back.
-   *
-   * @return the grant, or null when it is none
+   * Installs a grant, or releases it if its local deadline has already passed.
+   * @return the grant, or null if it arrived too late
    */
   @Nullable Grant granted(long token, LeaseSettings settings) {
     Grant granted = new Grant(token, settings);
@@ -176,7 +178,9 @@ final class Hold implements SharedHold {
     return grant == held;
   }
 
-  /** Ends a grant that nobody has heard of. An acquire that is confirming it asks anew. */
+  /**
+   * Releases a grant whose callers all cancelled. An acquire that is confirming it starts over.
+   */
   void giveBackIfAllHaveLeft(Grant unheard) {
     if (grant == unheard && unheard.recipients().haveLeft()) {
       grant = null;
@@ -185,7 +189,6 @@ final class Hold implements SharedHold {
     }
   }
 
-  // --- Releasing ------------------------------------------------------------------------------
 
   private void release(CompletableFuture<Void> released) {
     noticeDeadline();
@@ -208,14 +211,18 @@ final class Hold implements SharedHold {
     }
   }
 
-  /** Gives up a grant: locally first, then in the store. */
+  /**
+   * Releases a grant, first locally and then in the store.
+   */
   void release(Grant given, List<CompletableFuture<Void>> released) {
     grant = null;
     send(given, released);
     updateUse();
   }
 
-  /** Frees a grant in the store; what cannot be sent now is sent until it is answered. */
+  /**
+   * Sends a release, which stays pending until the store responds.
+   */
   private void send(Grant given, List<CompletableFuture<Void>> released) {
     Release sent = new Release(released);
     release = sent;
@@ -227,16 +234,18 @@ final class Hold implements SharedHold {
             },
             done -> sent.end(Optional.empty()),
             null,
-            () -> sent.end(Optional.of("the provider was closed meanwhile")));
+            () -> sent.end(Optional.of("the provider was closed before the operation completed")));
     if (release == sent) {
       sent.limit =
           node.schedule(
               given.settings().ttl(),
-              () -> sent.end(Optional.of("the store did not answer for the time to live")));
+              () -> sent.end(Optional.of("the store did not confirm the release within the TTL")));
     }
   }
 
-  /** A release on its way, and who waits for it. */
+  /**
+   * A pending release and its callers.
+   */
   private final class Release {
 
     private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
@@ -269,7 +278,6 @@ final class Hold implements SharedHold {
     }
   }
 
-  // --- Losing ---------------------------------------------------------------------------------
 
   void hear(StoreEvent event) {
     switch (event.kind()) {
@@ -283,11 +291,11 @@ final class Hold implements SharedHold {
       case TAKEN_OVER -> lose(event.token(), LeaseLost.Reason.TAKEN_OVER, event.message());
       case REVOKED -> {
         lose(event.token(), LeaseLost.Reason.REVOKED, event.message());
-        // Says that nobody here believes in it any more, so that it need not run out.
+        // Acknowledge the revocation, so that the store need not wait for expiry.
         node.giveBack(name, event.token());
       }
       case RELEASED -> {
-        // By this node's own doing.
+        // This client requested the release.
       }
     }
   }
@@ -302,7 +310,9 @@ final class Hold implements SharedHold {
     }
   }
 
-  /** Ends the hold, or the wait, if it is past its local deadline. */
+  /**
+   * Ends the grant or queued acquire if its local deadline has passed.
+   */
   void noticeDeadline() {
     Grant held = grant;
     if (held != null && !held.isTrusted(node.renewal())) {
@@ -328,9 +338,10 @@ final class Hold implements SharedHold {
     updateUse();
   }
 
-  // --- The node -------------------------------------------------------------------------------
 
-  /** Returns the settings by which the node has to renew on this hold's behalf. */
+  /**
+   * Returns the settings of the grant or queued acquire that needs renewals, if any.
+   */
   Optional<LeaseSettings> settingsInForce() {
     Grant held = grant;
     if (held != null) {
@@ -339,7 +350,7 @@ final class Hold implements SharedHold {
     return attempt == null ? Optional.empty() : attempt.settingsInForce();
   }
 
-  /** Ends the hold locally. Returns its token if the store must leave the lease to expire. */
+  /** Ends the grant locally. Returns its token if the store must leave the lease to expire. */
   OptionalLong close(boolean reachable, boolean workStopped) {
     if (attempt != null) {
       attempt.close();
@@ -358,7 +369,9 @@ final class Hold implements SharedHold {
     return OptionalLong.of(held.token());
   }
 
-  /** The process is gone. */
+  /**
+   * Discards the state after a simulated crash.
+   */
   void vanish() {
     grant = null;
     attempt = null;

@@ -16,9 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Several processes with one lease store, all in memory: for testing how a program bears the loss
- * of a lease. Each node is a {@link InMemoryLeases provider} with a session of its own; nodes
- * exclude each other as processes do. Safe for many threads.
+ * Simulates several processes that share a lease store, for testing how an application handles lease loss. Each node is a {@link InMemoryLeases provider} with its own session, so nodes exclude each other as processes do. Thread-safe.
  *
  * <pre>{@code
  * VirtualTime time = new VirtualTime();
@@ -32,23 +30,15 @@ import java.util.function.Consumer;
  * assertThat(lease.checkAlive()).isFalse();
  * }</pre>
  *
- * <p>On virtual time everything is deterministic. What falls due runs on the thread that advances
- * time; what a call causes at once has happened, callbacks included, when the call returns. The
- * store answers a connected node at once. What takes time takes it only when time is advanced: an
- * acquire that is refused is tried again after {@link LeaseSettings#acquireRetryDelay()}, twice by
- * default, and its stage is not done before, so that a {@code join()} would wait for ever. With a
- * single attempt the answer is there:
+ * <p>On virtual time the cluster is deterministic. Scheduled tasks run on the thread that advances time. The store responds to a connected node immediately, and a call's immediate effects, including callbacks, are complete when it returns. Delays elapse only when time is advanced. In particular, a contended acquire is retried after {@link LeaseSettings#acquireRetryDelay()}, twice by default, so calling {@code join()} without advancing time blocks forever. A single attempt completes immediately:
  *
  * <pre>{@code
  * LeaseSettings once = settings.withAcquireRetries(1);
  * boolean acquired = cluster.node("n2").lease(once).acquire().toCompletableFuture().join();
  * }</pre>
  *
- * <p>A {@link io.leasehold.singleton.Singleton} takes part in virtual time when its builder is
- * given it as the {@code timer}, and its task has no thread of its own: docs/GUIDE.md has an
- * example.
- *
- * <p>In real time callbacks have threads of their own, and may wait for each other.
+ * <p>To run a {@link io.leasehold.singleton.Singleton} on virtual time, pass the time as its builder's {@code timer} and use an asynchronous task. See docs/guide.md.
+ * <p>On the system clock, callbacks run on separate threads and may wait for each other.
  */
 public final class InMemoryCluster implements AutoCloseable {
 
@@ -64,15 +54,16 @@ public final class InMemoryCluster implements AutoCloseable {
     this.closeThreads = closeThreads;
   }
 
-  /** Returns a cluster on time that is turned by hand. Its tokens are 1, 2, 3… */
+  /**
+   * Returns a cluster on virtual time. Its tokens are 1, 2, 3 and so on.
+   */
   public static InMemoryCluster onVirtualTime(VirtualTime time) {
     return onVirtualTime(time, 0);
   }
 
   /**
-   * Returns a cluster on time that is turned by hand.
-   *
-   * @param tokenBase every token is greater
+   * Returns a cluster on virtual time.
+   * @param tokenBase all tokens are greater than this
    */
   public static InMemoryCluster onVirtualTime(VirtualTime time, long tokenBase) {
     return onVirtualTime(time, tokenBase, Runnable::run);
@@ -84,15 +75,16 @@ public final class InMemoryCluster implements AutoCloseable {
         time, time, new Callbacks(callbacks), requireTokenBase(tokenBase), () -> {});
   }
 
-  /** Returns a cluster in real time whose tokens are greater than those of clusters before it. */
+  /**
+   * Returns a cluster on the system clock, with greater tokens than earlier clusters.
+   */
   public static InMemoryCluster inRealTime() {
     return inRealTime(Clock.systemUTC().instant().getEpochSecond() << TOKEN_BASE_SHIFT);
   }
 
   /**
-   * Returns a cluster in real time.
-   *
-   * @param tokenBase every token is greater
+   * Returns a cluster on the system clock.
+   * @param tokenBase all tokens are greater than this
    */
   public static InMemoryCluster inRealTime(long tokenBase) {
     requireTokenBase(tokenBase);
@@ -117,8 +109,7 @@ public final class InMemoryCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the provider of a running node. Starts the node at its first mention, and again, with a
-   * new session, after it was closed or has crashed.
+   * Returns a node's provider. Starts the node on first use, and restarts it with a new session after a close or crash.
    */
   public InMemoryLeases node(String name) {
     requireNonNull(name, "name");
@@ -138,36 +129,36 @@ public final class InMemoryCluster implements AutoCloseable {
   }
 
   /**
-   * Cuts a node off: nothing it sends is answered, nothing reaches it, and it is not told so. Its
-   * leases run out in the store after their time to live, and are lost to the node before that.
+   * Silently partitions a node from the store in both directions. The node loses its leases at their local deadlines, and the store expires them after their TTL.
    */
   public void disconnect(String node) {
     with(node, Node::disconnect);
   }
 
-  /** Mends {@link #disconnect}: what the node sent meanwhile arrives now. */
+  /**
+   * Heals the partition made by {@link #disconnect} and delivers the node's pending requests.
+   */
   public void reconnect(String node) {
     with(node, Node::reconnect);
   }
 
   /**
-   * Ends a node's process on the spot: nothing is released, and no callback runs any more. What was
-   * asked of it before is never answered.
+   * Simulates a crash: no lease is released, no further callback runs, and pending stages never complete.
    */
   public void crash(String node) {
     with(node, Node::crash);
   }
 
   /**
-   * Stops a node while time goes on, as a long collection or SIGSTOP does: its timers and callbacks
-   * wait for {@link #resume}. {@code checkAlive} may still be called, and tells what the node would
-   * read at its first instruction after the pause.
+   * Pauses a node while time continues, like a long GC pause or SIGSTOP. Its timers and callbacks wait for {@link #resume}. {@code checkAlive} may still be called, and returns the result that the node would see immediately after resuming.
    */
   public void pause(String node) {
     with(node, Node::pause);
   }
 
-  /** Mends {@link #pause}: what fell due meanwhile happens now. */
+  /**
+   * Ends a {@link #pause} and runs the overdue timers and callbacks.
+   */
   public void resume(String node) {
     with(node, Node::resume);
   }
@@ -183,7 +174,9 @@ public final class InMemoryCluster implements AutoCloseable {
         });
   }
 
-  /** Closes every node, and ends the threads. Idempotent; throws nothing. */
+  /**
+   * Closes all nodes and stops the threads. Idempotent; never throws.
+   */
   @Override
   public void close() {
     store.run(() -> nodes.values().forEach(leases -> leases.node().close(true)));

@@ -14,8 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Leases in memory, for programs of one process and for tests: the whole contract without a
- * network. Safe for many threads.
+ * An in-memory provider for tests and single-process applications. Implements the full contract without a network. Thread-safe.
  *
  * <pre>{@code
  * try (LeaseProvider leases = InMemoryLeases.create()) {
@@ -24,8 +23,7 @@ import java.util.function.Supplier;
  * }
  * }</pre>
  *
- * <p>Exclusion between processes, lost connections and time that is turned by hand are tested with
- * {@link InMemoryCluster}, whose nodes are providers of this kind.
+ * <p>Use {@link InMemoryCluster} to test several processes, partitions or virtual time.
  */
 public final class InMemoryLeases implements LeaseProvider {
 
@@ -35,7 +33,7 @@ public final class InMemoryLeases implements LeaseProvider {
   private final BeforeClose beforeClose = new BeforeClose();
 
   /**
-   * @param closed is run when this provider is closed, however often
+   * @param closed runs on every call of {@link #close()}
    */
   InMemoryLeases(Node node, Runnable closed) {
     this.node = node;
@@ -44,8 +42,7 @@ public final class InMemoryLeases implements LeaseProvider {
   }
 
   /**
-   * Returns a provider with a store of its own, in real time. Its two kinds of daemon threads,
-   * {@code lease-timer} and {@code lease-callbacks}, end with it.
+   * Returns a provider with its own store, on the system clock. Its daemon threads, {@code lease-timer} and {@code lease-callbacks}, stop when it closes.
    */
   public static InMemoryLeases create() {
     InMemoryCluster cluster = InMemoryCluster.inRealTime();

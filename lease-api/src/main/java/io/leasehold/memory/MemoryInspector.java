@@ -19,11 +19,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The view of the store from one node. Safe for many threads. */
+/** The view of the store from one node. Thread-safe. */
 final class MemoryInspector implements LeaseInspector {
 
   private static final Duration LIMIT = Duration.ofSeconds(10);
-  private static final String SILENCE = "the store did not answer within " + DurationText.of(LIMIT);
+  private static final String SILENCE = "the store did not respond within " + DurationText.of(LIMIT);
 
   private final Node node;
 

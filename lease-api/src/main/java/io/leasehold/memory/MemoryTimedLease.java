@@ -22,7 +22,7 @@ final class MemoryTimedLease implements TimedLease {
   private final String name;
   private final String owner;
 
-  /** Confined to the shared store's lock. */
+  /** Guarded by the store's lock. */
   private @Nullable Session session;
 
   MemoryTimedLease(Node node, String name, String owner) {

@@ -16,8 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a cluster in memory: its session, what it has not heard or could not send yet, and
- * the faults it suffers. Confined to the shared store's lock, except what says otherwise.
+ * The client of one simulated node: its session, pending requests, undelivered events and injected faults. Methods require the store's lock unless marked thread-safe.
  */
 final class Node {
 
@@ -34,7 +33,9 @@ final class Node {
   private boolean paused;
   private boolean ended;
 
-  /** Why nothing new is begun. */
+  /**
+   * The reason for rejecting new requests; null while running.
+   */
   private @Nullable String refusal;
 
   private final Queue<Runnable> postponedTasks = new ArrayDeque<>();
@@ -67,12 +68,14 @@ final class Node {
     return holds;
   }
 
-  /** Its deadlines may be read by many threads. */
+  /**
+   * Any thread may read the schedule's deadlines.
+   */
   Renewal renewal() {
     return renewal;
   }
 
-  /** Safe for many threads. */
+  /** Thread-safe. */
   long nanos() {
     return store.ticker().nanos();
   }
@@ -81,7 +84,9 @@ final class Node {
     return ++lastAcquisitionId;
   }
 
-  /** Returns why no new acquire is possible; empty while the node runs. */
+  /**
+   * Returns the exception for new requests after a close or crash; empty until then.
+   */
   Optional<LeaseUnavailableException> refusal() {
     return Optional.ofNullable(refusal).map(LeaseUnavailableException::new);
   }
@@ -94,15 +99,12 @@ final class Node {
     return connected && !paused && !ended;
   }
 
-  // --- Requests -------------------------------------------------------------------------------
 
   /**
-   * Hands a request to the store, now or when it can be reached. Every answered request renews the
-   * session.
-   *
-   * @param limit after which to give it up; null to go on for ever
-   * @param unanswered is run when it is given up
-   * @return withdraws the request if it has not been performed
+   * Sends a request as soon as the store is reachable. Every applied request renews the session.
+   * @param limit the timeout, or null for none
+   * @param unanswered runs on timeout or close
+   * @return withdraws the request if it has not been applied
    */
   <R> Timer.Cancellable send(
       Supplier<R> ask, Consumer<R> answered, @Nullable Duration limit, Runnable unanswered) {
@@ -124,7 +126,9 @@ final class Node {
     return () -> outbox.remove(request);
   }
 
-  /** As {@link #send}, for what is repeated until it is answered, whatever the answer. */
+  /**
+   * Sends a request that has no timeout and no result.
+   */
   void sendAlways(Runnable ask, Runnable answered) {
     Timer.Cancellable unusedWithdrawal =
         send(
@@ -137,13 +141,15 @@ final class Node {
             () -> {});
   }
 
-  /** Undoes a grant that nobody here believes in. */
+  /**
+   * Releases a grant that is not valid locally.
+   */
   void giveBack(String lease, long token) {
     sendAlways(() -> store.rules().release(lease, session, token), () -> {});
   }
 
   private void perform(Outbox.Request<?> request) {
-    // Before the acknowledgement moves the deadlines: what is past its own stays lost.
+    // Check before the acknowledgement extends the deadlines, so that overdue grants stay lost.
     renewal.noticeDeadlines();
     session.renew(nanos());
     Runnable answered = request.perform();
@@ -151,9 +157,10 @@ final class Node {
     answered.run();
   }
 
-  // --- News -----------------------------------------------------------------------------------
 
-  /** Takes an event in, now or when the store can be reached. */
+  /**
+   * Handles an event as soon as the store is reachable.
+   */
   void hear(StoreEvent event) {
     if (!isReachable()) {
       watches.forEach(Watch::miss);
@@ -189,9 +196,10 @@ final class Node {
     watches.remove(watch);
   }
 
-  // --- Later ----------------------------------------------------------------------------------
 
-  /** Runs a task under the lock later, if the node runs then. */
+  /**
+   * Schedules a task under the lock. A pause defers it; a close or crash drops it.
+   */
   Timer.Cancellable schedule(Duration delay, Runnable task) {
     return store.schedule(
         delay,
@@ -207,7 +215,9 @@ final class Node {
         });
   }
 
-  /** Runs users' code outside the lock. */
+  /**
+   * Queues a user callback to run after unlocking.
+   */
   void later(Runnable callback) {
     if (paused) {
       postponedCallbacks.add(callback);
@@ -216,7 +226,6 @@ final class Node {
     }
   }
 
-  // --- Faults and the end ---------------------------------------------------------------------
 
   void disconnect() {
     connected = false;
@@ -269,7 +278,9 @@ final class Node {
     }
   }
 
-  /** Ends without a trace: nothing is released, nobody is told. */
+  /**
+   * Stops without releasing leases or running callbacks.
+   */
   void crash() {
     refusal = "node " + name + " has crashed";
     paused = false;
@@ -281,8 +292,7 @@ final class Node {
   }
 
   /**
-   * Ends in order: frees what it holds, or declares it lost when the store cannot be reached.
-   *
+   * Shuts down gracefully: releases the leases, or reports them lost if the store is unreachable.
    * @param workStopped if false, all leases are left to expire
    */
   void close(boolean workStopped) {

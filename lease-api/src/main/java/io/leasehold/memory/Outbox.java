@@ -9,10 +9,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node could not hand to the store yet, in order. Confined to the shared store's lock.
- *
- * <p>A node that is cut off keeps sending the same requests until they are answered; here they are
- * kept until it is reachable again, with the moment of their first sending.
+ * A client's pending requests, in order. Guarded by the store's lock.
+ * <p>A real client retries during a partition. This class models that by keeping each request, with its original send time, until the store is reachable.
  */
 final class Outbox {
 
@@ -31,7 +29,9 @@ final class Outbox {
     return requests.poll();
   }
 
-  /** Forgets all requests and returns them. */
+  /**
+   * Removes and returns all requests.
+   */
   List<Request<?>> drain() {
     List<Request<?>> all = List.copyOf(requests);
     requests.clear();
@@ -40,9 +40,8 @@ final class Outbox {
   }
 
   /**
-   * One request.
-   *
-   * @param <R> what it is answered with
+   * A pending request.
+   * @param <R> the response type
    */
   static final class Request<R> {
 
@@ -53,10 +52,10 @@ final class Outbox {
     private Timer.@Nullable Cancellable limit;
 
     /**
-     * @param sentNanos when it was handed over first
-     * @param ask what it does to the store
-     * @param answered hears the answer
-     * @param unanswered is run when it is given up
+     * @param sentNanos when the request was first sent
+     * @param ask applies the request to the store
+     * @param answered receives the response
+     * @param unanswered runs if the request is abandoned
      */
     Request(long sentNanos, Supplier<R> ask, Consumer<R> answered, Runnable unanswered) {
       this.sentNanos = sentNanos;
@@ -80,7 +79,9 @@ final class Outbox {
       }
     }
 
-    /** Does it, and returns what is to be done with the answer. */
+    /**
+     * Applies the request and returns a task that delivers the response.
+     */
     Runnable perform() {
       stopLimit();
       R answer = ask.get();

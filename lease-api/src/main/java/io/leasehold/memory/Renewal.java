@@ -7,21 +7,25 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's one timer: renews its session at the smallest interval of what it holds or waits for,
- * and notices local deadlines when the renewal is not answered. Confined to the shared store's
- * lock, except what says otherwise.
+ * Renews a client's session at the shortest interval among its grants and queued acquires, and enforces their local deadlines, with one timer. Methods require the store's lock unless marked thread-safe.
  */
 final class Renewal {
 
-  /** Long enough never to come, and short enough to be added to. */
+  /**
+   * Effectively infinite, but small enough not to overflow in additions.
+   */
   private static final long NEVER_NANOS = Long.MAX_VALUE / 2;
 
   private final Node node;
 
-  /** When the last acknowledged request was handed over first. */
+  /**
+   * When the last acknowledged request was first sent.
+   */
   private volatile long acknowledgedNanos;
 
-  /** At most the shortest trust of what is held or waited for. */
+  /**
+   * A lower bound on the validity of all grants and queued acquires.
+   */
   private long shortestTrustNanos = NEVER_NANOS;
 
   private long shortestIntervalNanos = NEVER_NANOS;
@@ -34,30 +38,38 @@ final class Renewal {
     this.acknowledgedNanos = nowNanos;
   }
 
-  /** Whether something that is trusted for so long is past its deadline. Safe for many threads. */
+  /**
+   * Returns whether the deadline for the given validity has passed. Thread-safe.
+   */
   boolean isPastDeadline(long trustNanos) {
     return node.nanos() - deadlineNanos(trustNanos) >= 0;
   }
 
-  /** Safe for many threads. */
+  /** Thread-safe. */
   long deadlineNanos(long trustNanos) {
     return acknowledgedNanos + trustNanos;
   }
 
-  /** A request has been answered. Every answered request renews the session. */
+  /**
+   * Records a response. Every acknowledged request renews the session.
+   */
   void acknowledge(long sentNanos) {
     if (sentNanos - acknowledgedNanos > 0) {
       acknowledgedNanos = sentNanos;
     }
   }
 
-  /** Makes sure that a hold or wait with these settings is renewed and its deadline noticed. */
+  /**
+   * Adds a grant or queued acquire to the schedule.
+   */
   void include(LeaseSettings settings) {
     count(settings);
     setTimer();
   }
 
-  /** Ends the holds and waits whose local deadline has passed. */
+  /**
+   * Ends the grants and queued acquires whose local deadline has passed.
+   */
   void noticeDeadlines() {
     if (isPastDeadline(shortestTrustNanos)) {
       node.holds().inUse().forEach(Hold::noticeDeadline);
@@ -88,7 +100,8 @@ final class Renewal {
 
   private void timerRings() {
     timer = null;
-    // Each one, for a check may have distrusted a grant at the very moment of an acknowledgement.
+    // Check all of them: a reader may have invalidated a grant concurrently with an
+    // acknowledgement.
     node.holds().inUse().forEach(Hold::noticeDeadline);
     shortestTrustNanos = NEVER_NANOS;
     shortestIntervalNanos = NEVER_NANOS;

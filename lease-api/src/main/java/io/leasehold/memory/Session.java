@@ -1,6 +1,8 @@
 package io.leasehold.memory;
 
-/** One running node incarnation as the store knows it. Confined to the shared store's lock. */
+/**
+ * The store's record of one client incarnation. Guarded by the store's lock.
+ */
 final class Session {
 
   private final Node node;

@@ -13,9 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store behind its lock, with the time and the callbacks that all its nodes share. Everything
- * of the nodes that may change, except what {@code checkAlive} reads, is confined to this lock.
- * Safe for many threads.
+ * The store, clock and callback queue shared by a cluster's nodes. One lock guards the store and all mutable client state, except the fields that {@code checkAlive} reads. Thread-safe.
  */
 final class SharedStore {
 
@@ -44,25 +42,30 @@ final class SharedStore {
     return callbacks;
   }
 
-  /** The rules; only for code that runs inside {@link #call}. */
+  /**
+   * Returns the state machine. Use only inside {@link #call}.
+   */
   StoreRules rules() {
-    assert Thread.holdsLock(lock) : "the store's rules belong to its lock";
+    assert Thread.holdsLock(lock) : "the store's lock must be held";
     return rules;
   }
 
-  /** Makes a node hear of events; inside {@link #call}. */
+  /**
+   * Subscribes a client to events. Use only inside {@link #call}.
+   */
   void join(Node node) {
     nodes.add(node);
   }
 
-  /** Ends {@link #join}; inside {@link #call}. */
+  /**
+   * Unsubscribes a client. Use only inside {@link #call}.
+   */
   void leave(Node node) {
     nodes.remove(node);
   }
 
   /**
-   * Runs an action under the lock, and after it whatever it caused on other nodes; then, outside
-   * the lock, starts the callbacks.
+   * Runs an action and delivers its events under the lock, then dispatches callbacks after unlocking.
    */
   <T> T call(Supplier<T> action) {
     T result;
@@ -117,7 +120,9 @@ final class SharedStore {
             });
   }
 
-  /** Expiry itself is the first thing that happens under the lock. */
+  /**
+   * Triggers expiry, which is the first step of every {@link #call}.
+   */
   private void alarmRings() {
     run(() -> alarm = null);
   }

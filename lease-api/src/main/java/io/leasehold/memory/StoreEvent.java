@@ -3,13 +3,12 @@ package io.leasehold.memory;
 import io.leasehold.LeaseEvent;
 
 /**
- * Something that happened in the store. Immutable.
- *
- * @param kind what
- * @param name to which lease
- * @param claim whom it concerns: the new holder of a grant, the former holder or waiter otherwise
- * @param token that hold's token; 0 for a waiter
- * @param message one sentence for people
+ * A change in the store. Immutable.
+ * @param kind the event type
+ * @param name the lease name
+ * @param claim the new holder for a grant, otherwise the former holder or waiter
+ * @param token the grant's token; 0 for a waiter
+ * @param message a human-readable explanation
  */
 record StoreEvent(Kind kind, String name, Claim claim, long token, String message) {
 
@@ -19,11 +18,15 @@ record StoreEvent(Kind kind, String name, Claim claim, long token, String messag
     EXPIRED,
     TAKEN_OVER,
     REVOKED,
-    /** A waiter lost its place because its session was not renewed for its ttl. */
+    /**
+     * A waiter was removed because its session was not renewed within its TTL.
+     */
     SKIPPED
   }
 
-  /** The form observers see; must not be asked of a skipped waiter, which they do not see. */
+  /**
+   * Converts to the public event. Not allowed for {@link Kind#SKIPPED}, which observers never see.
+   */
   LeaseEvent forObservers() {
     return new LeaseEvent(
         switch (kind) {

@@ -1,17 +1,27 @@
 package io.leasehold.memory;
 
-/** What the store says to an acquire. */
+/**
+ * The store's response to an acquire.
+ */
 sealed interface StoreReply {
 
-  /** The lease is the asker's. */
+  /**
+   * The requester holds the lease.
+   */
   record Granted(long token) implements StoreReply {}
 
-  /** Another holder has it. */
+  /**
+   * Another holder has the lease.
+   */
   record HeldByOther() implements StoreReply {}
 
-  /** The asker has a place in the queue; the grant will be an event. */
+  /**
+   * The requester is queued; the grant will arrive as an event.
+   */
   record Queued() implements StoreReply {}
 
-  /** No effect, because of a limit. */
+  /**
+   * Rejected without effect because a limit was reached.
+   */
   record Refused(String reason) implements StoreReply {}
 }

@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Who has which lease, and who gets it next: what a replicated store decides, decided in memory. A
- * lease ends by release, expiry, takeover or revocation, and the same step hands it to the first
- * waiter that still lives ({@link #end}). Confined to the shared store's lock.
+ * The in-memory equivalent of the replicated state machine. A grant ends by release, expiry, takeover or revocation, and the same step hands the lease over to the first live waiter ({@link #end}). Guarded by the store's lock.
  */
 final class StoreRules {
 
-  /** Most waiters in a lease's queue, as in the replicated store. */
+  /**
+   * The maximum number of waiters per lease, as in the replicated store.
+   */
   static final int WAITERS_MAX = 1_000;
 
   private final Ticker ticker;
@@ -27,11 +27,13 @@ final class StoreRules {
   private long lastToken;
   private long lastOrdinal;
 
-  /** When something may be due next; never later than it really is. */
+  /**
+   * A lower bound on the time of the next expiry.
+   */
   private OptionalLong dueNanos = OptionalLong.empty();
 
   /**
-   * @param told hears each event, in order; must not call back
+   * @param told receives each event in order; must not call back into this object
    */
   StoreRules(Ticker ticker, long tokenBase, Consumer<StoreEvent> told) {
     this.ticker = ticker;
@@ -52,8 +54,7 @@ final class StoreRules {
   }
 
   /**
-   * Grants a lease that is free, has run out, is the asker's own or may be reclaimed; queues or
-   * refuses otherwise.
+   * Grants a lease that is free, expired, held by the requester or reclaimable. Otherwise queues or rejects the request.
    */
   StoreReply acquire(String name, Claim asker, boolean queued, boolean reclaim) {
     makeWay(name, asker, reclaim);
@@ -73,8 +74,8 @@ final class StoreRules {
       return;
     }
     if (lease.claim().isOfSameHolderAs(asker)) {
-      // The asker does not believe in its hold any more, or it would have confirmed it; a new
-      // belief needs a new token.
+      // The requester no longer considers its grant valid, or it would have sent a confirmation. A
+      // new grant needs a new token.
       end(lease, event(StoreEvent.Kind.RELEASED, lease, "acquired again by its holder"));
     } else if (reclaim && isOlderSelf(lease.claim(), asker)) {
       reclaim(lease, asker);
@@ -85,7 +86,9 @@ final class StoreRules {
     return holder.owner().equals(asker.owner()) && holder.session().isOlderThan(asker.session());
   }
 
-  /** A reclaim passes the queue by: its waiters go on waiting for the same owner. */
+  /**
+   * A reclaim bypasses the queue; the waiters keep waiting for the same owner.
+   */
   private void reclaim(StoredLease lease, Claim asker) {
     told.accept(
         event(
@@ -98,7 +101,7 @@ final class StoreRules {
   private StoreReply queue(StoredLease lease, Claim asker) {
     List<Claim> queue = lease.queueWithout(asker);
     if (queue.size() >= WAITERS_MAX) {
-      return new StoreReply.Refused("the lease has its limit of " + WAITERS_MAX + " waiters");
+      return new StoreReply.Refused("the lease has reached its limit of " + WAITERS_MAX + " waiters");
     }
     queue.add(asker);
     leases.put(lease.name(), lease.withQueue(queue));
@@ -124,21 +127,25 @@ final class StoreRules {
     dueBy(claim.expiryNanos());
   }
 
-  /** Frees a hold; without effect on any other hold. */
+  /**
+   * Releases the given grant, if it is still the current one.
+   */
   void release(String name, Session session, long token) {
     find(name)
         .filter(lease -> lease.isHeldBy(session, token))
         .ifPresent(lease -> end(lease, event(StoreEvent.Kind.RELEASED, lease, "released")));
   }
 
-  /** Undoes one acquire, wherever it has got to. */
+  /**
+   * Undoes an acquire, whether queued or granted.
+   */
   void leave(String name, Session session, long acquisitionId) {
     StoredLease lease = leases.get(name);
     if (lease == null) {
       return;
     }
     if (lease.claim().is(session, acquisitionId)) {
-      end(lease, event(StoreEvent.Kind.RELEASED, lease, "given back"));
+      end(lease, event(StoreEvent.Kind.RELEASED, lease, "acquire withdrawn"));
       return;
     }
     List<Claim> queue = new ArrayList<>(lease.queue());
@@ -147,9 +154,8 @@ final class StoreRules {
   }
 
   /**
-   * Ends a hold on an operator's behalf.
-   *
-   * @return whether that hold was there
+   * Revokes a grant.
+   * @return whether the grant existed
    */
   boolean revoke(String name, long token, String reason, boolean unsafe) {
     StoredLease lease = leases.get(name);
@@ -168,7 +174,7 @@ final class StoreRules {
 
   /** Removes a session's waiters and frees its leases, except those with the given tokens. */
   void close(Session session, Set<Long> leftToExpire) {
-    // Places first, so that nothing is handed to the session that is ending.
+    // Remove waiters first, so that no lease is handed over to the closing session.
     for (StoredLease lease : all()) {
       List<Claim> queue = new ArrayList<>(lease.queue());
       if (queue.removeIf(waiter -> waiter.session() == session)) {
@@ -182,7 +188,9 @@ final class StoreRules {
     }
   }
 
-  /** Ends the holds and waits whose sessions were not renewed in time. */
+  /**
+   * Expires the holders and waiters whose sessions were not renewed in time.
+   */
   void expireDue() {
     long nowNanos = ticker.nanos();
     if (dueNanos.isEmpty() || nowNanos - dueNanos.getAsLong() < 0) {
@@ -194,7 +202,7 @@ final class StoreRules {
     }
     for (StoredLease lease : all()) {
       if (lease.isDueAt(nowNanos)) {
-        end(lease, event(StoreEvent.Kind.EXPIRED, lease, "not renewed for its time to live"));
+        end(lease, event(StoreEvent.Kind.EXPIRED, lease, "not renewed within its TTL"));
       }
     }
     for (StoredLease lease : leases.values()) {
@@ -223,10 +231,12 @@ final class StoreRules {
   private void skip(String name, Claim waiter) {
     told.accept(
         new StoreEvent(
-            StoreEvent.Kind.SKIPPED, name, waiter, 0, "not renewed for its time to live"));
+            StoreEvent.Kind.SKIPPED, name, waiter, 0, "not renewed within its TTL"));
   }
 
-  /** Ends a hold and hands the lease to the first waiter that lives; frees it if there is none. */
+  /**
+   * Ends a grant and hands the lease over to the first live waiter, if any.
+   */
   private void end(StoredLease lease, StoreEvent how) {
     told.accept(how);
     List<Claim> queue = new ArrayList<>(lease.queue());

@@ -5,13 +5,12 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * One lease that is held. Immutable.
- *
- * @param name which lease
- * @param claim who has it
+ * A held lease. Immutable.
+ * @param name the lease name
+ * @param claim the holder
  * @param token the grant's fencing token
- * @param revokedUntilNanos when it is free at the latest, if an operator has revoked it
- * @param queue who waits for it, first come first
+ * @param revokedUntilNanos the fixed expiry of a revoked lease
+ * @param queue the waiters in FIFO order
  */
 record StoredLease(
     String name, Claim claim, long token, OptionalLong revokedUntilNanos, List<Claim> queue) {
@@ -36,7 +35,9 @@ record StoredLease(
     return new StoredLease(name, claim, token, revokedUntilNanos, newQueue);
   }
 
-  /** The queue without the holder's place, for each holder has one. */
+  /**
+   * Returns the queue without the entry of this session and owner, of which there is at most one.
+   */
   List<Claim> queueWithout(Claim holder) {
     List<Claim> rest = new ArrayList<>(queue);
     rest.removeIf(waiter -> waiter.isOfSameHolderAs(holder));

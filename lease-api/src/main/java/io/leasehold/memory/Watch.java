@@ -10,8 +10,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * One observer. What it missed while its node was cut off is made up for by the state. Confined to
- * the shared store's lock, except {@link #close()}.
+ * One observer's subscription. After a partition, the current state replaces the missed events. Guarded by the store's lock, except for {@link #close()}.
  */
 final class Watch implements Subscription {
 
@@ -20,14 +19,16 @@ final class Watch implements Subscription {
   private final Consumer<LeaseEvent> observer;
   private final Strand strand = new Strand();
 
-  /** What the observer was last told to be held. */
+  /**
+   * The leases reported to the observer as held.
+   */
   private final Set<String> held = new TreeSet<>();
 
   private boolean behind;
   private volatile boolean open = true;
 
   /**
-   * @param name which lease; empty for all
+   * @param name the lease to watch; empty for all
    */
   Watch(Node node, Optional<String> name, Consumer<LeaseEvent> observer) {
     this.node = node;
@@ -35,12 +36,16 @@ final class Watch implements Subscription {
     this.observer = observer;
   }
 
-  /** Something happens that the observer does not get to see. */
+  /**
+   * Records that the observer missed an event.
+   */
   void miss() {
     behind = true;
   }
 
-  /** Tells the state, if the observer is behind. */
+  /**
+   * Sends the current state if the observer has missed events.
+   */
   void catchUp(StoreRules rules) {
     if (!behind) {
       return;

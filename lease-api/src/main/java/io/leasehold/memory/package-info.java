@@ -1,12 +1,6 @@
 /**
- * Leases in one process' memory: the reference implementation of the contract, for tests and for
- * programs of a single process.
- *
- * <p>How to read it: {@link io.leasehold.memory.InMemoryCluster} is the way in. {@code StoreRules}
- * decides who has a lease, as a replicated store would. {@code Node} is one process' side, with
- * what it could not send yet; {@code Renewal} its renewals and local deadlines; {@code Hold} what
- * one owner has there, and {@code Attempt} how it is acquired. All of them are confined to the one
- * lock of {@code SharedStore}; users' code runs outside it.
+ * In-memory leases: the reference implementation of the contract, for tests and single-process applications. Start with {@link io.leasehold.memory.InMemoryLeases}, or with {@link io.leasehold.memory.InMemoryCluster} to simulate several nodes.
+ * <p>Internally, {@code StoreRules} is the store's state machine. Each node has a {@code LeaseClient} with a {@code RenewalSchedule}, and a {@code LeaseState} per name and owner that runs an {@code AcquireOperation} to obtain a {@code Grant}. The lock of {@code SharedStore} guards all of them; user callbacks run outside it.
  */
 @NullMarked
 package io.leasehold.memory;

@@ -6,8 +6,7 @@ import io.leasehold.LeaseProvider;
 import org.apache.pekko.actor.setup.Setup;
 
 /**
- * Hands the application's leases to an actor system, which is created with it. The system does not
- * close the provider. Immutable.
+ * Supplies a lease provider to an actor system at creation. The system does not close the provider. Immutable.
  *
  * <pre>{@code
  * ActorSystem.create("shop", BootstrapSetup.create(config).and(LeaseholdSetup.of(leases)));
@@ -22,10 +21,8 @@ public final class LeaseholdSetup extends Setup {
   }
 
   /**
-   * Returns a setup with which Pekko's leases are those of a provider.
-   *
-   * @param leases one session with the store: a node's own, open for as long as its actor system
-   *     lives
+   * Returns a setup that backs Pekko's leases with the given provider.
+   * @param leases this node's provider, which must stay open until the actor system terminates
    */
   public static LeaseholdSetup of(LeaseProvider leases) {
     return new LeaseholdSetup(requireNonNull(leases, "leases"));

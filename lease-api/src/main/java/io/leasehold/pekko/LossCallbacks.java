@@ -15,9 +15,7 @@ import org.apache.pekko.event.LoggingAdapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom Pekko wants to have told of the loss of which hold: a callback belongs to the hold of its
- * acquire, while a handler of {@link Lease#onLost} stays for all. Safe for many threads; callbacks
- * run outside the lock.
+ * Routes losses to Pekko's callbacks. A Pekko callback applies to one grant, whereas a {@link Lease#onLost} handler applies to all. Thread-safe; callbacks run outside the lock.
  */
 final class LossCallbacks {
 
@@ -25,7 +23,9 @@ final class LossCallbacks {
   private final LoggingAdapter log;
   private final Object lock = new Object();
 
-  /** By the fencing token of the hold; an entry goes with the loss or the release. */
+  /**
+   * Keyed by fencing token. An entry is removed on loss or release.
+   */
   @GuardedBy("lock")
   private final Map<Long, Callback> callbacks = new HashMap<>();
 
@@ -37,7 +37,9 @@ final class LossCallbacks {
     this.log = log;
   }
 
-  /** Hears of losses from now on: to be called before the acquire whose hold may be lost. */
+  /**
+   * Subscribes to losses. Call it before the acquire.
+   */
   void open() {
     synchronized (lock) {
       if (subscription == null) {
@@ -47,15 +49,13 @@ final class LossCallbacks {
   }
 
   /**
-   * Has a callback told, once, of the loss of the hold there is now. It takes the place of an
-   * earlier one for the same hold.
-   *
-   * @param told done when the caller knows that it holds; the callback comes after it
-   * @return whether there is a hold
+   * Sets the callback for the current grant, replacing any earlier one. It is called at most once.
+   * @param told completes when the caller has the acquire's result; the callback waits for it
+   * @return whether the lease is held
    */
   boolean put(Consumer<Optional<Throwable>> callback, CompletionStage<?> told) {
     synchronized (lock) {
-      // A hold that is alive here has not been lost yet, and its handler has to pass this lock.
+      // If the grant is valid here, its loss handler has yet to take this lock.
       OptionalLong token = lease.fencingToken();
       if (token.isPresent()) {
         callbacks.put(token.getAsLong(), new Callback(callback, told));
@@ -64,14 +64,18 @@ final class LossCallbacks {
     }
   }
 
-  /** The holds so far are given up, so nobody is to be told of their end. */
+  /**
+   * Drops all callbacks on release.
+   */
   void clear() {
     synchronized (lock) {
       callbacks.clear();
     }
   }
 
-  /** Hears of nothing any more. */
+  /**
+   * Drops all callbacks and unsubscribes.
+   */
   void close() {
     synchronized (lock) {
       callbacks.clear();
@@ -106,7 +110,7 @@ final class LossCallbacks {
                           lost.fencingToken(),
                           lost.message()))));
     } catch (RuntimeException thrown) {
-      log.error(thrown, "The callback for the loss of lease [{}] has failed", lost.lease());
+      log.error(thrown, "The loss callback of lease [{}] failed", lost.lease());
     }
   }
 

@@ -22,10 +22,7 @@ import org.apache.pekko.coordination.lease.LeaseTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease of Pekko's on one of the application's. Pekko makes it by reflection, sometimes twice,
- * and keeps one for each name, owner and configuration path; nothing happens before the first
- * acquire. Safe for many threads. Stages complete on the provider's callback executor, or, when
- * they time out, on the JDK's timer thread.
+ * Adapts a {@link Lease} to Pekko's interface. Pekko instantiates it by reflection, sometimes twice, and caches one per name, owner and configuration path, so nothing is sent before the first acquire. Thread-safe. Stages complete on the provider's callback executor or, on timeout, on the JDK's timer thread.
  */
 final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease {
 
@@ -41,7 +38,9 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   /** Completes when the last release has been passed to the provider. */
   private volatile CompletionStage<?> releaseSent = CompletableFuture.completedStage(true);
 
-  /** The parameters are those that Pekko's LeaseProvider looks for. */
+  /**
+   * Pekko's LeaseProvider requires this signature.
+   */
   PekkoLease(LeaseSettings pekko, ExtendedActorSystem system) {
     this.pekko = pekko;
     this.settings = PekkoSettings.of(pekko, system.settings().config());
@@ -63,8 +62,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   }
 
   /**
-   * As {@link #acquire(Consumer)}; the callback of an earlier acquire stays with the hold that it
-   * was for.
+   * Like {@link #acquire(Consumer)}, but keeps any callback of the current grant.
    */
   @Override
   public CompletionStage<Boolean> acquire() {
@@ -73,14 +71,8 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
 
   /**
    * Acquires the lease, or confirms that it is held.
-   *
-   * @param leaseLostCallback is called once, with the reason, if the hold of this acquire is lost:
-   *     after the stage has completed, and not after a release. It takes the place of an earlier
-   *     one for the same hold
-   * @return true: held. False: another owner has it, or it was lost before this stage could
-   *     complete. Fails with a {@link LeaseTimeoutException} when it is not known, in which case
-   *     what may be granted is given back; with another {@link LeaseException} when it certainly
-   *     had no effect
+   * @param leaseLostCallback called once with the reason if this grant is lost, never before the stage completes or after a release. Replaces an earlier callback for the same grant
+   * @return true if held; false if another owner has the lease or it was lost before completion. Fails with {@link LeaseTimeoutException} if the outcome is unknown, in which case any grant is released, or with another {@link LeaseException} if the request had no effect
    */
   @Override
   public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> leaseLostCallback) {
@@ -89,8 +81,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   }
 
   /**
-   * @param holds asked after a grant whether there still is a hold; what it is given completes
-   *     after the returned stage
+   * @param holds tests whether a grant is still valid; its argument completes after the returned stage
    */
   private CompletionStage<Boolean> acquireHolding(Predicate<CompletionStage<?>> holds) {
     if (!releaseSent.toCompletableFuture().isDone()) {
@@ -100,7 +91,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
     system.use(this);
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     CompletableFuture<Void> told = new CompletableFuture<>();
-    // Whoever completes the acquire's own future first decides: a timeout withdraws it.
+    // The timeout completes the acquire's own future, which withdraws the request.
     CompletableFuture<Boolean> acquired =
         inTime(lease.acquire(settings.acquireWait()).toCompletableFuture());
     CompletableFuture<Boolean> unusedAnswered =
@@ -117,11 +108,8 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   }
 
   /**
-   * Releases the lease; a cluster singleton's lease only once the singleton has stopped.
-   *
-   * @return true: this owner has it no more, also when it had it no more before. Fails with a
-   *     {@link LeaseTimeoutException} when it is not known whether the store has freed it, in which
-   *     case the release is repeated in the background. Never false
+   * Releases the lease. A cluster singleton's lease is released only once the singleton has stopped.
+   * @return always true, even if the lease was not held. Fails with {@link LeaseTimeoutException} if the outcome is unknown, in which case the release is retried in the background
    */
   @Override
   public CompletionStage<Boolean> release() {
@@ -153,13 +141,17 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
                 });
   }
 
-  /** Whether this owner certainly has the lease: local, without blocking. */
+  /**
+   * Returns whether the lease is held and valid. Local and non-blocking.
+   */
   @Override
   public boolean checkLease() {
     return lease.checkAlive();
   }
 
-  /** The release that was asked for last; done when there was none. */
+  /**
+   * Returns the latest release, or a completed stage if there was none.
+   */
   CompletionStage<Boolean> lastRelease() {
     return lastRelease;
   }
@@ -169,7 +161,9 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
     return resolver.isEmpty() && lease.checkAlive();
   }
 
-  /** The actor system has ended. */
+  /**
+   * Called when the actor system has terminated.
+   */
   void end() {
     losses.close();
     if (resolver.isPresent() && lease.checkAlive()) {
@@ -199,7 +193,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
       return new LeaseTimeoutException(
               sentence(
                   operation,
-                  "no answer within the lease-operation-timeout of " + DurationText.of(limit)))
+                  "no response within the lease-operation-timeout of " + DurationText.of(limit)))
           .initCause(cause);
     }
     return cause;

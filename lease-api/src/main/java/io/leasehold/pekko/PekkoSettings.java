@@ -9,19 +9,18 @@ import java.time.Duration;
 import org.apache.pekko.coordination.lease.TimeoutSettings;
 
 /**
- * Pekko's settings of a lease in the words of this library. Immutable.
- *
- * @param lease what the lease is asked for with
+ * Pekko's lease settings, converted and validated. Immutable.
+ * @param lease the settings of the underlying handle
  * @param acquireWait how long an acquire waits in the queue
- * @param operationTimeout how long an acquire or a release may take, the wait included
+ * @param operationTimeout the timeout of an acquire or release, including that wait
  */
 record PekkoSettings(LeaseSettings lease, Duration acquireWait, Duration operationTimeout) {
 
   private static final String PATH = "leasehold.pekko";
 
   /**
-   * @param system the actor system's configuration, for what the lease's own does not have
-   * @throws IllegalArgumentException naming what is outside its limits; nothing is ever shortened
+   * @param system the actor system's configuration, which supplies defaults
+   * @throws IllegalArgumentException if a value is outside its limits; values are never truncated
    */
   static PekkoSettings of(
       org.apache.pekko.coordination.lease.LeaseSettings settings, Config system) {

@@ -36,7 +36,7 @@ record ResolverLease(Duration releaseAfter) {
 
   /**
    * Raises the TTL so that the lease outlasts a close or crash by {@code release-after}. Makes the
-   * owner unique, so that a restarted system does not share a hold that is about to be released.
+   * owner unique, so that a restarted system does not share a grant that is about to be released.
    */
   LeaseSettings adjust(LeaseSettings settings, long systemUid) {
     Duration needed = releaseAfter.plus(settings.renewalInterval());

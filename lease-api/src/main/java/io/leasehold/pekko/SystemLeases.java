@@ -21,9 +21,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 
 /**
- * What one actor system has of the application's leases. Its coordinated shutdown waits for the
- * releases that Pekko has asked for, and what is still held when it has ended is released. Safe for
- * many threads.
+ * Tracks one actor system's leases. Coordinated shutdown waits for pending releases, and leases still held at termination are released. Thread-safe.
  */
 final class SystemLeases implements Extension {
 
@@ -53,14 +51,15 @@ final class SystemLeases implements Extension {
     }
   }
 
-  /** A lease is about to be acquired. */
+  /**
+   * Registers a lease before it is acquired.
+   */
   void use(PekkoLease lease) {
     used.add(lease);
   }
 
   /**
-   * Neither a cluster singleton nor a shard waits for its own release: a process that ends then
-   * would leave the next owner waiting for the time to live.
+   * Cluster singletons and shards do not wait for their releases. If the process exited first, the next owner would have to wait for expiry.
    */
   private CompletionStage<Done> awaitReleases() {
     return CompletableFuture.allOf(
@@ -70,7 +69,9 @@ final class SystemLeases implements Extension {
         .handle((released, failure) -> Done.getInstance());
   }
 
-  /** The provider may live on, and would renew for ever what no actor has any more. */
+  /**
+   * Releases the remaining leases, which a provider that stays open would renew forever.
+   */
   private synchronized void end() {
     if (!ended.isDone()) {
       used.forEach(PekkoLease::end);
@@ -126,8 +127,7 @@ final class SystemLeases implements Extension {
               .orElseThrow(
                   () ->
                       new ConfigurationException(
-                          "Create the ActorSystem with LeaseholdSetup.of(leases), which says whose"
-                              + " leases Pekko is to use"));
+                          "No lease provider is configured; create the ActorSystem with" + " LeaseholdSetup.of(leases)"));
       SystemLeases made = new SystemLeases(leases);
       made.register(system);
       return made;

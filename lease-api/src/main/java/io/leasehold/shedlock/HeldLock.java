@@ -32,7 +32,9 @@ final class HeldLock extends AbstractSimpleLock {
         : Optional.empty();
   }
 
-  /** Waits for the store's answer, and puts a failure in ShedLock's terms. */
+  /**
+   * Waits for the store's response, and converts a failure to ShedLock's exception.
+   */
   static <T> T await(CompletionStage<T> stage) {
     try {
       return stage.toCompletableFuture().join();

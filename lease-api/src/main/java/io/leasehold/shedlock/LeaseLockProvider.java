@@ -33,15 +33,15 @@ import net.javacrumbs.shedlock.support.LockException;
  * or crash it expires one TTL after its last renewal, which can be after {@code lockAtMostFor}.
  *
  * <p>Both durations count from the call of {@link #lock}, on a monotonic clock; no wall clock is
- * read. A task that must not do harm after the lock is lost can ask {@link
- * net.javacrumbs.shedlock.core.LockExtender} for more time, and is told when it has none.
+ * read. A task can request more time from {@link net.javacrumbs.shedlock.core.LockExtender}, which fails if the lock is lost.
  *
- * <p>Each lock has an owner of its own, {@code OWNER/shedlock-N}: two tasks of one process exclude
- * each other like those of two. Safe for many threads.
+ * <p>Each lock has its own owner, {@code OWNER/shedlock-N}, so tasks also exclude each other within one process. Thread-safe.
  */
 public final class LeaseLockProvider implements ExtensibleLockProvider, AutoCloseable {
 
-  /** Numbers the locks of this process, whichever provider they are of. */
+  /**
+   * Numbers the locks across all instances in this process.
+   */
   private static final AtomicLong LOCKS = new AtomicLong();
 
   private final LeaseProvider leases;
@@ -74,8 +74,7 @@ public final class LeaseLockProvider implements ExtensibleLockProvider, AutoClos
    * TTL also frees the lock, while the task may still be running.
    *
    * @param leases stays open when this is closed
-   * @param template owner and time to live of the leases; their names are those of the locks, they
-   *     are asked for once, and never reclaimed
+   * @param template supplies the owner and TTL. Each lease has its lock's name and is acquired with one attempt, without reclaim
    */
   public LeaseLockProvider(LeaseProvider leases, LeaseSettings template) {
     this(leases, template, System::nanoTime, new ExecutorTimer("shedlock-timer"));
@@ -100,12 +99,9 @@ public final class LeaseLockProvider implements ExtensibleLockProvider, AutoClos
   }
 
   /**
-   * Tries to get a lock: asks the store once, and waits for its answer, which an interrupt does not
-   * shorten.
-   *
-   * @return empty when it is held, by this process or another
-   * @throws LockException when the store could not be asked; the lock is not held, and the cause,
-   *     an {@link io.leasehold.LeaseException}, says why. Also if this provider is closed
+   * Makes one attempt to acquire a lock, and waits uninterruptibly for the store's response.
+   * @return empty if this or another process holds the lock
+   * @throws LockException if this provider is closed, or if the store is unavailable, in which case the cause is an {@link io.leasehold.LeaseException}. The lock is not acquired
    */
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {

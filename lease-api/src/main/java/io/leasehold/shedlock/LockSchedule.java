@@ -141,7 +141,7 @@ final class LockSchedule {
     if (state == State.RUNNING) {
       LOGGER.log(
           System.Logger.Level.WARNING,
-          "{0} has run for its lockAtMostFor and is not locked any more",
+          "{0} exceeded its lockAtMostFor and is no longer locked",
           settings.name());
     }
     end();

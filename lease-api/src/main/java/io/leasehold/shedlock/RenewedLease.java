@@ -34,7 +34,7 @@ final class RenewedLease implements TimedLease {
 
   @Override
   public CompletionStage<Boolean> acquire(Duration duration) {
-    // Handles with the same name and owner share one hold.
+    // Handles with the same name and owner share one grant.
     return duration.compareTo(settings.ttl()) > 0
         ? leases.lease(settings.withTtl(duration)).acquire()
         : lease.acquire();

@@ -2,17 +2,16 @@ package io.leasehold.singleton;
 
 import java.util.concurrent.CompletionStage;
 
-/** The work of a {@link Singleton} that needs no thread of its own. */
+/**
+ * A {@link Singleton} task that needs no dedicated thread.
+ */
 @FunctionalInterface
 public interface AsyncSingletonTask {
 
   /**
-   * Begins the work; must not block. It has to end soon after {@link SingletonContext#onCancel} has
-   * told it to.
-   *
-   * @return completes, normally or not, when nothing of it runs any more; the rest is as with
-   *     {@link SingletonTask}
-   * @throws Exception if it could not begin, and nothing of it runs
+   * Starts the task without blocking. The task must stop promptly when {@linkplain SingletonContext#onCancel cancelled}.
+   * @return completes, normally or exceptionally, when the task has fully stopped; this has the same effect as the end of {@link SingletonTask#run}
+   * @throws Exception if the task could not start and left nothing running
    */
   CompletionStage<?> start(SingletonContext context) throws Exception;
 }

@@ -14,15 +14,18 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a singleton does and in which order: all that it learns, from the lease, the task, the timer
- * and its user, takes its turn. Methods are for a turn unless they say otherwise.
+ * A singleton's lifecycle. Events from the lease, the task, the timer and the user are handled one at a time on an {@link EventQueue}. Private methods run on that queue, except for {@link #stopWork}; the others are thread-safe.
  */
 final class Candidacy {
 
-  /** Long enough to be cheap; the place in the queue is taken again after it. */
+  /**
+   * The singleton rejoins the lease's queue after this time; long enough to cost little.
+   */
   private static final Duration QUEUE_WAIT = Duration.ofHours(1);
 
-  /** A timer counts in nanoseconds. */
+  /**
+   * Prevents overflow, since timers count in nanoseconds.
+   */
   private static final Duration COOLDOWN_MAX = Duration.ofDays(36_500);
 
   private final Lease lease;
@@ -46,8 +49,8 @@ final class Candidacy {
   private boolean closing;
 
   /**
-   * @param timer for pauses and looks
-   * @param atEnd is run once, when it is closed
+   * @param timer schedules retries and lease checks
+   * @param atEnd runs once, on close
    */
   Candidacy(
       Lease lease, AsyncSingletonTask task, Timer timer, RetryPause retryPause, Runnable atEnd) {
@@ -59,13 +62,14 @@ final class Candidacy {
     this.atEnd = atEnd;
   }
 
-  // --- for any thread
 
   State state() {
     return state;
   }
 
-  /** Returns what runs; null when nothing does. */
+  /**
+   * Returns the current run, or null if no task is running.
+   */
   @Nullable Term term() {
     return term;
   }
@@ -91,18 +95,21 @@ final class Candidacy {
     return closed.minimalCompletionStage();
   }
 
-  /** Shuts down; completes when nothing runs any more: the provider then frees the lease itself. */
+  /**
+   * Shuts down, completing as soon as the task has stopped. The provider then releases the lease.
+   */
   private CompletionStage<Void> stopWork() {
     turns.take(this::close);
     return workEnded.minimalCompletionStage();
   }
 
-  /** Whether it has been shut down, and its task has ended. */
+  /**
+   * Returns whether shutdown has begun and the task has stopped.
+   */
   boolean hasWorkEnded() {
     return workEnded.isDone();
   }
 
-  // --- the lease
 
   private void compete() {
     rest = Duration.ZERO;
@@ -115,7 +122,7 @@ final class Candidacy {
 
   private void answered(long attempt, @Nullable Boolean granted, @Nullable Throwable failure) {
     if (state != State.COMPETING || attempt != attempts) {
-      return; // withdrawn by a release, which also undoes what was granted
+      return; // withdrawn by a release, which also undoes any grant
     }
     if (granted == null) {
       log.cannotCompete(failure);
@@ -130,7 +137,7 @@ final class Candidacy {
   private void granted() {
     long token = lease.fencingToken().orElse(lostToken);
     if (token <= lostToken) {
-      compete(); // lost before anybody looked
+      compete(); // lost before the task could start
       return;
     }
     Term begun = new Term(lease, token);
@@ -159,8 +166,7 @@ final class Candidacy {
   }
 
   /**
-   * Finds out what nobody is told: that the hold was released through another handle, or by a
-   * provider that does not wait.
+   * Polls the lease, because no loss is reported if it is released through another handle, or by a provider that does not wait for the task.
    */
   private void lookAgain(Term running) {
     alarm =
@@ -173,13 +179,12 @@ final class Candidacy {
                         if (running.isHeld()) {
                           lookAgain(running);
                         } else {
-                          cancel(running, "The lease is not held any more");
+                          cancel(running, "the lease is no longer held");
                         }
                       }
                     }));
   }
 
-  // --- the task
 
   private void cancel(Term current, String why) {
     if (state == State.RUNNING) {
@@ -201,7 +206,9 @@ final class Candidacy {
     release();
   }
 
-  /** Gives up whatever is held, or asked for; nothing runs. */
+  /**
+   * Releases the lease or withdraws the acquire. No task is running at this point.
+   */
   private void release() {
     state = State.RELEASING;
     tellWorkEnded();
@@ -224,7 +231,6 @@ final class Candidacy {
     }
   }
 
-  // --- what comes next
 
   private void goOn() {
     if (closing) {
@@ -273,7 +279,7 @@ final class Candidacy {
         answerStepDowns();
       }
       default -> {
-        leave("It steps down for " + cooldown);
+        leave("stepping down for " + cooldown);
         rest = longer;
       }
     }
@@ -290,12 +296,12 @@ final class Candidacy {
         goOn();
       }
       case COMPETING -> {
-        // Nothing is held: whatever is asked for is undone, when that can be.
+        // No lease is held, so withdraw the acquire without waiting for the store.
         CompletionStage<Void> unusedRelease = lease.release();
         goOn();
       }
       case RELEASING -> tellWorkEnded();
-      default -> leave("It is closed");
+      default -> leave("shutting down");
     }
   }
 

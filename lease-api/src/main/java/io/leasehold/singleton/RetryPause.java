@@ -3,7 +3,9 @@ package io.leasehold.singleton;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** How long to wait before the next try: up to a fifth longer or shorter than the interval. */
+/**
+ * A retry interval with up to 20 % jitter in either direction.
+ */
 final class RetryPause {
 
   private static final double SPREAD = 0.2;

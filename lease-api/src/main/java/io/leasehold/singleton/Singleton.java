@@ -24,29 +24,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a task on this node while it holds a lease, and competes for it while another one does. Safe
- * for many threads.
- *
+ * Runs a task while this node holds a lease, and competes for the lease otherwise. Thread-safe.
  * <ul>
- *   <li>The task starts once the lease is held. It is handed over the moment that another node
- *       gives it up, or its time to live has passed; when the store cannot be asked, after the
- *       retry interval.
- *   <li>When the lease is lost the task is cancelled at once. This node competes again when it has
- *       ended, and not before.
- *   <li>When the task ends by itself, or fails, the lease is released, and this node competes again
- *       after the retry interval: no lease is held with nobody working.
- *   <li>{@link #stepDown}, {@link #close()} and the closing of the provider cancel the task, wait
- *       until it has ended, and then release: never the other way round. If the task outlasts the
- *       provider's close limit, its lease is left to expire.
+ * <li>The task starts once the lease is held. The lease is handed over as soon as another node releases it or it expires. If the store is unavailable, this node tries again after the retry interval.
+ * <li>If the lease is lost, the task is cancelled immediately. This node competes again only after the task has stopped.
+ * <li>If the task returns or fails, the lease is released, so an idle node never holds it. This node competes again after the retry interval.
+ * <li>{@link #stepDown}, {@link #close()} and closing the provider cancel the task, wait for it to stop, and only then release the lease. If the task outlasts the provider's close timeout, the lease is left to expire.
  * </ul>
- *
- * <p>Two tasks may still overlap: an old one, whose lease is lost, that has not ended yet, and a
- * new one. {@link SingletonContext#checkAlive()} is false in the old one by then, and resources
- * tell the two by their {@link SingletonContext#fencingToken() fencing tokens}.
- *
- * <p>The lease's name and owner should be its own: what is held through another handle with both is
- * the same hold. The idea, and the words, are those of Curator's {@code LeaderSelector} and of the
- * leader election of Kubernetes' client-go.
+ * <p>A task that has lost its lease but not yet stopped can overlap with its successor. {@link SingletonContext#checkAlive()} is false in the old task by then, and resources can distinguish the two by their {@link SingletonContext#fencingToken() fencing tokens}.
+ * <p>Do not use the same lease name and owner elsewhere, since such handles share the singleton's grant. The design follows Curator's {@code LeaderSelector} and the leader election of Kubernetes' client-go.
  */
 public final class Singleton implements AutoCloseable {
 
@@ -68,17 +54,29 @@ public final class Singleton implements AutoCloseable {
     this.onTaskThread = onTaskThread;
   }
 
-  /** What a singleton is doing on this node. */
+  /**
+   * The state of a singleton on this node.
+   */
   public enum State {
-    /** Waits for the lease. */
+    /**
+     * Waiting for the lease.
+     */
     COMPETING,
-    /** Holds the lease, and the task runs. */
+    /**
+     * Holding the lease and running the task.
+     */
     RUNNING,
-    /** The task was cancelled and has not ended yet. */
+    /**
+     * The task was cancelled and has not stopped yet.
+     */
     STOPPING,
-    /** The lease is being released; nothing runs. */
+    /**
+     * Releasing the lease; no task is running.
+     */
     RELEASING,
-    /** Does not compete for a while: after a failure, a task that ended, or {@link #stepDown}. */
+    /**
+     * Backing off after a failure, the end of the task, or {@link #stepDown}.
+     */
     RESTING,
     /** Closed. */
     CLOSED
@@ -86,20 +84,23 @@ public final class Singleton implements AutoCloseable {
 
   /**
    * Returns a builder.
-   *
-   * @param provider is not closed with the singleton; closed before it, it stops the task first
-   * @param settings of the lease; the owner is this node's name for itself
+   * @param provider not closed by the singleton; closing it first stops the task
+   * @param settings the lease's settings; the owner identifies this node
    */
   public static Builder builder(LeaseProvider provider, LeaseSettings settings) {
     return new Builder(provider, settings);
   }
 
-  /** Returns what it is doing now; local, never blocks. */
+  /**
+   * Returns the local state without blocking.
+   */
   public State state() {
     return candidacy.state();
   }
 
-  /** Returns the token under which the task runs here; empty when it does not. */
+  /**
+   * Returns the token of the task running on this node, or empty if there is none.
+   */
   public OptionalLong fencingToken() {
     Term term = candidacy.term();
     return term != null && term.checkAlive()
@@ -108,21 +109,17 @@ public final class Singleton implements AutoCloseable {
   }
 
   /**
-   * Tells an observer which node leads, and each change, as {@link io.leasehold.LeaseInspector} has
-   * it. Several may observe; closing the singleton does not end it.
+   * Reports the current leader and each change, as {@link io.leasehold.LeaseInspector#watch} does. There may be several observers. Closing the singleton does not unsubscribe them.
    */
   public Subscription observe(Consumer<LeaseEvent> observer) {
     return provider.inspector().watch(settings.name(), observer);
   }
 
   /**
-   * Gives up the lead, or the place in the queue, and does not compete for a while, so that another
-   * node can lead.
-   *
-   * @param cooldown how long this node does not compete; one that lasts longer is not shortened
-   * @return completes when nothing runs here and the lease is not held here any more; its release
-   *     may be unknown to have reached the store, which is then tried again in the background
-   * @throws IllegalArgumentException when the cooldown is null or negative
+   * Gives up leadership, or leaves the queue, and stops competing for a time so that another node can lead.
+   * @param cooldown how long to stop competing; does not shorten a longer cooldown in progress
+   * @return completes when the task has stopped and the lease is no longer held locally. An unconfirmed release is retried in the background
+   * @throws IllegalArgumentException if the cooldown is null or negative
    */
   public CompletionStage<Void> stepDown(Duration cooldown) {
     if (cooldown == null || cooldown.isNegative()) {
@@ -132,8 +129,7 @@ public final class Singleton implements AutoCloseable {
   }
 
   /**
-   * Ends it without waiting: cancels the task, releases the lease when that has ended.
-   *
+   * Shuts down asynchronously: cancels the task, and releases the lease once the task has stopped.
    * @return completes when both are done
    */
   public CompletionStage<Void> shutdown() {
@@ -141,9 +137,7 @@ public final class Singleton implements AutoCloseable {
   }
 
   /**
-   * As {@link #shutdown()}, and waits for it, at most for the lease's time to live. A task that has
-   * not ended by then keeps its lease until it does. Called by the task itself it does not wait.
-   * Idempotent, throws nothing; an interrupt that is pending does not shorten it, and is kept.
+   * Calls {@link #shutdown()} and waits for up to the lease's TTL. A task that is still running then keeps its lease until it stops. Does not wait if called from the task. A pending interrupt is preserved and does not shorten the wait. Idempotent; never throws.
    */
   @Override
   public void close() {
@@ -160,12 +154,12 @@ public final class Singleton implements AutoCloseable {
       LOGGER.log(
           System.Logger.Level.WARNING,
           candidacy.hasWorkEnded()
-              ? "The task of singleton {0} has ended, and the release of its lease is not confirmed after {1}"
-              : "The task of singleton {0} has not ended {1} after it was cancelled; its lease is released when it does",
+              ? "The task of singleton {0} has stopped, but the release was not confirmed within {1}"
+              : "The task of singleton {0} is still running {1} after cancellation; its lease will be released when it stops",
           settings.name(),
           DurationText.of(settings.ttl()));
     } catch (ExecutionException e) {
-      throw new AssertionError("a shutdown does not fail", e);
+      throw new AssertionError("unexpected shutdown failure", e);
     }
     if (interrupted) {
       Thread.currentThread().interrupt();
@@ -177,7 +171,9 @@ public final class Singleton implements AutoCloseable {
     return "Singleton[%s, %s, %s]".formatted(settings.name(), settings.owner(), state());
   }
 
-  /** Wires a singleton. Not thread-safe. */
+  /**
+   * Configures and starts a singleton. Not thread-safe.
+   */
   public static final class Builder {
 
     private static final Duration DEFAULT_RETRY_INTERVAL = Duration.ofSeconds(5);
@@ -202,11 +198,8 @@ public final class Singleton implements AutoCloseable {
     }
 
     /**
-     * How long this node does not compete after its task has ended or failed, or the store could
-     * not be asked; 5 s unless set. Each pause is up to a fifth longer or shorter, so that nodes do
-     * not come together.
-     *
-     * @throws IllegalArgumentException when it is null, zero or negative
+     * Sets the delay before competing again after the task ends or fails, or the store is unavailable. The default is 5 s. Each delay varies by up to 20 %, so that nodes do not retry in lockstep.
+     * @throws IllegalArgumentException if the interval is null, zero or negative
      */
     public Builder retryInterval(Duration interval) {
       if (interval == null || interval.isNegative() || interval.isZero()) {
@@ -216,35 +209,42 @@ public final class Singleton implements AutoCloseable {
       return this;
     }
 
-    /** Makes the task's threads; daemon threads unless set. */
+    /**
+     * Sets the factory for task threads. The default creates daemon threads.
+     */
     public Builder threadFactory(ThreadFactory factory) {
       this.threads = requireNonNull(factory, "factory");
       return this;
     }
 
-    /** Waits with this timer, instead of one of its own in real time. It is not closed. */
+    /**
+     * Sets the timer, which the singleton does not close. The default is a private real-time timer.
+     */
     public Builder timer(Timer other) {
       this.timer = requireNonNull(other, "other");
       return this;
     }
 
-    /** Draws the length of its pauses from here. */
+    /**
+     * Sets the source of retry jitter.
+     */
     public Builder random(RandomGenerator generator) {
       this.random = requireNonNull(generator, "generator");
       return this;
     }
 
     /**
-     * Competes from now on.
-     *
-     * @throws IllegalStateException when the provider is closed
+     * Starts competing for the lease.
+     * @throws IllegalStateException if the provider is closed
      */
     public Singleton start(SingletonTask task) {
       TaskThreads onThreads = new TaskThreads(requireNonNull(task, "task"), threads);
       return start(onThreads, onThreads::isOnTaskThread);
     }
 
-    /** As {@link #start}, with a task that has no thread of its own. */
+    /**
+     * Like {@link #start}, for a task that needs no dedicated thread.
+     */
     public Singleton startAsync(AsyncSingletonTask task) {
       return start(requireNonNull(task, "task"), () -> false);
     }

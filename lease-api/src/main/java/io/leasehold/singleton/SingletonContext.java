@@ -3,18 +3,17 @@ package io.leasehold.singleton;
 import java.time.Duration;
 
 /**
- * What a task runs under: one hold of its lease. When that ends it stays ended, also once the lease
- * is held again. Safe for many threads.
+ * The context of one task run, tied to one grant of the lease. It stays invalid after that grant ends, even if the lease is acquired again. Thread-safe.
  */
 public interface SingletonContext {
 
-  /** Returns the hold's token, greater than that of every task before: send it to resources. */
+  /**
+   * Returns the token to send with writes. It is greater than that of every earlier run.
+   */
   long fencingToken();
 
   /**
-   * Returns whether the task may act: not cancelled, and the lease {@linkplain
-   * io.leasehold.Lease#checkAlive() provably held}. To be asked before each step that must not be
-   * done by two; local, and cheap. Once false, it stays false.
+   * Returns whether the task is not cancelled and its lease is {@linkplain io.leasehold.Lease#checkAlive() still valid}. Call it before each step that needs exclusive access; it is local and cheap. Once false, it stays false.
    */
   boolean checkAlive();
 
@@ -24,13 +23,13 @@ public interface SingletonContext {
    */
   Duration remaining();
 
-  /** Returns whether the task has been told to end: its lease is lost, or to be given back. */
+  /**
+   * Returns whether the task must stop, because its lease is lost or is about to be released.
+   */
   boolean isCancelled();
 
   /**
-   * Has something done when the task is cancelled, at once if it is already: closing a socket,
-   * completing a future. It must not block, runs on any thread, and at most once; what it throws is
-   * logged.
+   * Registers an action to run on cancellation, such as closing a socket or completing a future. It runs immediately if the task is already cancelled. The action runs at most once, on any thread, and must not block. Its exceptions are logged.
    */
   void onCancel(Runnable action);
 }

@@ -5,7 +5,9 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** What a singleton tells whoever reads the log. Not safe for many threads. */
+/**
+ * A singleton's log messages. Not thread-safe.
+ */
 final class SingletonLog {
 
   private static final System.Logger LOGGER = System.getLogger(Singleton.class.getName());
@@ -16,7 +18,7 @@ final class SingletonLog {
   private final Set<Class<?>> logged = new HashSet<>();
 
   /**
-   * @param name of its lease
+   * @param name the lease name
    */
   SingletonLog(String name) {
     this.name = name;
@@ -30,7 +32,7 @@ final class SingletonLog {
           System.Logger.Level.WARNING,
           "Singleton "
               + name
-              + " cannot compete for its lease at present; it keeps trying: "
+              + " cannot compete for its lease, retrying: "
               + cause.getMessage(),
           cause);
     }
@@ -39,25 +41,27 @@ final class SingletonLog {
   void runs(long token) {
     logged.clear();
     LOGGER.log(
-        System.Logger.Level.INFO, "Singleton {0} runs here, with token {1}", name, "" + token);
+        System.Logger.Level.INFO, "Singleton {0} started on this node with token {1}", name, "" + token);
   }
 
   void stops(String why) {
-    LOGGER.log(System.Logger.Level.INFO, "Singleton {0} stops here: {1}", name, why);
+    LOGGER.log(System.Logger.Level.INFO, "Singleton {0} is stopping on this node: {1}", name, why);
   }
 
-  /** The task has ended by itself. */
+  /**
+   * Logs the end of a task that was not cancelled.
+   */
   void hasEnded(@Nullable Throwable failure) {
     Throwable cause = causeOf(failure);
     if (cause == null) {
       LOGGER.log(
           System.Logger.Level.INFO,
-          "The task of singleton {0} has ended; the lease is released",
+          "The task of singleton {0} has ended; releasing the lease",
           name);
     } else {
       LOGGER.log(
           System.Logger.Level.WARNING,
-          "The task of singleton " + name + " failed; the lease is released",
+          "The task of singleton " + name + " failed; releasing the lease",
           cause);
     }
   }
@@ -66,7 +70,7 @@ final class SingletonLog {
     Throwable cause = causeOf(failure);
     LOGGER.log(
         System.Logger.Level.WARNING,
-        "It is not known whether the lease of singleton {0} is released; that is tried again in the background: {1}",
+        "Lease release of singleton {0} was not confirmed, retrying in the background: {1}",
         name,
         String.valueOf(cause == null ? failure : cause));
   }

@@ -1,19 +1,15 @@
 package io.leasehold.singleton;
 
-/** The work of a {@link Singleton}. */
+/**
+ * A blocking {@link Singleton} task.
+ */
 @FunctionalInterface
 public interface SingletonTask {
 
   /**
-   * Does the work, on a thread of its own, and returns soon after {@link
-   * SingletonContext#isCancelled()} has become true; that thread is interrupted then. Until it
-   * returns, the lease is neither given back nor competed for, so one that does not heed the
-   * cancellation keeps this node from ever leading again.
-   *
-   * <p>Returning or throwing while the lease is held gives it back; this node competes again after
-   * the {@linkplain Singleton.Builder#retryInterval retry interval}.
-   *
-   * @throws Exception as it likes; logged
+   * Runs on a dedicated thread, which is interrupted on cancellation. Must return promptly once {@link SingletonContext#isCancelled()} is true. The lease is neither released nor reacquired until then, so a task that ignores cancellation prevents this node from leading again.
+   * <p>Returning or throwing releases the lease. This node competes again after the {@linkplain Singleton.Builder#retryInterval retry interval}.
+   * @throws Exception on any failure, which is logged
    */
   void run(SingletonContext context) throws Exception;
 }

@@ -5,7 +5,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a task on a thread of its own, which is interrupted when it is cancelled. */
+/**
+ * Runs a task on a dedicated thread, and interrupts that thread on cancellation.
+ */
 final class TaskThreads implements AsyncSingletonTask {
 
   private final SingletonTask task;
@@ -22,14 +24,13 @@ final class TaskThreads implements AsyncSingletonTask {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     Thread thread = threads.newThread(() -> run(context, ended));
     if (thread == null) {
-      throw new IllegalStateException("The thread factory gave no thread");
+      throw new IllegalStateException("The thread factory returned null");
     }
     thread.start();
     context.onCancel(thread::interrupt);
     return ended;
   }
 
-  /** Whether it is the task itself that asks. */
   boolean isOnTaskThread() {
     return running == Thread.currentThread();
   }
@@ -39,7 +40,7 @@ final class TaskThreads implements AsyncSingletonTask {
     try {
       task.run(context);
       ended.complete(null);
-    } catch (Throwable failure) { // whatever it is, the task does not run any more
+    } catch (Throwable failure) { // any throwable means that the task has stopped
       ended.completeExceptionally(failure);
     }
   }

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One run of the task, under one hold. Safe for many threads. */
+/**
+ * One run of the task, under one grant. Thread-safe.
+ */
 final class Term implements SingletonContext {
 
   private static final System.Logger LOGGER = System.getLogger(Term.class.getName());
@@ -32,7 +34,9 @@ final class Term implements SingletonContext {
     return !cancelled && isHeld();
   }
 
-  /** Whether the hold that it began with is still there; for a cancelled task, too. */
+  /**
+   * Returns whether this run's grant is still valid, regardless of cancellation.
+   */
   boolean isHeld() {
     if (over) {
       return false;
@@ -66,7 +70,9 @@ final class Term implements SingletonContext {
     runLogged(action);
   }
 
-  /** Tells the task to end; the first call counts. */
+  /**
+   * Cancels the task. Idempotent.
+   */
   void cancel() {
     List<Runnable> due;
     synchronized (lock) {

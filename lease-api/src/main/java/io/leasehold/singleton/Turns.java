@@ -6,8 +6,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks one at a time and in order, and after them, outside of all of them, the users' code
- * that they leave, which may block. Safe for many threads.
+ * Runs event handlers sequentially on a strand, and then their user callbacks outside it, where they may block. Thread-safe.
  */
 final class Turns {
 
@@ -15,7 +14,9 @@ final class Turns {
   private final Queue<Runnable> afterwards = new ConcurrentLinkedQueue<>();
   private volatile @Nullable Thread current;
 
-  /** Takes a turn, now or after the one under way. */
+  /**
+   * Runs a handler after all earlier ones.
+   */
   void take(Runnable task) {
     boolean inTurn = current == Thread.currentThread();
     strand.execute(
@@ -34,7 +35,9 @@ final class Turns {
     }
   }
 
-  /** Leaves something to be run outside of the turns. */
+  /**
+   * Queues a user callback to run outside the strand.
+   */
   void leave(Runnable usersCode) {
     afterwards.add(usersCode);
   }

@@ -1,6 +1,5 @@
 /**
- * A task that runs on one node of a cluster at a time, on whatever backend of {@link
- * io.leasehold.LeaseProvider}.
+ * Runs a task on one node of a cluster at a time, with any {@link io.leasehold.LeaseProvider}.
  *
  * <pre>{@code
  * Singleton poller =

@@ -1,8 +1,7 @@
 package io.leasehold.text;
 
 /**
- * Text that others have sent, made fit for one line of a log or a message: nothing in it ends the
- * line or speaks to a terminal, and it has a bounded length.
+ * Sanitizes untrusted text for logs and messages: escapes line breaks and terminal control characters, and limits the length.
  */
 public final class Quoted {
 
@@ -11,12 +10,16 @@ public final class Quoted {
 
   private Quoted() {}
 
-  /** Returns the text in quotes, control characters escaped, cut after 80 characters. */
+  /**
+   * Returns the text quoted, escaped and truncated to 80 characters.
+   */
   public static String text(String text) {
     return '"' + escaped(text, QUOTE_MAX) + '"';
   }
 
-  /** Returns a sentence that may repeat such text, escaped, cut after 400 characters. */
+  /**
+   * Returns a message that may contain untrusted text, escaped and truncated to 400 characters.
+   */
   public static String line(String text) {
     return escaped(text, LINE_MAX);
   }
@@ -39,7 +42,9 @@ public final class Quoted {
     return escaped.toString();
   }
 
-  /** Line ends of Unicode, and marks that turn the direction of text, are no characters to see. */
+  /**
+   * Unicode line separators and bidirectional marks also count as unprintable.
+   */
   private static boolean isPrintable(int c) {
     return switch (Character.getType(c)) {
       case Character.CONTROL,

@@ -1,4 +1,6 @@
-/** Text of others, made fit to be logged and shown. */
+/**
+ * Internal decoding and sanitizing of external text.
+ */
 @NullMarked
 package io.leasehold.text;
 

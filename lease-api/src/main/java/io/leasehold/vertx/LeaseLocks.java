@@ -12,12 +12,9 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Cluster-wide locks as {@link io.vertx.core.shareddata.SharedData} has them, each of which is a
- * lease with the lock's name: it needs no cluster manager, can be lost, and has a fencing token.
+ * Cluster-wide locks like those of {@link io.vertx.core.shareddata.SharedData}. Each lock is a lease of the same name, so it needs no cluster manager, can be lost, and has a fencing token.
  *
- * <p>Each lock has an owner of its own, {@code OWNER/vertx-N}: two calls in one process exclude
- * each other like those of two, and are served first come, first served. Futures complete on the
- * caller's context, nothing blocks. Safe for many threads.
+ * <p>Each lock has its own owner, {@code OWNER/vertx-N}, so calls also exclude each other within one process. Waiters are served in FIFO order. No method blocks, and futures complete on the caller's context. Thread-safe.
  *
  * <p>Closing Vert.x or undeploying the calling verticle cancels a pending request. A lock that the
  * caller already has is released only by the caller; if the provider closes first, it is left to
@@ -27,7 +24,9 @@ public final class LeaseLocks {
 
   private static final long DEFAULT_TIMEOUT_MILLIS = 10_000;
 
-  /** Numbers the locks of this process, whichever object they are of. */
+  /**
+   * Numbers the locks across all instances in this process.
+   */
   private static final AtomicLong LOCKS = new AtomicLong();
 
   private final Vertx vertx;
@@ -35,8 +34,8 @@ public final class LeaseLocks {
   private final LeaseSettings template;
 
   /**
-   * @param template owner and time to live of the leases; their names are those of the locks, and
-   *     they are never reclaimed
+   * Creates a source of locks.
+   * @param template supplies the owner and TTL. Each lease has its lock's name, and reclaim is disabled
    */
   public LeaseLocks(Vertx vertx, LeaseProvider leases, LeaseSettings template) {
     this.vertx = requireNonNull(vertx, "vertx");
@@ -44,19 +43,19 @@ public final class LeaseLocks {
     this.template = requireNonNull(template, "template").withAcquireRetries(1).withReclaim(false);
   }
 
-  /** As {@link #getLockWithTimeout} with ten seconds. */
+  /**
+   * Calls {@link #getLockWithTimeout} with a timeout of ten seconds.
+   */
   public Future<LeasedLock> getLock(String name) {
     return getLockWithTimeout(name, DEFAULT_TIMEOUT_MILLIS);
   }
 
   /**
-   * Waits in the lease's queue for a lock.
-   *
-   * @param name the lock, and the lease
-   * @param timeoutMillis the longest wait; zero or less for none
-   * @return the lock; fails when it could not be had in time, and with an {@link
-   *     io.leasehold.LeaseException} when the store could not be asked
-   * @throws IllegalArgumentException when no lease can have this name
+   * Acquires a lock, waiting in the lease's queue.
+   * @param name the name of the lock and its lease
+   * @param timeoutMillis the maximum wait; zero or less does not wait
+   * @return the lock. Fails on timeout, or with an {@link io.leasehold.LeaseException} if the store is unavailable
+   * @throws IllegalArgumentException if the name is not a valid lease name
    */
   public Future<LeasedLock> getLockWithTimeout(String name, long timeoutMillis) {
     Context context = vertx.getOrCreateContext();

@@ -7,7 +7,9 @@ import io.vertx.core.shareddata.Lock;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** A lock that has been granted; used for one hold. Safe for many threads. */
+/**
+ * An acquired lock, valid for one grant. Thread-safe.
+ */
 public final class LeasedLock implements Lock {
 
   private final Lease lease;
@@ -19,21 +21,23 @@ public final class LeasedLock implements Lock {
   }
 
   /**
-   * Releases the lock; the answer is not waited for. Does nothing when it has been released or
-   * lost. A release that gets no answer is repeated in the background, until the time to live has
-   * run out.
+   * Releases the lock without waiting for the response. Does nothing if it is already released or lost. An unconfirmed release is retried in the background for up to the TTL.
    */
   @Override
   public void release() {
     CompletionStage<Void> unused = lease.release();
   }
 
-  /** Returns whether the lock can be proved to be held; see {@link Lease#checkAlive()}. */
+  /**
+   * Returns whether the lock is still held; see {@link Lease#checkAlive()}.
+   */
   public boolean checkAlive() {
     return lease.checkAlive();
   }
 
-  /** Returns the fencing token of the grant, also after it was released or lost. */
+  /**
+   * Returns the grant's fencing token, even after a release or loss.
+   */
   public long fencingToken() {
     return fencingToken;
   }

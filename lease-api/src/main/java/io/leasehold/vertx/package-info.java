@@ -1,5 +1,5 @@
 /**
- * Asynchronous locks of Vert.x on leases.
+ * Asynchronous Vert.x locks backed by leases.
  *
  * <pre>{@code
  * LeaseLocks locks =
