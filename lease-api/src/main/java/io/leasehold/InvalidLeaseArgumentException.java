@@ -11,6 +11,7 @@ public final class InvalidLeaseArgumentException extends IllegalArgumentExceptio
 
   /**
    * Creates an exception for one invalid field.
+   *
    * @param field the field's name, which starts the message
    * @param message the rest of the message, with the value and the limit
    */

@@ -6,61 +6,112 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A handle for a named, exclusive lease with a time to live (TTL). A lease has at most one holder at a time. It is renewed automatically, and expires when the holder stops renewing it.
- * <p>A handle is reusable: it can be acquired again after a loss, a release or a failure. It is thread-safe, and a grant is not tied to the acquiring thread. Handles from one provider with the same name and owner share one grant. Different owners exclude each other, as does the same owner in two processes.
- * <p>A process can pause for any length of time between {@link #checkAlive()} and a write. A resource that must never see two writers has to compare {@link #fencingToken() fencing tokens} and reject older ones. This is true of every lease service (see Kleppmann, "How to do distributed locking", 2016, and the README of etcd's contrib/lock).
- * <p>Stages complete and handlers run on the provider's callback executor, so dependent actions and handlers may block. Waiting for a stage does not require a free callback thread. As with any Java future, an action that is attached while the stage completes may run on the waiting thread.
+ * A handle for a named, exclusive lease with a time to live (TTL). A lease has at most one holder
+ * at a time. It is renewed automatically, and expires when the holder stops renewing it.
+ *
+ * <p>A handle is reusable: it can be acquired again after a loss, a release or a failure. It is
+ * thread-safe, and a grant is not tied to the acquiring thread. Handles from one provider with the
+ * same name and owner share one grant. Different owners exclude each other, as does the same owner
+ * in two processes.
+ *
+ * <p>A process can pause for any length of time between {@link #checkAlive()} and a write. A
+ * resource that must never see two writers has to compare {@link #fencingToken() fencing tokens}
+ * and reject older ones. This is true of every lease service (see Kleppmann, "How to do distributed
+ * locking", 2016, and the README of etcd's contrib/lock).
+ *
+ * <p>Stages complete and handlers run on the provider's callback executor, so dependent actions and
+ * handlers may block. Waiting for a stage does not require a free callback thread. As with any Java
+ * future, an action that is attached while the stage completes may run on the waiting thread.
  */
 public interface Lease {
 
-  /**
-   * Returns this handle's settings.
-   */
+  /** Returns this handle's settings. */
   LeaseSettings settings();
 
   /**
-   * Tries to acquire the lease, making up to {@link LeaseSettings#acquireRetries()} attempts while another holder has it.
-   * <p>If the lease is already held, this confirms it with the store. Either the result is {@code true} and the token is unchanged, or the loss is detected and a new attempt is made. A new grant always has a greater fencing token than all earlier ones. Calls made while an attempt is in progress share that attempt.
-   * @return completes with {@code true} once the store has applied the grant, or with {@code false} if another holder definitely had the lease at the last attempt; never with null. Fails with {@link LeaseUnavailableException} if the attempt had no effect, or with {@link LeaseIndeterminateException} if its outcome is unknown, in which case any grant is released in the background
+   * Tries to acquire the lease, making up to {@link LeaseSettings#acquireRetries()} attempts while
+   * another holder has it.
+   *
+   * <p>If the lease is already held, this confirms it with the store. Either the result is {@code
+   * true} and the token is unchanged, or the loss is detected and a new attempt is made. A new
+   * grant always has a greater fencing token than all earlier ones. Calls made while an attempt is
+   * in progress share that attempt.
+   *
+   * @return completes with {@code true} once the store has applied the grant, or with {@code false}
+   *     if another holder definitely had the lease at the last attempt; never with null. Fails with
+   *     {@link LeaseUnavailableException} if the attempt had no effect, or with {@link
+   *     LeaseIndeterminateException} if its outcome is unknown, in which case any grant is released
+   *     in the background
    */
   CompletionStage<Boolean> acquire();
 
   /**
-   * Tries to acquire the lease, waiting in its queue while another holder has it. The command that frees the lease also grants it to the next waiter, in FIFO order. Waiters whose process has died are skipped.
-   * <p>Cancelling the returned stage's {@linkplain CompletionStage#toCompletableFuture() future} leaves the queue, and releases the lease if it was already granted. An attempt shared by several calls is withdrawn when the last of them is cancelled.
+   * Tries to acquire the lease, waiting in its queue while another holder has it. The command that
+   * frees the lease also grants it to the next waiter, in FIFO order. Waiters whose process has
+   * died are skipped.
+   *
+   * <p>Cancelling the returned stage's {@linkplain CompletionStage#toCompletableFuture() future}
+   * leaves the queue, and releases the lease if it was already granted. An attempt shared by
+   * several calls is withdrawn when the last of them is cancelled.
+   *
    * @param maxWait the maximum time in the queue; zero is the same as {@link #acquire()}
-   * @return the same results as {@link #acquire()}; {@code false} once {@code maxWait} has elapsed and the waiter has left the queue
+   * @return the same results as {@link #acquire()}; {@code false} once {@code maxWait} has elapsed
+   *     and the waiter has left the queue
    * @throws IllegalArgumentException if {@code maxWait} is null or negative
    */
   CompletionStage<Boolean> acquire(Duration maxWait);
 
   /**
-   * Releases the lease, or does nothing if it is not held. {@link #checkAlive()} becomes false before this method returns and before the request is sent. {@link #onLost} handlers are not called.
-   * <p>An acquire in flight is awaited and then undone. A queued acquire leaves the queue and completes with {@code false}. A release never affects a later acquire, a later grant or another holder's grant.
-   * @return completes when the store has freed the lease, or if it was not held. Fails with {@link LeaseIndeterminateException} if the outcome is unknown, in which case the release is retried in the background until the lease would have expired
+   * Releases the lease, or does nothing if it is not held. {@link #checkAlive()} becomes false
+   * before this method returns and before the request is sent. {@link #onLost} handlers are not
+   * called.
+   *
+   * <p>An acquire in flight is awaited and then undone. A queued acquire leaves the queue and
+   * completes with {@code false}. A release never affects a later acquire, a later grant or another
+   * holder's grant.
+   *
+   * @return completes when the store has freed the lease, or if it was not held. Fails with {@link
+   *     LeaseIndeterminateException} if the outcome is unknown, in which case the release is
+   *     retried in the background until the lease would have expired
    */
   CompletionStage<Void> release();
 
   /**
-   * Returns whether the lease is held and its local deadline has not passed. This method does no I/O, locking or allocation, so any thread may call it frequently. For a given grant, the result never changes from false to true.
-   * <p>After a process pause longer than the TTL, the first call returns false. The same applies after a system suspend on Linux with Java 22 or later; with Java 17, a suspend is detected within 100 ms of resuming.
+   * Returns whether the lease is held and its local deadline has not passed. This method does no
+   * I/O, locking or allocation, so any thread may call it frequently. For a given grant, the result
+   * never changes from false to true.
+   *
+   * <p>After a process pause longer than the TTL, the first call returns false. The same applies
+   * after a system suspend on Linux with Java 22 or later; with Java 17, a suspend is detected
+   * within 100 ms of resuming.
    */
   boolean checkAlive();
 
   /**
-   * Returns the time until the local deadline, or zero if the lease is not held. Each renewal extends it. It is less than the TTL, because the holder gives up before the store expires the lease. Start work that takes longer only if it can be stopped.
+   * Returns the time until the local deadline, or zero if the lease is not held. Each renewal
+   * extends it. It is less than the TTL, because the holder gives up before the store expires the
+   * lease. Start work that takes longer only if it can be stopped.
    */
   Duration remaining();
 
   /**
-   * Returns the fencing token of the current grant, or empty if the lease is not held. Each token is greater than all earlier ones.
-   * <p>Tokens are large, have gaps and fit in 53 bits. They start at the cluster's creation time in seconds, shifted left by 20 bits, so that a recreated cluster continues above the old one.
+   * Returns the fencing token of the current grant, or empty if the lease is not held. Each token
+   * is greater than all earlier ones.
+   *
+   * <p>Tokens are large, have gaps and fit in 53 bits. They start at the cluster's creation time in
+   * seconds, shifted left by 20 bits, so that a recreated cluster continues above the old one.
    */
   OptionalLong fencingToken();
 
   /**
-   * Registers a handler that is called exactly once for each grant lost while it is registered, whichever handle acquired the grant. It is not called for a release, a failed acquire or an earlier loss, and it stays registered for later grants. {@link #checkAlive()} is already false when it runs. A handler may unsubscribe, acquire, release or block. Its exceptions are logged and do not affect other handlers.
+   * Registers a handler that is called exactly once for each grant lost while it is registered,
+   * whichever handle acquired the grant. It is not called for a release, a failed acquire or an
+   * earlier loss, and it stays registered for later grants. {@link #checkAlive()} is already false
+   * when it runs. A handler may unsubscribe, acquire, release or block. Its exceptions are logged
+   * and do not affect other handlers.
+   *
    * <p>The next holder may start before the handler runs, so guard work with {@link #checkAlive()}.
+   *
    * @return a subscription that removes the handler when closed
    */
   Subscription onLost(Consumer<LeaseLost> handler);

@@ -3,7 +3,8 @@ package io.leasehold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of an operation is unknown: the request was sent, but no response arrived in time. The lease is not held locally. Any grant is released in the background, or expires after its TTL.
+ * The outcome of an operation is unknown: the request was sent, but no response arrived in time.
+ * The lease is not held locally. Any grant is released in the background, or expires after its TTL.
  */
 public final class LeaseIndeterminateException extends LeaseException {
 
@@ -11,6 +12,7 @@ public final class LeaseIndeterminateException extends LeaseException {
 
   /**
    * Creates an exception without a cause.
+   *
    * @param message the reason and the remedy
    */
   public LeaseIndeterminateException(String message) {
@@ -19,6 +21,7 @@ public final class LeaseIndeterminateException extends LeaseException {
 
   /**
    * Creates an exception with a cause.
+   *
    * @param message the reason and the remedy
    * @param cause the underlying failure, or null
    */

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * Notifies a former holder that it has lost a lease.
+ *
  * @param lease the lease name
  * @param owner the owner that lost the lease
  * @param fencingToken the token of the lost grant
@@ -20,33 +21,19 @@ public record LeaseLost(
     requireNonNull(message, "message");
   }
 
-  /**
-   * The cause of a loss.
-   */
+  /** The cause of a loss. */
   public enum Reason {
-    /**
-     * The store expired the lease because the session was not renewed within the TTL.
-     */
+    /** The store expired the lease because the session was not renewed within the TTL. */
     EXPIRED,
-    /**
-     * The local deadline passed without a response from the store.
-     */
+    /** The local deadline passed without a response from the store. */
     UNREACHABLE,
-    /**
-     * Another holder acquired the lease after its expiry, or the same owner reclaimed it.
-     */
+    /** Another holder acquired the lease after its expiry, or the same owner reclaimed it. */
     TAKEN_OVER,
-    /**
-     * An operator revoked the lease.
-     */
+    /** An operator revoked the lease. */
     REVOKED,
-    /**
-     * The store no longer has this process's session.
-     */
+    /** The store no longer has this process's session. */
     SESSION_LOST,
-    /**
-     * The provider closed without releasing the lease.
-     */
+    /** The provider closed without releasing the lease. */
     CLOSED
   }
 }

@@ -6,12 +6,18 @@ import java.util.function.Supplier;
 
 /**
  * Creates lease handles for one process and maintains its session with the store. Thread-safe.
- * <p>Use {@code RaftLeases} (module lease-raft) for clusters, and {@link io.leasehold.memory.InMemoryLeases} for tests and single processes. {@code io.leasehold.etcd.EtcdLeases} and {@code io.leasehold.kubernetes.KubernetesLeases} support migration between stores; each lists the contract rules that it does not meet.
+ *
+ * <p>Use {@code RaftLeases} (module lease-raft) for clusters, and {@link
+ * io.leasehold.memory.InMemoryLeases} for tests and single processes. {@code
+ * io.leasehold.etcd.EtcdLeases} and {@code io.leasehold.kubernetes.KubernetesLeases} support
+ * migration between stores; each lists the contract rules that it does not meet.
  */
 public interface LeaseProvider extends AutoCloseable {
 
   /**
-   * Returns a handle for a lease. No request is sent. Handles with the same name and owner share one grant; a handle's other settings apply to acquires made through that handle.
+   * Returns a handle for a lease. No request is sent. Handles with the same name and owner share
+   * one grant; a handle's other settings apply to acquires made through that handle.
+   *
    * @throws IllegalArgumentException if {@code settings} is null
    * @throws IllegalStateException if this provider is closed
    */
@@ -30,22 +36,32 @@ public interface LeaseProvider extends AutoCloseable {
     return Optional.empty();
   }
 
-  /**
-   * Returns the interface for listing, watching and revoking leases.
-   */
+  /** Returns the interface for listing, watching and revoking leases. */
   LeaseInspector inspector();
 
   /**
-   * Registers an action that stops work before {@link #close()} releases the leases. Closing runs all actions and then waits for their stages, for at most the longest TTL requested from this provider. If work is still running then, all leases are left to expire. Exceptions from an action or its stage are logged.
-   * @param stop starts stopping the work and must not block; its stage completes when the work has stopped
+   * Registers an action that stops work before {@link #close()} releases the leases. Closing runs
+   * all actions and then waits for their stages, for at most the longest TTL requested from this
+   * provider. If work is still running then, all leases are left to expire. Exceptions from an
+   * action or its stage are logged.
+   *
+   * @param stop starts stopping the work and must not block; its stage completes when the work has
+   *     stopped
    * @return a subscription that removes the action when closed
    */
   Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop);
 
   /**
-   * Shuts down gracefully: stops the work registered with {@link #beforeClose}, rejects new acquires with {@link LeaseUnavailableException}, releases all leases together, and stops everything this provider started.
-   * <p>Returns within a bounded time even without a quorum. Leases that could not be released are then lost with {@link LeaseLost.Reason#CLOSED} and expire in the store. A pending interrupt is preserved and does not shorten the shutdown. Idempotent; never throws.
-   * <p>Leases marked with {@link Lease#expireOnClose()} and {@linkplain TimedLease timed leases} are not released.
+   * Shuts down gracefully: stops the work registered with {@link #beforeClose}, rejects new
+   * acquires with {@link LeaseUnavailableException}, releases all leases together, and stops
+   * everything this provider started.
+   *
+   * <p>Returns within a bounded time even without a quorum. Leases that could not be released are
+   * then lost with {@link LeaseLost.Reason#CLOSED} and expire in the store. A pending interrupt is
+   * preserved and does not shorten the shutdown. Idempotent; never throws.
+   *
+   * <p>Leases marked with {@link Lease#expireOnClose()} and {@linkplain TimedLease timed leases}
+   * are not released.
    */
   @Override
   void close();

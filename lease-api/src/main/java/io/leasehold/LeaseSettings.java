@@ -6,13 +6,23 @@ import java.util.Optional;
 
 /**
  * The settings of a lease handle.
- * @param name the lease name; at most {@value LeaseLimits#NAME_BYTES_MAX} bytes of UTF-8, never truncated or normalised
- * @param owner identifies the holder, for example by pod name; at most {@value LeaseLimits#OWNER_BYTES_MAX} bytes of UTF-8. Components of one process need different owners to exclude each other, because handles with the same name and owner share one grant
- * @param ttl the time from the last renewal to expiry; 100 ms to 24 h. Choose several times the election timeout, and more than the longest pause that the lease should survive
- * @param renewalInterval the maximum time between renewals; 10 ms to half the TTL. A process renews all its leases together, at the shortest of their intervals
- * @param acquireRetries the total number of attempts per {@link Lease#acquire()}, at least 1; ignored by an acquire that waits in the queue
+ *
+ * @param name the lease name; at most {@value LeaseLimits#NAME_BYTES_MAX} bytes of UTF-8, never
+ *     truncated or normalised
+ * @param owner identifies the holder, for example by pod name; at most {@value
+ *     LeaseLimits#OWNER_BYTES_MAX} bytes of UTF-8. Components of one process need different owners
+ *     to exclude each other, because handles with the same name and owner share one grant
+ * @param ttl the time from the last renewal to expiry; 100 ms to 24 h. Choose several times the
+ *     election timeout, and more than the longest pause that the lease should survive
+ * @param renewalInterval the maximum time between renewals; 10 ms to half the TTL. A process renews
+ *     all its leases together, at the shortest of their intervals
+ * @param acquireRetries the total number of attempts per {@link Lease#acquire()}, at least 1;
+ *     ignored by an acquire that waits in the queue
  * @param acquireRetryDelay the delay between two attempts; up to 24 h
- * @param reclaim whether the same owner in a newer process takes over immediately. Use it only for owners that are unique among live processes, such as StatefulSet pods. An older process that is only paused considers its grant valid until it learns of the takeover or reaches its deadline; until then, only the fencing token excludes it
+ * @param reclaim whether the same owner in a newer process takes over immediately. Use it only for
+ *     owners that are unique among live processes, such as StatefulSet pods. An older process that
+ *     is only paused considers its grant valid until it learns of the takeover or reaches its
+ *     deadline; until then, only the fencing token excludes it
  */
 public record LeaseSettings(
     String name,
@@ -28,6 +38,7 @@ public record LeaseSettings(
 
   /**
    * Validates the settings.
+   *
    * @throws InvalidLeaseArgumentException if a value is outside its limits
    */
   public LeaseSettings {
@@ -58,57 +69,43 @@ public record LeaseSettings(
         false);
   }
 
-  /**
-   * Returns a copy with the given lease name.
-   */
+  /** Returns a copy with the given lease name. */
   public LeaseSettings withName(String newName) {
     return new LeaseSettings(
         newName, owner, ttl, renewalInterval, acquireRetries, acquireRetryDelay, reclaim);
   }
 
-  /**
-   * Returns a copy with the given owner.
-   */
+  /** Returns a copy with the given owner. */
   public LeaseSettings withOwner(String newOwner) {
     return new LeaseSettings(
         name, newOwner, ttl, renewalInterval, acquireRetries, acquireRetryDelay, reclaim);
   }
 
-  /**
-   * Returns a copy with the given TTL, and a renewal interval of one third of it.
-   */
+  /** Returns a copy with the given TTL, and a renewal interval of one third of it. */
   public LeaseSettings withTtl(Duration newTtl) {
     refuse("ttl", LeaseLimits.faultInTtl(newTtl));
     return new LeaseSettings(
         name, owner, newTtl, newTtl.dividedBy(3), acquireRetries, acquireRetryDelay, reclaim);
   }
 
-  /**
-   * Returns a copy with the given renewal interval.
-   */
+  /** Returns a copy with the given renewal interval. */
   public LeaseSettings withRenewalInterval(Duration newInterval) {
     return new LeaseSettings(
         name, owner, ttl, newInterval, acquireRetries, acquireRetryDelay, reclaim);
   }
 
-  /**
-   * Returns a copy with the given total number of attempts.
-   */
+  /** Returns a copy with the given total number of attempts. */
   public LeaseSettings withAcquireRetries(int newRetries) {
     return new LeaseSettings(
         name, owner, ttl, renewalInterval, newRetries, acquireRetryDelay, reclaim);
   }
 
-  /**
-   * Returns a copy with the given delay between attempts.
-   */
+  /** Returns a copy with the given delay between attempts. */
   public LeaseSettings withAcquireRetryDelay(Duration newDelay) {
     return new LeaseSettings(name, owner, ttl, renewalInterval, acquireRetries, newDelay, reclaim);
   }
 
-  /**
-   * Returns a copy with reclaim enabled or disabled.
-   */
+  /** Returns a copy with reclaim enabled or disabled. */
   public LeaseSettings withReclaim(boolean newReclaim) {
     return new LeaseSettings(
         name, owner, ttl, renewalInterval, acquireRetries, acquireRetryDelay, newReclaim);

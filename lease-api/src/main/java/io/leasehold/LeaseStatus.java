@@ -4,6 +4,7 @@ import java.time.Duration;
 
 /**
  * The state of a lease in the store.
+ *
  * @param name the lease name
  * @param owner the holder's owner name
  * @param node the holder's process

@@ -3,7 +3,8 @@ package io.leasehold;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operation failed without effect, for example because no leader was reachable in time, a store limit was reached or the provider is closed. It is safe to retry.
+ * An operation failed without effect, for example because no leader was reachable in time, a store
+ * limit was reached or the provider is closed. It is safe to retry.
  */
 public final class LeaseUnavailableException extends LeaseException {
 
@@ -11,6 +12,7 @@ public final class LeaseUnavailableException extends LeaseException {
 
   /**
    * Creates an exception without a cause.
+   *
    * @param message the reason and the remedy
    */
   public LeaseUnavailableException(String message) {
@@ -19,6 +21,7 @@ public final class LeaseUnavailableException extends LeaseException {
 
   /**
    * Creates an exception with a cause.
+   *
    * @param message the reason and the remedy
    * @param cause the underlying failure, or null
    */

@@ -1,5 +1,6 @@
 /**
- * Named, exclusive leases with a time to live (TTL). A {@link io.leasehold.LeaseProvider} maintains one process's session with the store and creates {@link io.leasehold.Lease} handles.
+ * Named, exclusive leases with a time to live (TTL). A {@link io.leasehold.LeaseProvider} maintains
+ * one process's session with the store and creates {@link io.leasehold.Lease} handles.
  *
  * <pre>{@code
  * Lease lease = leases.lease(LeaseSettings.of("printer", "pod-7", Duration.ofSeconds(10)));
@@ -13,7 +14,9 @@
  * }
  * }</pre>
  *
- * <p>{@code docs/contract.md} specifies the behaviour of a backend, and {@code io.leasehold.contract.LeaseContract} in this module's test jar checks it. Methods neither accept nor return null unless documented.
+ * <p>{@code docs/contract.md} specifies the behaviour of a backend, and {@code
+ * io.leasehold.contract.LeaseContract} in this module's test jar checks it. Methods neither accept
+ * nor return null unless documented.
  */
 @NullMarked
 package io.leasehold;

@@ -16,7 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link io.leasehold.LeaseProvider#beforeClose} for provider authors: tracks the work that must stop before leases are released. Thread-safe.
+ * Implements {@link io.leasehold.LeaseProvider#beforeClose} for provider authors: tracks the work
+ * that must stop before leases are released. Thread-safe.
  */
 public final class BeforeClose {
 
@@ -27,23 +28,17 @@ public final class BeforeClose {
   private final AtomicLong longestTtlNanos = new AtomicLong();
   private @Nullable CompletableFuture<Void> stopped;
 
-  /**
-   * Raises the {@link #limit()} to at least the TTL of a requested lease.
-   */
+  /** Raises the {@link #limit()} to at least the TTL of a requested lease. */
   public void allow(Duration ttl) {
     longestTtlNanos.accumulateAndGet(ttl.toNanos(), Math::max);
   }
 
-  /**
-   * Returns the timeout for stopping all work, which is the longest TTL requested.
-   */
+  /** Returns the timeout for stopping all work, which is the longest TTL requested. */
   public Duration limit() {
     return Duration.ofNanos(longestTtlNanos.get());
   }
 
-  /**
-   * Registers a stop action. It runs immediately if {@link #begin()} was already called.
-   */
+  /** Registers a stop action. It runs immediately if {@link #begin()} was already called. */
   public Subscription add(Supplier<? extends CompletionStage<?>> stop) {
     Entry entry = new Entry(requireNonNull(stop, "stop"));
     synchronized (lock) {
@@ -63,7 +58,8 @@ public final class BeforeClose {
   }
 
   /**
-   * Runs the stop actions, on the first call only. The result completes when all work has stopped, and never fails.
+   * Runs the stop actions, on the first call only. The result completes when all work has stopped,
+   * and never fails.
    */
   public CompletableFuture<Void> begin() {
     CompletableFuture<Void> all;
@@ -83,7 +79,8 @@ public final class BeforeClose {
   }
 
   /**
-   * Calls {@link #begin()} and waits for up to {@link #limit()}. Concurrent callers also wait. An interrupt is preserved and does not shorten the wait.
+   * Calls {@link #begin()} and waits for up to {@link #limit()}. Concurrent callers also wait. An
+   * interrupt is preserved and does not shorten the wait.
    */
   public void run() {
     CompletableFuture<Void> stopped = begin();
@@ -122,9 +119,7 @@ public final class BeforeClose {
     }
   }
 
-  /**
-   * A registration, compared by identity.
-   */
+  /** A registration, compared by identity. */
   private static final class Entry {
     private final Supplier<? extends CompletionStage<?>> action;
 

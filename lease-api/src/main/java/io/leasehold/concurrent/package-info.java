@@ -1,6 +1,4 @@
-/**
- * Threading and shutdown support shared by providers and integrations.
- */
+/** Threading and shutdown support shared by providers and integrations. */
 @NullMarked
 package io.leasehold.concurrent;
 

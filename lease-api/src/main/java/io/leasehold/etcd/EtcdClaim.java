@@ -27,7 +27,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A claim identified by its own etcd lease, to which the key is attached. Revoking that lease deletes only this claim's key. It also makes in-flight writes fail, because etcd rejects a put with an unknown lease. Thread-safe.
+ * A claim identified by its own etcd lease, to which the key is attached. Revoking that lease
+ * deletes only this claim's key. It also makes in-flight writes fail, because etcd rejects a put
+ * with an unknown lease. Thread-safe.
  */
 final class EtcdClaim implements Claim {
 
@@ -63,7 +65,6 @@ final class EtcdClaim implements Claim {
     this.connected = connected;
   }
 
-
   @Override
   public CompletionStage<OptionalLong> ask() {
     return read()
@@ -89,9 +90,7 @@ final class EtcdClaim implements Claim {
         .thenCompose(this::write);
   }
 
-  /**
-   * etcd counts whole seconds. Rounding up keeps the expiry after the holder's deadline.
-   */
+  /** etcd counts whole seconds. Rounding up keeps the expiry after the holder's deadline. */
   private static long wholeSeconds(Duration ttl) {
     return ttl.plusSeconds(1).minusNanos(1).toSeconds();
   }
@@ -150,7 +149,6 @@ final class EtcdClaim implements Claim {
         .findFirst();
   }
 
-
   /**
    * A key can be deleted without its etcd lease, so both are checked. The key comes first: if it is
    * missing and the etcd lease is still alive afterwards, the key was deleted and did not expire.
@@ -180,7 +178,6 @@ final class EtcdClaim implements Claim {
               return Optional.empty();
             });
   }
-
 
   @Override
   public CompletionStage<Void> giveBack() {

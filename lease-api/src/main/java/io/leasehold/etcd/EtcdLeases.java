@@ -8,7 +8,8 @@ import io.leasehold.holder.StoreLeases;
 import io.leasehold.time.ExecutorTimer;
 
 /**
- * Stores leases in etcd, for applications that already run it or are migrating from it. Requires the optional dependency {@code io.etcd:jetcd-core}. Thread-safe.
+ * Stores leases in etcd, for applications that already run it or are migrating from it. Requires
+ * the optional dependency {@code io.etcd:jetcd-core}. Thread-safe.
  *
  * <pre>{@code
  * try (Client client = Client.builder().endpoints("http://127.0.0.1:2379").build();
@@ -18,16 +19,32 @@ import io.leasehold.time.ExecutorTimer;
  * }
  * }</pre>
  *
- * <p>Each grant is one key, such as {@code leasehold/printer}, with the owner as its value. The key is created only if absent and is attached to its own etcd lease. The fencing token is the key's create revision, so tokens increase store-wide and are lower than those of {@code RaftLeases}. The local deadline is four fifths of the TTL after the last acknowledged renewal was sent, measured with {@link System#nanoTime()}.
- * <p>Use etcd 3.4.31, 3.5.13, 3.6 or later: with older versions, a stalled leader can give a lease two holders. On first use, the provider queries each member at its advertised client URL and warns about an older one. Restoring an etcd snapshot lowers the tokens unless the revision is bumped; see docs/backends.md.
+ * <p>Each grant is one key, such as {@code leasehold/printer}, with the owner as its value. The key
+ * is created only if absent and is attached to its own etcd lease. The fencing token is the key's
+ * create revision, so tokens increase store-wide and are lower than those of {@code RaftLeases}.
+ * The local deadline is four fifths of the TTL after the last acknowledged renewal was sent,
+ * measured with {@link System#nanoTime()}.
+ *
+ * <p>Use etcd 3.4.31, 3.5.13, 3.6 or later: with older versions, a stalled leader can give a lease
+ * two holders. On first use, the provider queries each member at its advertised client URL and
+ * warns about an older one. Restoring an etcd snapshot lowers the tokens unless the revision is
+ * bumped; see docs/backends.md.
+ *
  * <p>Differences from docs/contract.md:
+ *
  * <ul>
- * <li>etcd's TTLs are whole seconds with a minimum (2 s by default), so a lease can expire later than requested. The local deadline uses the requested TTL.
- * <li>Waiters are not served in order (R36) and have no queue entry to observe or lose (R61). Each watches the key and retries when it is deleted.
- * <li>Each lease is renewed, and released on close, with its own request. It needs a separate etcd lease to have its own TTL and to be released independently.
- * <li>Reclaim (R71 to R74) is not supported; settings that enable it are rejected.
- * <li>There is no inspector (R75 to R86). {@code etcdctl get --prefix leasehold/} lists the holders. {@code etcdctl del leasehold/printer} frees a lease immediately, which is unsafe: the holder gets {@link io.leasehold.LeaseLost.Reason#REVOKED} only at its next renewal.
- * <li>The local deadline does not detect a system suspend. Only the fencing token excludes the old holder after one.
+ *   <li>etcd's TTLs are whole seconds with a minimum (2 s by default), so a lease can expire later
+ *       than requested. The local deadline uses the requested TTL.
+ *   <li>Waiters are not served in order (R36) and have no queue entry to observe or lose (R61).
+ *       Each watches the key and retries when it is deleted.
+ *   <li>Each lease is renewed, and released on close, with its own request. It needs a separate
+ *       etcd lease to have its own TTL and to be released independently.
+ *   <li>Reclaim (R71 to R74) is not supported; settings that enable it are rejected.
+ *   <li>There is no inspector (R75 to R86). {@code etcdctl get --prefix leasehold/} lists the
+ *       holders. {@code etcdctl del leasehold/printer} frees a lease immediately, which is unsafe:
+ *       the holder gets {@link io.leasehold.LeaseLost.Reason#REVOKED} only at its next renewal.
+ *   <li>The local deadline does not detect a system suspend. Only the fencing token excludes the
+ *       old holder after one.
  * </ul>
  */
 public final class EtcdLeases {
@@ -38,6 +55,7 @@ public final class EtcdLeases {
 
   /**
    * Returns a provider with the key prefix {@code leasehold/}.
+   *
    * @param client owned by the caller; close it after the provider
    */
   public static LeaseProvider on(Client client) {
@@ -46,6 +64,7 @@ public final class EtcdLeases {
 
   /**
    * Returns a provider with the given key prefix.
+   *
    * @param client owned by the caller; close it after the provider
    * @param prefix processes exclude each other only if they use the same prefix
    */

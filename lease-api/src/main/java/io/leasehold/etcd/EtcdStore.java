@@ -12,9 +12,7 @@ import io.leasehold.holder.Claim;
 import io.leasehold.holder.ClaimStore;
 import io.leasehold.time.Timer;
 
-/**
- * Stores one key per held lease under a common prefix. Does not close the client.
- */
+/** Stores one key per held lease under a common prefix. Does not close the client. */
 record EtcdStore(Client client, String prefix, Timer timer, VersionCheck versionCheck)
     implements ClaimStore {
 
@@ -28,9 +26,7 @@ record EtcdStore(Client client, String prefix, Timer timer, VersionCheck version
         versionCheck::start);
   }
 
-  /**
-   * Also fires when the watch is established, so that an earlier deletion is not missed.
-   */
+  /** Also fires when the watch is established, so that an earlier deletion is not missed. */
   @Override
   public Subscription watch(String name, Runnable freed) {
     WatchOption deletions = WatchOption.builder().withNoPut(true).withCreateNotify(true).build();

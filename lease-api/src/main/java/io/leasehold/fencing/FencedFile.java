@@ -22,14 +22,22 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
 /**
- * A file that stores its last writer's fencing token in an eight-byte header and rejects smaller tokens. Writes are atomic, and durable on return.
- * <p>Each write locks the sibling file {@code NAME.lock} and stages its data in {@code NAME.new}, so the file system must support locks. A process that pauses during a write blocks other writers until it resumes or dies.
- * <p>Thread-safe, even with several instances for one path. Writers within a process are serialized before they open the lock file, because closing any of its channels releases the operating system's lock. Links to the directory are followed; links to the file are not.
+ * A file that stores its last writer's fencing token in an eight-byte header and rejects smaller
+ * tokens. Writes are atomic, and durable on return.
+ *
+ * <p>Each write locks the sibling file {@code NAME.lock} and stages its data in {@code NAME.new},
+ * so the file system must support locks. A process that pauses during a write blocks other writers
+ * until it resumes or dies.
+ *
+ * <p>Thread-safe, even with several instances for one path. Writers within a process are serialized
+ * before they open the lock file, because closing any of its channels releases the operating
+ * system's lock. Links to the directory are followed; links to the file are not.
  */
 public final class FencedFile {
 
   /**
-   * In-process locks, striped by path. Needed because closing a channel drops all of the process's locks on that file.
+   * In-process locks, striped by path. Needed because closing a channel drops all of the process's
+   * locks on that file.
    */
   private static final List<Lock> WRITING =
       Stream.<Lock>generate(ReentrantLock::new).limit(64).toList();
@@ -38,6 +46,7 @@ public final class FencedFile {
 
   /**
    * Creates a fenced view of a file.
+   *
    * @param file need not exist, but its directory must
    */
   public FencedFile(Path file) {
@@ -51,6 +60,7 @@ public final class FencedFile {
 
   /**
    * Replaces the data unless the file has a greater token.
+   *
    * @throws StaleTokenException if the file has a greater token; nothing is written
    * @throws IllegalArgumentException if the token is not positive
    * @throws IOException if the write fails; readers see either the old or the new data
@@ -69,7 +79,8 @@ public final class FencedFile {
   }
 
   private Lock writing() throws IOException {
-    Path folder = requireNonNull(file.getParent(), "the file must have a parent directory").toRealPath();
+    Path folder =
+        requireNonNull(file.getParent(), "the file must have a parent directory").toRealPath();
     Path real = folder.resolve(requireNonNull(file.getFileName()));
     return WRITING.get(Math.floorMod(real.hashCode(), WRITING.size()));
   }

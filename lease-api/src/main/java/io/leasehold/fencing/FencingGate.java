@@ -4,23 +4,25 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Serializes writes and rejects those whose fencing token is smaller than the greatest seen. Place the gate in the process that serves the resource, not in the lease holders. Thread-safe.
- * <p>The token is kept in memory. A resource that outlives the process must store the token with its data, as {@link FencedFile} does, or pass the last token to the constructor.
+ * Serializes writes and rejects those whose fencing token is smaller than the greatest seen. Place
+ * the gate in the process that serves the resource, not in the lease holders. Thread-safe.
+ *
+ * <p>The token is kept in memory. A resource that outlives the process must store the token with
+ * its data, as {@link FencedFile} does, or pass the last token to the constructor.
  */
 public final class FencingGate {
 
   private final Lock passing = new ReentrantLock();
   private long seen;
 
-  /**
-   * Creates a gate that has seen no token.
-   */
+  /** Creates a gate that has seen no token. */
   public FencingGate() {
     this(Tokens.NONE);
   }
 
   /**
    * Creates a gate that resumes from a known token.
+   *
    * @param seen the greatest token seen so far, or zero for none
    */
   public FencingGate(long seen) {
@@ -28,7 +30,9 @@ public final class FencingGate {
   }
 
   /**
-   * Runs a write unless a greater token has been seen. Writes run one at a time, so an old holder's write never overlaps with a new holder's. The token is recorded even if the write throws.
+   * Runs a write unless a greater token has been seen. Writes run one at a time, so an old holder's
+   * write never overlaps with a new holder's. The token is recorded even if the write throws.
+   *
    * @throws StaleTokenException if a greater token has been seen; the write is not run
    * @throws IllegalArgumentException if the token is not positive
    */

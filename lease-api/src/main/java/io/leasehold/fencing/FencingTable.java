@@ -42,23 +42,29 @@ public final class FencingTable {
 
   /**
    * Uses an existing table.
+   *
    * @param table the table name, optionally schema-qualified
    * @throws IllegalArgumentException unless the name consists of letters, digits and underscores
    */
   public FencingTable(String table) {
     if (!NAME.matcher(requireNonNull(table, "table")).matches()) {
-      throw new IllegalArgumentException("invalid table name: " + table + "; use only letters, digits and underscores");
+      throw new IllegalArgumentException(
+          "invalid table name: " + table + "; use only letters, digits and underscores");
     }
     this.table = table;
   }
 
   /**
    * Admits a transaction unless a greater token is stored. Call it first in the transaction.
+   *
    * @param lease the name of the lease that issued the token
    * @throws StaleTokenException if a greater token is stored; roll the transaction back
    * @throws IllegalArgumentException if the token is not positive
-   * @throws IllegalStateException if auto-commit is on, since later writes would not be atomic with the check
-   * @throws SQLException if the database fails. Retry the transaction after SQLSTATE 40001 and, on databases other than PostgreSQL and MariaDB, after a duplicate key, which two concurrent first transactions of a lease can cause
+   * @throws IllegalStateException if auto-commit is on, since later writes would not be atomic with
+   *     the check
+   * @throws SQLException if the database fails. Retry the transaction after SQLSTATE 40001 and, on
+   *     databases other than PostgreSQL and MariaDB, after a duplicate key, which two concurrent
+   *     first transactions of a lease can cause
    */
   public void admit(Connection transaction, String lease, long token) throws SQLException {
     Tokens.requireValid(token);

@@ -1,7 +1,8 @@
 package io.leasehold.fencing;
 
 /**
- * A write was rejected without effect because the resource has seen a later holder's token. The caller has lost the lease and should stop; retries fail until it acquires the lease again.
+ * A write was rejected without effect because the resource has seen a later holder's token. The
+ * caller has lost the lease and should stop; retries fail until it acquires the lease again.
  */
 public final class StaleTokenException extends RuntimeException {
 
@@ -16,9 +17,7 @@ public final class StaleTokenException extends RuntimeException {
     this.seen = seen;
   }
 
-  /**
-   * Returns the rejected token.
-   */
+  /** Returns the rejected token. */
   public long refused() {
     return refused;
   }

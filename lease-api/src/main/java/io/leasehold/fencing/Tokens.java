@@ -2,9 +2,7 @@ package io.leasehold.fencing;
 
 import io.leasehold.InvalidLeaseArgumentException;
 
-/**
- * The token checks shared by all fenced resources.
- */
+/** The token checks shared by all fenced resources. */
 final class Tokens {
 
   /** Less than every token. */

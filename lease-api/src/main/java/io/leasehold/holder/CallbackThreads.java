@@ -7,9 +7,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/**
- * An unbounded pool of daemon threads for user callbacks, which may block. Thread-safe.
- */
+/** An unbounded pool of daemon threads for user callbacks, which may block. Thread-safe. */
 public final class CallbackThreads implements Executor, AutoCloseable {
 
   private static final Duration IDLE = Duration.ofSeconds(5);
@@ -48,9 +46,7 @@ public final class CallbackThreads implements Executor, AutoCloseable {
     }
   }
 
-  /**
-   * Waits up to one second for running callbacks, unless called from a callback.
-   */
+  /** Waits up to one second for running callbacks, unless called from a callback. */
   @Override
   public void close() {
     pool.shutdown();

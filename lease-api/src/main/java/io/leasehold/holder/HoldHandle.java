@@ -11,17 +11,13 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/**
- * A lease handle that validates arguments and delegates to shared state. Thread-safe.
- */
+/** A lease handle that validates arguments and delegates to shared state. Thread-safe. */
 public final class HoldHandle implements Lease {
 
   private final LeaseSettings settings;
   private final SharedHold hold;
 
-  /**
-   * Creates a handle; {@code hold} must belong to the settings' name and owner.
-   */
+  /** Creates a handle; {@code hold} must belong to the settings' name and owner. */
   public HoldHandle(LeaseSettings settings, SharedHold hold) {
     this.settings = settings;
     this.hold = hold;

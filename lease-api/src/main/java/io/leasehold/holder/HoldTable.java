@@ -16,7 +16,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A registry with one state per lease name and owner, shared by all its handles. A state that is not in use and has no handle is garbage-collected, so old names do not leak memory. Guarded by the client's lock.
+ * A registry with one state per lease name and owner, shared by all its handles. A state that is
+ * not in use and has no handle is garbage-collected, so old names do not leak memory. Guarded by
+ * the client's lock.
+ *
  * @param <H> the backend's state type
  */
 public final class HoldTable<H extends SharedHold> {
@@ -27,6 +30,7 @@ public final class HoldTable<H extends SharedHold> {
 
   /**
    * Returns a new handle for the settings' name and owner.
+   *
    * @param refusal present if the client no longer accepts requests
    * @param creator creates the state if none exists
    * @throws IllegalStateException if {@code refusal} is present
@@ -52,16 +56,12 @@ public final class HoldTable<H extends SharedHold> {
             });
   }
 
-  /**
-   * Returns the state for a name and owner, if any.
-   */
+  /** Returns the state for a name and owner, if any. */
   public Optional<H> find(String name, String owner) {
     return Optional.ofNullable(entries.get(new Key(name, owner))).map(Reference::get);
   }
 
-  /**
-   * Keeps a strong reference to a state while it has a grant, an operation or a handler.
-   */
+  /** Keeps a strong reference to a state while it has a grant, an operation or a handler. */
   public void setInUse(H hold, boolean used) {
     if (used) {
       inUse.add(hold);
@@ -70,9 +70,7 @@ public final class HoldTable<H extends SharedHold> {
     }
   }
 
-  /**
-   * Returns the states in use, in the order in which they came into use.
-   */
+  /** Returns the states in use, in the order in which they came into use. */
   public List<H> inUse() {
     return List.copyOf(inUse);
   }

@@ -3,35 +3,33 @@ package io.leasehold.holder;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Tracks the delivery of a grant to the calls that acquired or confirmed it. Each call can be cancelled before delivery. If all are, the grant has no user and must be released. Thread-safe.
+ * Tracks the delivery of a grant to the calls that acquired or confirmed it. Each call can be
+ * cancelled before delivery. If all are, the grant has no user and must be released. Thread-safe.
  */
 public final class Recipients {
 
-  private final AtomicInteger untold = new AtomicInteger();
-  private volatile boolean heard;
+  private final AtomicInteger pending = new AtomicInteger();
+  private volatile boolean delivered;
 
-  /**
-   * Adds pending deliveries.
-   */
+  /** Adds pending deliveries. */
   public void expect(int calls) {
-    untold.addAndGet(calls);
+    pending.addAndGet(calls);
   }
 
   /**
    * Records the outcome of one delivery.
+   *
    * @param hasHeard false if the call had been cancelled
    */
   public void told(boolean hasHeard) {
     if (hasHeard) {
-      heard = true; // must be visible before the count reaches zero
+      delivered = true; // must be visible before the count reaches zero
     }
-    untold.decrementAndGet();
+    pending.decrementAndGet();
   }
 
-  /**
-   * Returns whether no delivery is pending and none succeeded.
-   */
+  /** Returns whether no delivery is pending and none succeeded. */
   public boolean haveLeft() {
-    return untold.get() == 0 && !heard;
+    return pending.get() == 0 && !delivered;
   }
 }

@@ -5,9 +5,7 @@ import io.leasehold.Subscription;
 import io.leasehold.concurrent.Strand;
 import java.util.function.Consumer;
 
-/**
- * A registered loss handler, called for one loss at a time and in order. Thread-safe.
- */
+/** A registered loss handler, called for one loss at a time and in order. Thread-safe. */
 public final class Registration implements Subscription {
 
   private final Consumer<LeaseLost> handler;
@@ -18,6 +16,7 @@ public final class Registration implements Subscription {
 
   /**
    * Creates a registration.
+   *
    * @param later runs user callbacks with no lock held
    * @param closed called when the registration is closed
    */
@@ -28,9 +27,7 @@ public final class Registration implements Subscription {
     this.closed = closed;
   }
 
-  /**
-   * Queues a call of the handler.
-   */
+  /** Queues a call of the handler. */
   public void tell(LeaseLost lost) {
     strand.add(
         () -> {

@@ -9,7 +9,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * The state shared by a provider's handles for one lease name and owner. The methods match those of {@link io.leasehold.Lease} and receive validated arguments. Thread-safe.
+ * The state shared by a provider's handles for one lease name and owner. The methods match those of
+ * {@link io.leasehold.Lease} and receive validated arguments. Thread-safe.
  */
 public interface SharedHold {
 

@@ -18,14 +18,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/**
- * A provider on a {@link ClaimStore}. It has no inspector, reclaim or FIFO queue. Thread-safe.
- */
+/** A provider on a {@link ClaimStore}. It has no inspector, reclaim or FIFO queue. Thread-safe. */
 public final class StoreLeases implements LeaseProvider {
 
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(3);
 
-  private final Node node;
+  private final LeaseClient client;
   private final Duration closeLimit;
   private final Runnable closeThreads;
   private final BeforeClose beforeClose = new BeforeClose();
@@ -41,13 +39,15 @@ public final class StoreLeases implements LeaseProvider {
       Callbacks callbacks,
       Duration closeLimit,
       Runnable closeThreads) {
-    this.node = new Node(store, ticker, timer, callbacks);
+    this.client = new LeaseClient(store, ticker, timer, callbacks);
     this.closeLimit = closeLimit;
     this.closeThreads = closeThreads;
   }
 
   /**
-   * Returns a provider on the system clock. Its daemon threads, {@code lease-timer} and {@code lease-callbacks}, stop when it closes.
+   * Returns a provider on the system clock. Its daemon threads, {@code lease-timer} and {@code
+   * lease-callbacks}, stop when it closes.
+   *
    * @param closed runs when the provider closes
    */
   public static StoreLeases inRealTime(ClaimStore store, Runnable closed) {
@@ -68,6 +68,7 @@ public final class StoreLeases implements LeaseProvider {
 
   /**
    * {@inheritDoc}
+   *
    * @throws InvalidLeaseArgumentException if the settings enable reclaim
    */
   @Override
@@ -80,22 +81,27 @@ public final class StoreLeases implements LeaseProvider {
           "reclaim", "must be false: this store cannot determine which process is newer");
     }
     beforeClose.allow(settings.ttl());
-    return node.call(() -> newHandle(settings));
+    return client.call(() -> newHandle(settings));
   }
 
   private Lease newHandle(LeaseSettings settings) {
-    return node.holds()
+    return client
+        .states()
         .newHandle(
-            settings, node.refusal(), () -> new Hold(node, settings.name(), settings.owner()));
+            settings,
+            client.refusal(),
+            () -> new LeaseState(client, settings.name(), settings.owner()));
   }
 
   /**
    * Not supported.
+   *
    * @throws UnsupportedOperationException always
    */
   @Override
   public LeaseInspector inspector() {
-    throw new UnsupportedOperationException("This backend has no inspector; use etcdctl or kubectl, see docs/backends.md");
+    throw new UnsupportedOperationException(
+        "This backend has no inspector; use etcdctl or kubectl, see docs/backends.md");
   }
 
   @Override
@@ -107,18 +113,17 @@ public final class StoreLeases implements LeaseProvider {
   public void close() {
     beforeClose.run();
     boolean workStopped = beforeClose.hasStopped();
-    await(node.call(() -> node.close(workStopped)));
-    node.run(node::abandon);
+    await(client.call(() -> client.close(workStopped)));
+    client.run(client::abandon);
     closeThreads.run();
   }
 
-  private void await(CompletableFuture<Void> everythingGivenBack) {
+  private void await(CompletableFuture<Void> allReleased) {
     long endNanos = System.nanoTime() + closeLimit.toNanos();
     boolean interrupted = false;
     while (true) {
       try {
-        Void unusedNothing =
-            everythingGivenBack.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        Void unusedNothing = allReleased.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
         break;
       } catch (InterruptedException early) {
         interrupted = true;

@@ -15,7 +15,8 @@ public final class Trust {
   private Trust() {}
 
   /**
-   * Returns a grant's validity in nanoseconds, counted from when the last acknowledged request was first sent.
+   * Returns a grant's validity in nanoseconds, counted from when the last acknowledged request was
+   * first sent.
    */
   public static long nanosOf(LeaseSettings settings) {
     long ttlNanos = settings.ttl().toNanos();

@@ -18,7 +18,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A claim identified by the object's {@code holderIdentity}: the owner plus a unique suffix. Every write is conditional on the resource version, and a conflict causes a new read. Requests block, so they run on an executor. Renewals and the release wait only for the acquire: a renewal that hangs on a silent connection must not delay its own retry. Thread-safe.
+ * A claim identified by the object's {@code holderIdentity}: the owner plus a unique suffix. Every
+ * write is conditional on the resource version, and a conflict causes a new read. Requests block,
+ * so they run on an executor. Renewals and the release wait only for the acquire: a renewal that
+ * hangs on a silent connection must not delay its own retry. Thread-safe.
  */
 final class KubernetesClaim implements Claim {
 
@@ -50,7 +53,6 @@ final class KubernetesClaim implements Claim {
   private synchronized <R> CompletableFuture<R> afterAcquire(Supplier<R> request) {
     return acquire.handleAsync((token, failure) -> request.get(), executor);
   }
-
 
   @Override
   public synchronized CompletionStage<OptionalLong> ask() {
@@ -116,7 +118,7 @@ final class KubernetesClaim implements Claim {
 
   private boolean isHeldByOther(LeaseObject.State found) {
     return found.holder().isPresent()
-        && !observations.hasStood(settings.name(), found.version(), found.ttl());
+        && !observations.isUnchangedFor(settings.name(), found.version(), found.ttl());
   }
 
   private OptionalLong granted(LeaseObject.State mine) {
@@ -124,7 +126,6 @@ final class KubernetesClaim implements Claim {
     observations.forget(settings.name());
     return OptionalLong.of(mine.transitions());
   }
-
 
   @Override
   public CompletionStage<Optional<LeaseLost.Reason>> renew() {
@@ -150,9 +151,9 @@ final class KubernetesClaim implements Claim {
     throw tooManyConflicts();
   }
 
-
   /**
-   * An acquire that timed out in the client may still reach Kubernetes after this release. Its grant is never renewed, so it expires after the TTL.
+   * An acquire that timed out in the client may still reach Kubernetes after this release. Its
+   * grant is never renewed, so it expires after the TTL.
    */
   @Override
   public CompletionStage<Void> giveBack() {

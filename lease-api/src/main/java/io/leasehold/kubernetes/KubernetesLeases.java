@@ -4,12 +4,16 @@ import static java.util.Objects.requireNonNull;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.leasehold.LeaseProvider;
+import io.leasehold.concurrent.Threads;
 import io.leasehold.holder.StoreLeases;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Stores leases as Kubernetes {@code coordination.k8s.io/v1} objects, for applications that run on Kubernetes or are migrating from its leases. Requires the optional dependency {@code io.fabric8:kubernetes-client}, and the verbs {@code get}, {@code create} and {@code update} on {@code leases}. Thread-safe.
+ * Stores leases as Kubernetes {@code coordination.k8s.io/v1} objects, for applications that run on
+ * Kubernetes or are migrating from its leases. Requires the optional dependency {@code
+ * io.fabric8:kubernetes-client}, and the verbs {@code get}, {@code create} and {@code update} on
+ * {@code leases}. Thread-safe.
  *
  * <pre>{@code
  * try (KubernetesClient client = new KubernetesClientBuilder().build();
@@ -19,17 +23,35 @@ import java.util.concurrent.Executors;
  * }
  * }</pre>
  *
- * <p>Each lease is one object in the format of client-go's leader election. The object has the lease's name if Kubernetes allows it, and otherwise a hash, with the name in an annotation. It remains after a release. Every write is conditional on the resource version.
- * <p>A process considers a lease expired once it has seen the object unchanged for the TTL on its own monotonic clock. Wall-clock timestamps are informational. The local deadline is four fifths of the TTL after the last acknowledged renewal was sent, measured with {@link System#nanoTime()}. Requests block threads named {@code lease-kubernetes}. An unacknowledged renewal is retried every tenth of the TTL without waiting for the client's request timeout.
+ * <p>Each lease is one object in the format of client-go's leader election. The object has the
+ * lease's name if Kubernetes allows it, and otherwise a hash, with the name in an annotation. It
+ * remains after a release. Every write is conditional on the resource version.
+ *
+ * <p>A process considers a lease expired once it has seen the object unchanged for the TTL on its
+ * own monotonic clock. Wall-clock timestamps are informational. The local deadline is four fifths
+ * of the TTL after the last acknowledged renewal was sent, measured with {@link System#nanoTime()}.
+ * Requests block threads named {@code lease-kubernetes}. An unacknowledged renewal is retried every
+ * tenth of the TTL without waiting for the client's request timeout.
+ *
  * <p>Differences from docs/contract.md:
+ *
  * <ul>
- * <li>The fencing token is the object's {@code leaseTransitions}, which increases per lease, not store-wide (R6). Do not delete the object: that resets the token.
- * <li>The stored TTL is rounded up to whole seconds; the local deadline uses the requested TTL. A process waits a full TTL from its first read before taking over, and polls every fifth of the TTL, at least every 5 s. A short-lived process that only calls {@code acquire()} therefore never takes over from a dead holder: call {@code acquire(maxWait)} with twice the TTL.
- * <li>Waiters are not served in order (R36) and have no queue entry to observe or lose (R61). They detect a release at their next poll (R35).
- * <li>Each lease is renewed, and released on close, with its own request.
- * <li>Reclaim (R71 to R74) is not supported; settings that enable it are rejected.
- * <li>There is no inspector (R75 to R86). {@code kubectl get leases} lists the holders. Clearing an object's holder frees the lease immediately, which is unsafe: the holder gets {@link io.leasehold.LeaseLost.Reason#REVOKED} only at its next renewal.
- * <li>The local deadline does not detect a system suspend. Only the fencing token excludes the old holder after one.
+ *   <li>The fencing token is the object's {@code leaseTransitions}, which increases per lease, not
+ *       store-wide (R6). Do not delete the object: that resets the token.
+ *   <li>The stored TTL is rounded up to whole seconds; the local deadline uses the requested TTL. A
+ *       process waits a full TTL from its first read before taking over, and polls every fifth of
+ *       the TTL, at least every 5 s. A short-lived process that only calls {@code acquire()}
+ *       therefore never takes over from a dead holder: call {@code acquire(maxWait)} with twice the
+ *       TTL.
+ *   <li>Waiters are not served in order (R36) and have no queue entry to observe or lose (R61).
+ *       They detect a release at their next poll (R35).
+ *   <li>Each lease is renewed, and released on close, with its own request.
+ *   <li>Reclaim (R71 to R74) is not supported; settings that enable it are rejected.
+ *   <li>There is no inspector (R75 to R86). {@code kubectl get leases} lists the holders. Clearing
+ *       an object's holder frees the lease immediately, which is unsafe: the holder gets {@link
+ *       io.leasehold.LeaseLost.Reason#REVOKED} only at its next renewal.
+ *   <li>The local deadline does not detect a system suspend. Only the fencing token excludes the
+ *       old holder after one.
  * </ul>
  */
 public final class KubernetesLeases {
@@ -38,21 +60,16 @@ public final class KubernetesLeases {
 
   /**
    * Returns a provider that keeps its objects in the given namespace.
+   *
    * @param client owned by the caller; close it after the provider
    * @param namespace processes exclude each other only if they use the same namespace
    */
   public static LeaseProvider on(KubernetesClient client, String namespace) {
     requireNonNull(client, "client");
     requireNonNull(namespace, "namespace");
-    ExecutorService executor = Executors.newCachedThreadPool(KubernetesLeases::newThread);
+    ExecutorService executor = Executors.newCachedThreadPool(Threads.daemons("lease-kubernetes"));
     KubernetesStore store =
         new KubernetesStore(client, namespace, new Observations(System::nanoTime), executor);
     return StoreLeases.inRealTime(store, executor::shutdownNow);
-  }
-
-  private static Thread newThread(Runnable work) {
-    Thread thread = new Thread(work, "lease-kubernetes");
-    thread.setDaemon(true);
-    return thread;
   }
 }

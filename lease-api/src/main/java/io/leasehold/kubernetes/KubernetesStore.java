@@ -7,7 +7,8 @@ import io.leasehold.holder.ClaimStore;
 import java.util.concurrent.Executor;
 
 /**
- * Stores one object per lease in one namespace. Waiters poll instead of watching, as in client-go. Does not close the client.
+ * Stores one object per lease in one namespace. Waiters poll instead of watching, as in client-go.
+ * Does not close the client.
  */
 record KubernetesStore(
     KubernetesClient client, String namespace, Observations observations, Executor executor)

@@ -19,7 +19,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Reads and writes one Lease object in the format of client-go's leader election. Its timestamps are informational. Each method makes a blocking request. Thread-safe.
+ * Reads and writes one Lease object in the format of client-go's leader election. Its timestamps
+ * are informational. Each method makes a blocking request. Thread-safe.
+ *
  * @param client owned by the caller
  * @param lease the lease name, which may differ from the object's name
  */
@@ -27,9 +29,7 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
 
   private static final String NAME_ANNOTATION = "leasehold.io/name";
 
-  /**
-   * A snapshot of the object.
-   */
+  /** A snapshot of the object. */
   record State(Lease object) {
 
     /** Changes with every change of the object. */
@@ -45,9 +45,7 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
       return holder().filter(identity::equals).isPresent();
     }
 
-    /**
-     * Returns the number of grants so far.
-     */
+    /** Returns the number of grants so far. */
     int transitions() {
       return spec().map(LeaseSpec::getLeaseTransitions).orElse(0);
     }
@@ -61,9 +59,7 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
     }
   }
 
-  /**
-   * Returns the current state, or empty if the object does not exist.
-   */
+  /** Returns the current state, or empty if the object does not exist. */
   Optional<State> read() {
     try {
       return Optional.ofNullable(leases().withName(ObjectName.of(lease)).get()).map(State::new);
@@ -74,6 +70,7 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
 
   /**
    * Creates the object for its first holder.
+   *
    * @return empty if it already exists
    */
   Optional<State> create(String holder, Duration ttl) {
@@ -91,6 +88,7 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
 
   /**
    * Sets a new holder.
+   *
    * @return empty if the object has changed since it was read
    */
   Optional<State> grant(State read, String holder, Duration ttl) {
@@ -98,7 +96,8 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
   }
 
   /**
-   * Updates the renewal time; returns as {@link #grant} does. The time must always change, because Kubernetes skips no-op updates and other processes would not see the renewal.
+   * Updates the renewal time; returns as {@link #grant} does. The time must always change, because
+   * Kubernetes skips no-op updates and other processes would not see the renewal.
    */
   Optional<State> renew(State read) {
     LeaseSpec spec = read.object().getSpec();
@@ -148,9 +147,7 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
         .build();
   }
 
-  /**
-   * Kubernetes counts whole seconds. Rounding up keeps the expiry after the holder's deadline.
-   */
+  /** Kubernetes counts whole seconds. Rounding up keeps the expiry after the holder's deadline. */
   private static int wholeSeconds(Duration ttl) {
     return Math.toIntExact(ttl.plusSeconds(1).minusNanos(1).toSeconds());
   }

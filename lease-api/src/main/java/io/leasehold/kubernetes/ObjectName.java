@@ -6,9 +6,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
-/**
- * Maps each lease name to a distinct, valid object name.
- */
+/** Maps each lease name to a distinct, valid object name. */
 final class ObjectName {
 
   private static final int LENGTH_MAX = 253;

@@ -7,13 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Tracks how long this process has seen each lease unchanged, on its own clock. A lease has expired once its resource version has stayed the same for the TTL. The holder's clock is irrelevant, and a new observer must wait a full TTL. Thread-safe.
+ * Tracks how long this process has seen each lease unchanged, on its own clock. A lease has expired
+ * once its resource version has stayed the same for the TTL. The holder's clock is irrelevant, and
+ * a new observer must wait a full TTL. Thread-safe.
  */
 final class Observations {
 
-  /**
-   * Eviction restarts an observation, which only delays a takeover.
-   */
+  /** Eviction restarts an observation, which only delays a takeover. */
   private static final int LEASES_MAX = 10_000;
 
   private final Ticker ticker;
@@ -35,9 +35,10 @@ final class Observations {
 
   /**
    * Records an observation.
+   *
    * @return whether the lease has been unchanged for the TTL
    */
-  synchronized boolean hasStood(String name, String resourceVersion, Duration ttl) {
+  synchronized boolean isUnchangedFor(String name, String resourceVersion, Duration ttl) {
     Observation before = byName.get(name);
     if (before == null || !before.resourceVersion().equals(resourceVersion)) {
       byName.put(name, new Observation(resourceVersion, ticker.nanos()));

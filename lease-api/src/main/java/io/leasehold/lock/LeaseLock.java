@@ -19,12 +19,27 @@ import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts a {@link Lease} to {@link Lock}. While the lease is valid, at most one thread across all processes holds the lock. Thread-safe.
- * <p>Threads of this process queue locally in FIFO order, and the first one acquires the lease. Create one lock per lease and share it: two locks with the same name and owner share one grant and do not exclude each other. For the same reason, do not acquire or release the lease directly.
- * <p>The lock has no owning thread, so any thread may unlock it. It is <b>not reentrant</b>: a thread that locks it twice deadlocks. A waiting virtual thread does not pin its carrier.
- * <p>If the store is unavailable, the locking methods throw the lease's {@link LeaseException} and the lock is not acquired. The caller decides how long to retry, since a lost quorum or a closed provider could otherwise block a thread forever. An interrupt or timeout withdraws the request, even if the grant is already in flight.
- * <p>If the provider closes while this is locked, the lease is left to expire, because the critical section may still be running.
- * <p>A held lock can be lost, for example in a pause longer than the TTL. Call {@link #checkAlive()} before each step, and use {@link #fencingToken()} to reject late writes. {@link #unlock()} also reports a loss.
+ * Adapts a {@link Lease} to {@link Lock}. While the lease is valid, at most one thread across all
+ * processes holds the lock. Thread-safe.
+ *
+ * <p>Threads of this process queue locally in FIFO order, and the first one acquires the lease.
+ * Create one lock per lease and share it: two locks with the same name and owner share one grant
+ * and do not exclude each other. For the same reason, do not acquire or release the lease directly.
+ *
+ * <p>The lock has no owning thread, so any thread may unlock it. It is <b>not reentrant</b>: a
+ * thread that locks it twice deadlocks. A waiting virtual thread does not pin its carrier.
+ *
+ * <p>If the store is unavailable, the locking methods throw the lease's {@link LeaseException} and
+ * the lock is not acquired. The caller decides how long to retry, since a lost quorum or a closed
+ * provider could otherwise block a thread forever. An interrupt or timeout withdraws the request,
+ * even if the grant is already in flight.
+ *
+ * <p>If the provider closes while this is locked, the lease is left to expire, because the critical
+ * section may still be running.
+ *
+ * <p>A held lock can be lost, for example in a pause longer than the TTL. Call {@link
+ * #checkAlive()} before each step, and use {@link #fencingToken()} to reject late writes. {@link
+ * #unlock()} also reports a loss.
  */
 public final class LeaseLock implements Lock {
 
@@ -33,18 +48,15 @@ public final class LeaseLock implements Lock {
 
   private final Lease lease;
 
-  /**
-   * Taken while a thread of this process acquires or holds the lock.
-   */
-  private final Semaphore entrance = new Semaphore(1, true);
+  /** Taken while a thread of this process acquires or holds the lock. */
+  private final Semaphore localPermit = new Semaphore(1, true);
 
-  /**
-   * The fencing token of the current grant.
-   */
+  /** The fencing token of the current grant. */
   private final AtomicLong token = new AtomicLong(NOT_LOCKED);
 
   /**
    * Creates a lock.
+   *
    * @param lease must be used only through this lock from now on
    */
   public LeaseLock(Lease lease) {
@@ -54,15 +66,16 @@ public final class LeaseLock implements Lock {
 
   /**
    * Waits indefinitely for the lock. An interrupt is preserved and does not end the wait.
+   *
    * @throws LeaseException if the store is unavailable; the lock is not acquired
    */
   @Override
   public void lock() {
-    entrance.acquireUninterruptibly();
+    localPermit.acquireUninterruptibly();
     boolean locked = false;
     try {
       while (!locked) {
-        locked = noteGrant(join(lease.acquire(LONG_WAIT)));
+        locked = recordGrant(join(lease.acquire(LONG_WAIT)));
       }
     } finally {
       leaveUnless(locked);
@@ -71,16 +84,17 @@ public final class LeaseLock implements Lock {
 
   /**
    * Waits for the lock until the thread is interrupted.
+   *
    * @throws InterruptedException if interrupted; the request is withdrawn
    * @throws LeaseException if the store is unavailable; the lock is not acquired
    */
   @Override
   public void lockInterruptibly() throws InterruptedException {
-    entrance.acquire();
+    localPermit.acquire();
     boolean locked = false;
     try {
       while (!locked) {
-        locked = noteGrant(await(lease.acquire(LONG_WAIT), Long.MAX_VALUE));
+        locked = recordGrant(await(lease.acquire(LONG_WAIT), Long.MAX_VALUE));
       }
     } finally {
       leaveUnless(locked);
@@ -88,18 +102,21 @@ public final class LeaseLock implements Lock {
   }
 
   /**
-   * Acquires the lock if it is free. Unless another local thread has it, this calls {@link Lease#acquire()}, which takes one round trip, or up to {@link LeaseSettings#acquireRetries()} attempts under contention. Not interruptible.
+   * Acquires the lock if it is free. Unless another local thread has it, this calls {@link
+   * Lease#acquire()}, which takes one round trip, or up to {@link LeaseSettings#acquireRetries()}
+   * attempts under contention. Not interruptible.
+   *
    * @return false if another thread has the lock or another holder definitely has the lease
    * @throws LeaseException if the store is unavailable; the lock is not acquired
    */
   @Override
   public boolean tryLock() {
-    if (!entrance.tryAcquire()) {
+    if (!localPermit.tryAcquire()) {
       return false;
     }
     boolean locked = false;
     try {
-      locked = noteGrant(join(lease.acquire()));
+      locked = recordGrant(join(lease.acquire()));
       return locked;
     } finally {
       leaveUnless(locked);
@@ -108,6 +125,7 @@ public final class LeaseLock implements Lock {
 
   /**
    * Waits for the lock for at most the given time, even if the store does not respond.
+   *
    * @param time zero or less is the same as {@link #tryLock()}
    * @return false on timeout; the request is withdrawn
    * @throws InterruptedException if interrupted; the request is withdrawn
@@ -122,14 +140,15 @@ public final class LeaseLock implements Lock {
       return tryLock();
     }
     long startNanos = System.nanoTime();
-    if (!entrance.tryAcquire(time, unit)) {
+    if (!localPermit.tryAcquire(time, unit)) {
       return false;
     }
     boolean locked = false;
     try {
       long leftNanos = unit.toNanos(time) - (System.nanoTime() - startNanos);
       locked =
-          leftNanos > 0 && noteGrant(await(lease.acquire(Duration.ofNanos(leftNanos)), leftNanos));
+          leftNanos > 0
+              && recordGrant(await(lease.acquire(Duration.ofNanos(leftNanos)), leftNanos));
       return locked;
     } finally {
       leaveUnless(locked);
@@ -137,9 +156,14 @@ public final class LeaseLock implements Lock {
   }
 
   /**
-   * Releases the lease and waits uninterruptibly for the store's response. The lock becomes available to other local threads even if this method throws.
-   * @throws LockLostException if the lease had been lost, so another holder may have overlapped with the critical section
-   * @throws io.leasehold.LeaseIndeterminateException if the lease was held to the end but the store did not confirm the release. It is retried in the background; other processes may have to wait for expiry
+   * Releases the lease and waits uninterruptibly for the store's response. The lock becomes
+   * available to other local threads even if this method throws.
+   *
+   * @throws LockLostException if the lease had been lost, so another holder may have overlapped
+   *     with the critical section
+   * @throws io.leasehold.LeaseIndeterminateException if the lease was held to the end but the store
+   *     did not confirm the release. It is retried in the background; other processes may have to
+   *     wait for expiry
    * @throws IllegalMonitorStateException if the lock is not locked
    */
   @Override
@@ -154,12 +178,13 @@ public final class LeaseLock implements Lock {
       }
       join(lease.release());
     } finally {
-      entrance.release();
+      localPermit.release();
     }
   }
 
   /**
    * Not supported.
+   *
    * @throws UnsupportedOperationException always
    */
   @Override
@@ -168,7 +193,8 @@ public final class LeaseLock implements Lock {
   }
 
   /**
-   * Returns whether this is locked and its lease is still valid; see {@link Lease#checkAlive()}. Local and non-blocking.
+   * Returns whether this is locked and its lease is still valid; see {@link Lease#checkAlive()}.
+   * Local and non-blocking.
    */
   public boolean checkAlive() {
     long current = token.get();
@@ -176,7 +202,9 @@ public final class LeaseLock implements Lock {
   }
 
   /**
-   * Returns the fencing token obtained when locking. It does not change after a loss, so a resource that has seen the next holder's token rejects it.
+   * Returns the fencing token obtained when locking. It does not change after a loss, so a resource
+   * that has seen the next holder's token rejects it.
+   *
    * @throws IllegalMonitorStateException if the lock is not locked
    */
   public long fencingToken() {
@@ -187,10 +215,8 @@ public final class LeaseLock implements Lock {
     return current;
   }
 
-  /**
-   * Records the token. Returns false if the lease was not granted or is already lost.
-   */
-  private boolean noteGrant(boolean answer) {
+  /** Records the token. Returns false if the lease was not granted or is already lost. */
+  private boolean recordGrant(boolean answer) {
     long granted = answer ? lease.fencingToken().orElse(NOT_LOCKED) : NOT_LOCKED;
     token.set(granted);
     return granted != NOT_LOCKED;
@@ -202,13 +228,11 @@ public final class LeaseLock implements Lock {
 
   private void leaveUnless(boolean locked) {
     if (!locked) {
-      entrance.release();
+      localPermit.release();
     }
   }
 
-  /**
-   * Waits for an acquire, and withdraws it on timeout or interrupt.
-   */
+  /** Waits for an acquire, and withdraws it on timeout or interrupt. */
   private boolean await(CompletionStage<Boolean> stage, long limitNanos)
       throws InterruptedException {
     CompletableFuture<Boolean> answer = stage.toCompletableFuture();
@@ -217,19 +241,17 @@ public final class LeaseLock implements Lock {
     } catch (ExecutionException failed) {
       throw failure(failed.getCause());
     } catch (TimeoutException late) {
-      return isGrantedAllTheSame(answer);
+      return grantedBeforeCancel(answer);
     } catch (InterruptedException interrupted) {
-      if (isGrantedAllTheSame(answer)) {
+      if (grantedBeforeCancel(answer)) {
         CompletionStage<Void> unusedRelease = lease.release();
       }
       throw interrupted;
     }
   }
 
-  /**
-   * Cancels an acquire. Returns true if it had already succeeded.
-   */
-  private static boolean isGrantedAllTheSame(CompletableFuture<Boolean> answer) {
+  /** Cancels an acquire. Returns true if it had already succeeded. */
+  private static boolean grantedBeforeCancel(CompletableFuture<Boolean> answer) {
     return !answer.cancel(false) && !answer.isCompletedExceptionally() && answer.join();
   }
 

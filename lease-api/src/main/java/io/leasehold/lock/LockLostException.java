@@ -1,7 +1,8 @@
 package io.leasehold.lock;
 
 /**
- * Thrown on unlock if the lease had been lost. The end of the critical section was unprotected and may have overlapped with another holder. The lock is unlocked regardless.
+ * Thrown on unlock if the lease had been lost. The end of the critical section was unprotected and
+ * may have overlapped with another holder. The lock is unlocked regardless.
  */
 public final class LockLostException extends IllegalMonitorStateException {
 

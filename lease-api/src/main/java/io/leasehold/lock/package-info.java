@@ -1,5 +1,6 @@
 /**
- * Blocking access to a lease, as a {@link java.util.concurrent.locks.Lock} or a try-with-resources {@link io.leasehold.lock.LeaseScope}.
+ * Blocking access to a lease, as a {@link java.util.concurrent.locks.Lock} or a try-with-resources
+ * {@link io.leasehold.lock.LeaseScope}.
  *
  * <pre>{@code
  * LeaseLock lock = new LeaseLock(leases.lease(settings)); // one for the lease, shared by all threads
@@ -13,7 +14,8 @@
  * }
  * }</pre>
  *
- * <p>Unlike a local lock, a lease can be lost inside the critical section. See {@link io.leasehold.Lease#checkAlive()} and {@link io.leasehold.fencing}.
+ * <p>Unlike a local lock, a lease can be lost inside the critical section. See {@link
+ * io.leasehold.Lease#checkAlive()} and {@link io.leasehold.fencing}.
  */
 @NullMarked
 package io.leasehold.lock;

@@ -5,57 +5,54 @@ import io.leasehold.holder.Recipients;
 import io.leasehold.holder.Trust;
 
 /**
- * The client's view of a grant. It is valid for {@link #trustNanos} from the last acknowledged request, and permanently invalid once any thread has seen that deadline pass. Methods require the store's lock unless marked thread-safe.
+ * The client's view of a grant. It is valid for {@link #validityNanos} from the last acknowledged
+ * request, and permanently invalid once any thread has seen that deadline pass. Methods require the
+ * store's lock unless marked thread-safe.
  */
 final class Grant {
 
   private final long token;
   private final LeaseSettings settings;
-  private final long trustNanos;
-  private volatile boolean distrusted;
+  private final long validityNanos;
+  private volatile boolean invalidated;
   private final Recipients recipients = new Recipients();
 
   Grant(long token, LeaseSettings settings) {
     this.token = token;
     this.settings = settings;
-    this.trustNanos = Trust.nanosOf(settings);
+    this.validityNanos = Trust.nanosOf(settings);
   }
 
   long token() {
     return token;
   }
 
-  /**
-   * Returns the settings of the acquire.
-   */
+  /** Returns the settings of the acquire. */
   LeaseSettings settings() {
     return settings;
   }
 
-  /**
-   * Returns how long the grant is valid after an acknowledged request was sent.
-   */
-  long trustNanos() {
-    return trustNanos;
+  /** Returns how long the grant is valid after an acknowledged request was sent. */
+  long validityNanos() {
+    return validityNanos;
   }
 
   /**
-   * Returns whether the grant is valid. The result never changes from false to true, even if an acknowledgement extends the deadline concurrently. Thread-safe.
+   * Returns whether the grant is valid. The result never changes from false to true, even if an
+   * acknowledgement extends the deadline concurrently. Thread-safe.
    */
-  boolean isTrusted(Renewal renewal) {
-    if (distrusted) {
+  boolean isValid(RenewalSchedule renewal) {
+    if (invalidated) {
       return false;
     }
-    if (renewal.isPastDeadline(trustNanos)) {
-      distrusted = true;
+    if (renewal.isPastDeadline(validityNanos)) {
+      invalidated = true;
       return false;
     }
     return true;
   }
 
-  /**
-   * Thread-safe.
-   */
+  /** Thread-safe. */
   Recipients recipients() {
     return recipients;
   }

@@ -16,7 +16,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Simulates several processes that share a lease store, for testing how an application handles lease loss. Each node is a {@link InMemoryLeases provider} with its own session, so nodes exclude each other as processes do. Thread-safe.
+ * Simulates several processes that share a lease store, for testing how an application handles
+ * lease loss. Each node is a {@link InMemoryLeases provider} with its own session, so nodes exclude
+ * each other as processes do. Thread-safe.
  *
  * <pre>{@code
  * VirtualTime time = new VirtualTime();
@@ -30,14 +32,21 @@ import java.util.function.Consumer;
  * assertThat(lease.checkAlive()).isFalse();
  * }</pre>
  *
- * <p>On virtual time the cluster is deterministic. Scheduled tasks run on the thread that advances time. The store responds to a connected node immediately, and a call's immediate effects, including callbacks, are complete when it returns. Delays elapse only when time is advanced. In particular, a contended acquire is retried after {@link LeaseSettings#acquireRetryDelay()}, twice by default, so calling {@code join()} without advancing time blocks forever. A single attempt completes immediately:
+ * <p>On virtual time the cluster is deterministic. Scheduled tasks run on the thread that advances
+ * time. The store responds to a connected node immediately, and a call's immediate effects,
+ * including callbacks, are complete when it returns. Delays elapse only when time is advanced. In
+ * particular, a contended acquire is retried after {@link LeaseSettings#acquireRetryDelay()}, twice
+ * by default, so calling {@code join()} without advancing time blocks forever. A single attempt
+ * completes immediately:
  *
  * <pre>{@code
  * LeaseSettings once = settings.withAcquireRetries(1);
  * boolean acquired = cluster.node("n2").lease(once).acquire().toCompletableFuture().join();
  * }</pre>
  *
- * <p>To run a {@link io.leasehold.singleton.Singleton} on virtual time, pass the time as its builder's {@code timer} and use an asynchronous task. See docs/guide.md.
+ * <p>To run a {@link io.leasehold.singleton.Singleton} on virtual time, pass the time as its
+ * builder's {@code timer} and use an asynchronous task. See docs/guide.md.
+ *
  * <p>On the system clock, callbacks run on separate threads and may wait for each other.
  */
 public final class InMemoryCluster implements AutoCloseable {
@@ -54,15 +63,14 @@ public final class InMemoryCluster implements AutoCloseable {
     this.closeThreads = closeThreads;
   }
 
-  /**
-   * Returns a cluster on virtual time. Its tokens are 1, 2, 3 and so on.
-   */
+  /** Returns a cluster on virtual time. Its tokens are 1, 2, 3 and so on. */
   public static InMemoryCluster onVirtualTime(VirtualTime time) {
     return onVirtualTime(time, 0);
   }
 
   /**
    * Returns a cluster on virtual time.
+   *
    * @param tokenBase all tokens are greater than this
    */
   public static InMemoryCluster onVirtualTime(VirtualTime time, long tokenBase) {
@@ -75,15 +83,14 @@ public final class InMemoryCluster implements AutoCloseable {
         time, time, new Callbacks(callbacks), requireTokenBase(tokenBase), () -> {});
   }
 
-  /**
-   * Returns a cluster on the system clock, with greater tokens than earlier clusters.
-   */
+  /** Returns a cluster on the system clock, with greater tokens than earlier clusters. */
   public static InMemoryCluster inRealTime() {
     return inRealTime(Clock.systemUTC().instant().getEpochSecond() << TOKEN_BASE_SHIFT);
   }
 
   /**
    * Returns a cluster on the system clock.
+   *
    * @param tokenBase all tokens are greater than this
    */
   public static InMemoryCluster inRealTime(long tokenBase) {
@@ -109,14 +116,15 @@ public final class InMemoryCluster implements AutoCloseable {
   }
 
   /**
-   * Returns a node's provider. Starts the node on first use, and restarts it with a new session after a close or crash.
+   * Returns a node's provider. Starts the node on first use, and restarts it with a new session
+   * after a close or crash.
    */
   public InMemoryLeases node(String name) {
     requireNonNull(name, "name");
     return store.call(
         () -> {
           InMemoryLeases running = nodes.get(name);
-          if (running == null || running.node().hasEnded()) {
+          if (running == null || running.client().hasEnded()) {
             running = newNode(name, () -> {});
             nodes.put(name, running);
           }
@@ -125,61 +133,59 @@ public final class InMemoryCluster implements AutoCloseable {
   }
 
   InMemoryLeases newNode(String name, Runnable closed) {
-    return store.call(() -> new InMemoryLeases(new Node(store, name), closed));
+    return store.call(() -> new InMemoryLeases(new LeaseClient(store, name), closed));
   }
 
   /**
-   * Silently partitions a node from the store in both directions. The node loses its leases at their local deadlines, and the store expires them after their TTL.
+   * Silently partitions a node from the store in both directions. The node loses its leases at
+   * their local deadlines, and the store expires them after their TTL.
    */
   public void disconnect(String node) {
-    with(node, Node::disconnect);
+    with(node, LeaseClient::disconnect);
   }
 
-  /**
-   * Heals the partition made by {@link #disconnect} and delivers the node's pending requests.
-   */
+  /** Heals the partition made by {@link #disconnect} and delivers the node's pending requests. */
   public void reconnect(String node) {
-    with(node, Node::reconnect);
+    with(node, LeaseClient::reconnect);
   }
 
   /**
-   * Simulates a crash: no lease is released, no further callback runs, and pending stages never complete.
+   * Simulates a crash: no lease is released, no further callback runs, and pending stages never
+   * complete.
    */
   public void crash(String node) {
-    with(node, Node::crash);
+    with(node, LeaseClient::crash);
   }
 
   /**
-   * Pauses a node while time continues, like a long GC pause or SIGSTOP. Its timers and callbacks wait for {@link #resume}. {@code checkAlive} may still be called, and returns the result that the node would see immediately after resuming.
+   * Pauses a node while time continues, like a long GC pause or SIGSTOP. Its timers and callbacks
+   * wait for {@link #resume}. {@code checkAlive} may still be called, and returns the result that
+   * the node would see immediately after resuming.
    */
   public void pause(String node) {
-    with(node, Node::pause);
+    with(node, LeaseClient::pause);
   }
 
-  /**
-   * Ends a {@link #pause} and runs the overdue timers and callbacks.
-   */
+  /** Ends a {@link #pause} and runs the overdue timers and callbacks. */
   public void resume(String node) {
-    with(node, Node::resume);
+    with(node, LeaseClient::resume);
   }
 
-  private void with(String name, Consumer<Node> action) {
+  private void with(String name, Consumer<LeaseClient> action) {
     store.run(
         () -> {
           InMemoryLeases leases = nodes.get(name);
           if (leases == null) {
             throw new IllegalArgumentException("no such node: " + name);
           }
-          action.accept(leases.node());
+          action.accept(leases.client());
         });
   }
 
-  /**
-   * Closes all nodes and stops the threads. Idempotent; never throws.
-   */
+  /** Closes all nodes and stops the threads. Idempotent; never throws. */
   @Override
   public void close() {
-    store.run(() -> nodes.values().forEach(leases -> leases.node().close(true)));
+    store.run(() -> nodes.values().forEach(leases -> leases.client().close(true)));
     closeThreads.run();
   }
 }

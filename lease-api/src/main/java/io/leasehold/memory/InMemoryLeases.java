@@ -14,7 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * An in-memory provider for tests and single-process applications. Implements the full contract without a network. Thread-safe.
+ * An in-memory provider for tests and single-process applications. Implements the full contract
+ * without a network. Thread-safe.
  *
  * <pre>{@code
  * try (LeaseProvider leases = InMemoryLeases.create()) {
@@ -27,7 +28,7 @@ import java.util.function.Supplier;
  */
 public final class InMemoryLeases implements LeaseProvider {
 
-  private final Node node;
+  private final LeaseClient client;
   private final LeaseInspector inspector;
   private final Runnable closed;
   private final BeforeClose beforeClose = new BeforeClose();
@@ -35,14 +36,15 @@ public final class InMemoryLeases implements LeaseProvider {
   /**
    * @param closed runs on every call of {@link #close()}
    */
-  InMemoryLeases(Node node, Runnable closed) {
-    this.node = node;
-    this.inspector = new MemoryInspector(node);
+  InMemoryLeases(LeaseClient client, Runnable closed) {
+    this.client = client;
+    this.inspector = new MemoryInspector(client);
     this.closed = closed;
   }
 
   /**
-   * Returns a provider with its own store, on the system clock. Its daemon threads, {@code lease-timer} and {@code lease-callbacks}, stop when it closes.
+   * Returns a provider with its own store, on the system clock. Its daemon threads, {@code
+   * lease-timer} and {@code lease-callbacks}, stop when it closes.
    */
   public static InMemoryLeases create() {
     InMemoryCluster cluster = InMemoryCluster.inRealTime();
@@ -55,23 +57,26 @@ public final class InMemoryLeases implements LeaseProvider {
       throw new InvalidLeaseArgumentException("settings", "must not be null");
     }
     beforeClose.allow(settings.ttl());
-    return node.store().call(() -> newHandle(settings));
+    return client.store().call(() -> newHandle(settings));
   }
 
   private Lease newHandle(LeaseSettings settings) {
-    return node.holds()
+    return client
+        .states()
         .newHandle(
-            settings, node.refusal(), () -> new Hold(node, settings.name(), settings.owner()));
+            settings,
+            client.refusal(),
+            () -> new LeaseState(client, settings.name(), settings.owner()));
   }
 
   @Override
   public Optional<TimedLease> timedLease(String name, String owner) {
-    Optional<LeaseUnavailableException> refusal = node.store().call(node::refusal);
+    Optional<LeaseUnavailableException> refusal = client.store().call(client::refusal);
     if (refusal.isPresent()) {
       throw new IllegalStateException(refusal.get().getMessage());
     }
     beforeClose.allow(MemoryTimedLease.TIMEOUT);
-    return Optional.of(new MemoryTimedLease(node, name, owner));
+    return Optional.of(new MemoryTimedLease(client, name, owner));
   }
 
   @Override
@@ -88,11 +93,11 @@ public final class InMemoryLeases implements LeaseProvider {
   public void close() {
     beforeClose.run();
     boolean workStopped = beforeClose.hasStopped();
-    node.store().run(() -> node.close(workStopped));
+    client.store().run(() -> client.close(workStopped));
     closed.run();
   }
 
-  Node node() {
-    return node;
+  LeaseClient client() {
+    return client;
   }
 }

@@ -23,27 +23,28 @@ import java.util.function.Supplier;
 final class MemoryInspector implements LeaseInspector {
 
   private static final Duration LIMIT = Duration.ofSeconds(10);
-  private static final String SILENCE = "the store did not respond within " + DurationText.of(LIMIT);
+  private static final String TIMED_OUT =
+      "the store did not respond within " + DurationText.of(LIMIT);
 
-  private final Node node;
+  private final LeaseClient client;
 
-  MemoryInspector(Node node) {
-    this.node = node;
+  MemoryInspector(LeaseClient client) {
+    this.client = client;
   }
 
   @Override
   public CompletionStage<List<LeaseStatus>> list() {
     return ask(
-        () -> node.store().rules().all().stream().map(this::status).toList(),
-        () -> new LeaseUnavailableException(SILENCE));
+        () -> client.store().rules().all().stream().map(this::status).toList(),
+        () -> new LeaseUnavailableException(TIMED_OUT));
   }
 
   @Override
   public CompletionStage<Optional<LeaseStatus>> find(String name) {
     requireName(name);
     return ask(
-        () -> node.store().rules().find(name).map(this::status),
-        () -> new LeaseUnavailableException(SILENCE));
+        () -> client.store().rules().find(name).map(this::status),
+        () -> new LeaseUnavailableException(TIMED_OUT));
   }
 
   @Override
@@ -76,48 +77,48 @@ final class MemoryInspector implements LeaseInspector {
               throw new InvalidLeaseArgumentException("reason", fault);
             });
     return ask(
-        () -> node.store().rules().revoke(name, expectedToken, reason, unsafe),
-        () -> new LeaseIndeterminateException(SILENCE));
+        () -> client.store().rules().revoke(name, expectedToken, reason, unsafe),
+        () -> new LeaseIndeterminateException(TIMED_OUT));
   }
 
   private Subscription watch(Optional<String> name, Consumer<LeaseEvent> observer) {
     if (observer == null) {
       throw new InvalidLeaseArgumentException("observer", "must not be null");
     }
-    Watch watch = new Watch(node, name, observer);
-    node.store().run(() -> node.add(watch));
+    Watch watch = new Watch(client, name, observer);
+    client.store().run(() -> client.add(watch));
     return watch;
   }
 
-  private <R> CompletionStage<R> ask(Supplier<R> question, Supplier<LeaseException> silence) {
-    CompletableFuture<R> answer = new CompletableFuture<>();
-    node.store().run(() -> ask(question, silence, answer));
-    return answer;
+  private <R> CompletionStage<R> ask(Supplier<R> request, Supplier<LeaseException> timedOut) {
+    CompletableFuture<R> result = new CompletableFuture<>();
+    client.store().run(() -> ask(request, timedOut, result));
+    return result;
   }
 
   private <R> void ask(
-      Supplier<R> question, Supplier<LeaseException> silence, CompletableFuture<R> answer) {
-    Optional<LeaseUnavailableException> refusal = node.refusal();
+      Supplier<R> request, Supplier<LeaseException> timedOut, CompletableFuture<R> result) {
+    Optional<LeaseUnavailableException> refusal = client.refusal();
     if (refusal.isPresent()) {
-      node.later(() -> answer.completeExceptionally(refusal.get()));
+      client.later(() -> result.completeExceptionally(refusal.get()));
       return;
     }
     Timer.Cancellable unusedWithdrawal =
-        node.send(
-            question,
-            result -> node.later(() -> answer.complete(result)),
+        client.send(
+            request,
+            value -> client.later(() -> result.complete(value)),
             LIMIT,
-            () -> node.later(() -> answer.completeExceptionally(silence.get())));
+            () -> client.later(() -> result.completeExceptionally(timedOut.get())));
   }
 
   private LeaseStatus status(StoredLease lease) {
     return new LeaseStatus(
         lease.name(),
         lease.claim().owner(),
-        lease.claim().session().node().name(),
+        lease.claim().session().client().name(),
         lease.token(),
         Duration.ofNanos(lease.claim().ttlNanos()),
-        Duration.ofNanos(Math.max(0, lease.expiryNanos() - node.nanos())),
+        Duration.ofNanos(Math.max(0, lease.expiryNanos() - client.nanos())),
         lease.queue().size(),
         lease.revokedUntilNanos().isPresent());
   }

@@ -18,17 +18,17 @@ final class MemoryTimedLease implements TimedLease {
 
   static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final Node node;
+  private final LeaseClient client;
   private final String name;
   private final String owner;
 
   /** Guarded by the store's lock. */
   private @Nullable Session session;
 
-  MemoryTimedLease(Node node, String name, String owner) {
+  MemoryTimedLease(LeaseClient client, String name, String owner) {
     check("name", LeaseLimits.faultInName(name));
     check("owner", LeaseLimits.faultInOwner(owner));
-    this.node = node;
+    this.client = client;
     this.name = name;
     this.owner = owner;
   }
@@ -38,8 +38,8 @@ final class MemoryTimedLease implements TimedLease {
     check("duration", LeaseLimits.faultInTtl(duration));
     return send(
         () -> {
-          Session opened = rules().open(node);
-          Claim claim = new Claim(opened, owner, duration.toNanos(), 1);
+          Session opened = rules().open(client);
+          Requester claim = new Requester(opened, owner, duration.toNanos(), 1);
           boolean granted =
               rules().acquire(name, claim, false, false) instanceof StoreReply.Granted;
           if (granted) {
@@ -81,37 +81,38 @@ final class MemoryTimedLease implements TimedLease {
   }
 
   private StoreRules rules() {
-    return node.store().rules();
+    return client.store().rules();
   }
 
   private CompletionStage<Boolean> send(Supplier<Boolean> request, boolean retryAfterTimeout) {
     CompletableFuture<Boolean> result = new CompletableFuture<>();
-    Runnable unanswered =
+    Runnable onNoResponse =
         () ->
-            node.later(
+            client.later(
                 () ->
                     result.completeExceptionally(
                         new LeaseIndeterminateException(
                             "Request for timed lease '" + name + "' got no response")));
-    node.store()
+    client
+        .store()
         .run(
             () -> {
-              Optional<LeaseUnavailableException> refusal = node.refusal();
+              Optional<LeaseUnavailableException> refusal = client.refusal();
               if (refusal.isPresent()) {
-                node.later(() -> result.completeExceptionally(refusal.get()));
+                client.later(() -> result.completeExceptionally(refusal.get()));
                 return;
               }
               Timer.Cancellable timeout =
-                  retryAfterTimeout ? node.schedule(TIMEOUT, unanswered) : () -> {};
+                  retryAfterTimeout ? client.schedule(TIMEOUT, onNoResponse) : () -> {};
               var unused =
-                  node.send(
+                  client.send(
                       request,
                       value -> {
                         timeout.cancel();
-                        node.later(() -> result.complete(value));
+                        client.later(() -> result.complete(value));
                       },
                       retryAfterTimeout ? null : TIMEOUT,
-                      unanswered);
+                      onNoResponse);
             });
     return result;
   }

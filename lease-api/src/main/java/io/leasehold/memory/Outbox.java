@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client's pending requests, in order. Guarded by the store's lock.
- * <p>A real client retries during a partition. This class models that by keeping each request, with its original send time, until the store is reachable.
+ *
+ * <p>A real client retries during a partition. This class models that by keeping each request, with
+ * its original send time, until the store is reachable.
  */
 final class Outbox {
 
@@ -29,9 +31,7 @@ final class Outbox {
     return requests.poll();
   }
 
-  /**
-   * Removes and returns all requests.
-   */
+  /** Removes and returns all requests. */
   List<Request<?>> drain() {
     List<Request<?>> all = List.copyOf(requests);
     requests.clear();
@@ -41,27 +41,28 @@ final class Outbox {
 
   /**
    * A pending request.
+   *
    * @param <R> the response type
    */
   static final class Request<R> {
 
     private final long sentNanos;
     private final Supplier<R> ask;
-    private final Consumer<R> answered;
-    private final Runnable unanswered;
+    private final Consumer<R> onResponse;
+    private final Runnable onNoResponse;
     private Timer.@Nullable Cancellable limit;
 
     /**
      * @param sentNanos when the request was first sent
      * @param ask applies the request to the store
-     * @param answered receives the response
-     * @param unanswered runs if the request is abandoned
+     * @param onResponse receives the response
+     * @param onNoResponse runs if the request is abandoned
      */
-    Request(long sentNanos, Supplier<R> ask, Consumer<R> answered, Runnable unanswered) {
+    Request(long sentNanos, Supplier<R> ask, Consumer<R> onResponse, Runnable onNoResponse) {
       this.sentNanos = sentNanos;
       this.ask = ask;
-      this.answered = answered;
-      this.unanswered = unanswered;
+      this.onResponse = onResponse;
+      this.onNoResponse = onNoResponse;
     }
 
     long sentNanos() {
@@ -79,17 +80,15 @@ final class Outbox {
       }
     }
 
-    /**
-     * Applies the request and returns a task that delivers the response.
-     */
+    /** Applies the request and returns a task that delivers the response. */
     Runnable perform() {
       stopLimit();
-      R answer = ask.get();
-      return () -> answered.accept(answer);
+      R result = ask.get();
+      return () -> onResponse.accept(result);
     }
 
     void giveUp() {
-      unanswered.run();
+      onNoResponse.run();
     }
   }
 }

@@ -1,22 +1,20 @@
 package io.leasehold.memory;
 
-/**
- * The store's record of one client incarnation. Guarded by the store's lock.
- */
+/** The store's record of one client incarnation. Guarded by the store's lock. */
 final class Session {
 
-  private final Node node;
+  private final LeaseClient client;
   private final long ordinal;
   private long renewedNanos;
 
-  Session(Node node, long ordinal, long renewedNanos) {
-    this.node = node;
+  Session(LeaseClient client, long ordinal, long renewedNanos) {
+    this.client = client;
     this.ordinal = ordinal;
     this.renewedNanos = renewedNanos;
   }
 
-  Node node() {
-    return node;
+  LeaseClient client() {
+    return client;
   }
 
   boolean isOlderThan(Session other) {

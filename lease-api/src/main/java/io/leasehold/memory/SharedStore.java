@@ -13,7 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store, clock and callback queue shared by a cluster's nodes. One lock guards the store and all mutable client state, except the fields that {@code checkAlive} reads. Thread-safe.
+ * The store, clock and callback queue shared by a cluster's nodes. One lock guards the store and
+ * all mutable client state, except the fields that {@code checkAlive} reads. Thread-safe.
  */
 final class SharedStore {
 
@@ -22,8 +23,8 @@ final class SharedStore {
   private final Timer timer;
   private final Callbacks callbacks;
   private final StoreRules rules;
-  private final Set<Node> nodes = new LinkedHashSet<>();
-  private final Queue<StoreEvent> happened = new ArrayDeque<>();
+  private final Set<LeaseClient> clients = new LinkedHashSet<>();
+  private final Queue<StoreEvent> events = new ArrayDeque<>();
   private Timer.@Nullable Cancellable alarm;
   private long alarmNanos;
 
@@ -31,7 +32,7 @@ final class SharedStore {
     this.ticker = ticker;
     this.timer = timer;
     this.callbacks = callbacks;
-    this.rules = new StoreRules(ticker, tokenBase, happened::add);
+    this.rules = new StoreRules(ticker, tokenBase, events::add);
   }
 
   Ticker ticker() {
@@ -42,37 +43,32 @@ final class SharedStore {
     return callbacks;
   }
 
-  /**
-   * Returns the state machine. Use only inside {@link #call}.
-   */
+  /** Returns the state machine. Use only inside {@link #call}. */
   StoreRules rules() {
     assert Thread.holdsLock(lock) : "the store's lock must be held";
     return rules;
   }
 
-  /**
-   * Subscribes a client to events. Use only inside {@link #call}.
-   */
-  void join(Node node) {
-    nodes.add(node);
+  /** Subscribes a client to events. Use only inside {@link #call}. */
+  void join(LeaseClient client) {
+    clients.add(client);
+  }
+
+  /** Unsubscribes a client. Use only inside {@link #call}. */
+  void leave(LeaseClient client) {
+    clients.remove(client);
   }
 
   /**
-   * Unsubscribes a client. Use only inside {@link #call}.
-   */
-  void leave(Node node) {
-    nodes.remove(node);
-  }
-
-  /**
-   * Runs an action and delivers its events under the lock, then dispatches callbacks after unlocking.
+   * Runs an action and delivers its events under the lock, then dispatches callbacks after
+   * unlocking.
    */
   <T> T call(Supplier<T> action) {
     T result;
     synchronized (lock) {
       rules.expireDue();
       result = action.get();
-      tellNodes();
+      deliverEvents();
       setAlarm();
     }
     if (!Thread.holdsLock(lock)) {
@@ -96,10 +92,10 @@ final class SharedStore {
     return timer.schedule(delay, () -> run(task));
   }
 
-  private void tellNodes() {
-    for (StoreEvent event = happened.poll(); event != null; event = happened.poll()) {
-      for (Node node : List.copyOf(nodes)) {
-        node.hear(event);
+  private void deliverEvents() {
+    for (StoreEvent event = events.poll(); event != null; event = events.poll()) {
+      for (LeaseClient client : List.copyOf(clients)) {
+        client.onEvent(event);
       }
     }
   }
@@ -116,14 +112,12 @@ final class SharedStore {
                 alarm.cancel();
               }
               alarmNanos = dueNanos;
-              alarm = timer.schedule(Duration.ofNanos(dueNanos - ticker.nanos()), this::alarmRings);
+              alarm = timer.schedule(Duration.ofNanos(dueNanos - ticker.nanos()), this::onAlarm);
             });
   }
 
-  /**
-   * Triggers expiry, which is the first step of every {@link #call}.
-   */
-  private void alarmRings() {
+  /** Triggers expiry, which is the first step of every {@link #call}. */
+  private void onAlarm() {
     run(() -> alarm = null);
   }
 }

@@ -4,13 +4,14 @@ import io.leasehold.LeaseEvent;
 
 /**
  * A change in the store. Immutable.
+ *
  * @param kind the event type
  * @param name the lease name
  * @param claim the new holder for a grant, otherwise the former holder or waiter
  * @param token the grant's token; 0 for a waiter
  * @param message a human-readable explanation
  */
-record StoreEvent(Kind kind, String name, Claim claim, long token, String message) {
+record StoreEvent(Kind kind, String name, Requester claim, long token, String message) {
 
   enum Kind {
     GRANTED,
@@ -18,9 +19,7 @@ record StoreEvent(Kind kind, String name, Claim claim, long token, String messag
     EXPIRED,
     TAKEN_OVER,
     REVOKED,
-    /**
-     * A waiter was removed because its session was not renewed within its TTL.
-     */
+    /** A waiter was removed because its session was not renewed within its TTL. */
     SKIPPED
   }
 
@@ -39,7 +38,7 @@ record StoreEvent(Kind kind, String name, Claim claim, long token, String messag
         },
         name,
         claim.owner(),
-        claim.session().node().name(),
+        claim.session().client().name(),
         token);
   }
 }

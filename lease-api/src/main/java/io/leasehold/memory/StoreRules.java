@@ -12,37 +12,35 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The in-memory equivalent of the replicated state machine. A grant ends by release, expiry, takeover or revocation, and the same step hands the lease over to the first live waiter ({@link #end}). Guarded by the store's lock.
+ * The in-memory equivalent of the replicated state machine. A grant ends by release, expiry,
+ * takeover or revocation, and the same step hands the lease over to the first live waiter ({@link
+ * #end}). Guarded by the store's lock.
  */
 final class StoreRules {
 
-  /**
-   * The maximum number of waiters per lease, as in the replicated store.
-   */
+  /** The maximum number of waiters per lease, as in the replicated store. */
   static final int WAITERS_MAX = 1_000;
 
   private final Ticker ticker;
-  private final Consumer<StoreEvent> told;
+  private final Consumer<StoreEvent> listener;
   private final NavigableMap<String, StoredLease> leases = new TreeMap<>();
   private long lastToken;
   private long lastOrdinal;
 
-  /**
-   * A lower bound on the time of the next expiry.
-   */
+  /** A lower bound on the time of the next expiry. */
   private OptionalLong dueNanos = OptionalLong.empty();
 
   /**
-   * @param told receives each event in order; must not call back into this object
+   * @param listener receives each event in order; must not call back into this object
    */
-  StoreRules(Ticker ticker, long tokenBase, Consumer<StoreEvent> told) {
+  StoreRules(Ticker ticker, long tokenBase, Consumer<StoreEvent> listener) {
     this.ticker = ticker;
     this.lastToken = tokenBase;
-    this.told = told;
+    this.listener = listener;
   }
 
-  Session open(Node node) {
-    return new Session(node, ++lastOrdinal, ticker.nanos());
+  Session open(LeaseClient client) {
+    return new Session(client, ++lastOrdinal, ticker.nanos());
   }
 
   Collection<StoredLease> all() {
@@ -54,58 +52,59 @@ final class StoreRules {
   }
 
   /**
-   * Grants a lease that is free, expired, held by the requester or reclaimable. Otherwise queues or rejects the request.
+   * Grants a lease that is free, expired, held by the requester or reclaimable. Otherwise queues or
+   * rejects the request.
    */
-  StoreReply acquire(String name, Claim asker, boolean queued, boolean reclaim) {
-    makeWay(name, asker, reclaim);
+  StoreReply acquire(String name, Requester requester, boolean queued, boolean reclaim) {
+    makeWay(name, requester, reclaim);
     StoredLease lease = leases.get(name);
     if (lease == null) {
-      return new StoreReply.Granted(grant(name, asker, List.of()));
+      return new StoreReply.Granted(grant(name, requester, List.of()));
     }
-    if (lease.claim().equals(asker)) {
+    if (lease.claim().equals(requester)) {
       return new StoreReply.Granted(lease.token());
     }
-    return queued ? queue(lease, asker) : new StoreReply.HeldByOther();
+    return queued ? queue(lease, requester) : new StoreReply.HeldByOther();
   }
 
-  private void makeWay(String name, Claim asker, boolean reclaim) {
+  private void makeWay(String name, Requester requester, boolean reclaim) {
     StoredLease lease = leases.get(name);
     if (lease == null) {
       return;
     }
-    if (lease.claim().isOfSameHolderAs(asker)) {
+    if (lease.claim().isOfSameHolderAs(requester)) {
       // The requester no longer considers its grant valid, or it would have sent a confirmation. A
       // new grant needs a new token.
       end(lease, event(StoreEvent.Kind.RELEASED, lease, "acquired again by its holder"));
-    } else if (reclaim && isOlderSelf(lease.claim(), asker)) {
-      reclaim(lease, asker);
+    } else if (reclaim && isOlderSelf(lease.claim(), requester)) {
+      reclaim(lease, requester);
     }
   }
 
-  private static boolean isOlderSelf(Claim holder, Claim asker) {
-    return holder.owner().equals(asker.owner()) && holder.session().isOlderThan(asker.session());
+  private static boolean isOlderSelf(Requester holder, Requester requester) {
+    return holder.owner().equals(requester.owner())
+        && holder.session().isOlderThan(requester.session());
   }
 
-  /**
-   * A reclaim bypasses the queue; the waiters keep waiting for the same owner.
-   */
-  private void reclaim(StoredLease lease, Claim asker) {
-    told.accept(
+  /** A reclaim bypasses the queue; the waiters keep waiting for the same owner. */
+  private void reclaim(StoredLease lease, Requester requester) {
+    listener.accept(
         event(
             StoreEvent.Kind.TAKEN_OVER,
             lease,
-            "the same owner reclaimed it on node " + asker.session().node().name()));
-    grant(lease.name(), asker, lease.queueWithout(asker));
+            "the same owner reclaimed it on node " + requester.session().client().name()));
+    grant(lease.name(), requester, lease.queueWithout(requester));
   }
 
-  private StoreReply queue(StoredLease lease, Claim asker) {
-    List<Claim> queue = lease.queueWithout(asker);
+  private StoreReply queue(StoredLease lease, Requester requester) {
+    List<Requester> queue = lease.queueWithout(requester);
     if (queue.size() >= WAITERS_MAX) {
-      return new StoreReply.Refused("the lease has reached its limit of " + WAITERS_MAX + " waiters");
+      return new StoreReply.Refused(
+          "the lease has reached its limit of " + WAITERS_MAX + " waiters");
     }
-    queue.add(asker);
+    queue.add(requester);
     leases.put(lease.name(), lease.withQueue(queue));
-    dueBy(asker.expiryNanos());
+    dueBy(requester.expiryNanos());
     return new StoreReply.Queued();
   }
 
@@ -118,27 +117,23 @@ final class StoreRules {
 
   /** Changes the expiry of a lease that is alone in its session. */
   void expireAfter(StoredLease lease, long ttlNanos) {
-    Claim old = lease.claim();
+    Requester old = lease.claim();
     old.session().renew(ticker.nanos());
-    Claim claim = new Claim(old.session(), old.owner(), ttlNanos, old.acquisitionId());
+    Requester claim = new Requester(old.session(), old.owner(), ttlNanos, old.acquisitionId());
     leases.put(
         lease.name(),
         new StoredLease(lease.name(), claim, lease.token(), OptionalLong.empty(), lease.queue()));
     dueBy(claim.expiryNanos());
   }
 
-  /**
-   * Releases the given grant, if it is still the current one.
-   */
+  /** Releases the given grant, if it is still the current one. */
   void release(String name, Session session, long token) {
     find(name)
         .filter(lease -> lease.isHeldBy(session, token))
         .ifPresent(lease -> end(lease, event(StoreEvent.Kind.RELEASED, lease, "released")));
   }
 
-  /**
-   * Undoes an acquire, whether queued or granted.
-   */
+  /** Undoes an acquire, whether queued or granted. */
   void leave(String name, Session session, long acquisitionId) {
     StoredLease lease = leases.get(name);
     if (lease == null) {
@@ -148,13 +143,14 @@ final class StoreRules {
       end(lease, event(StoreEvent.Kind.RELEASED, lease, "acquire withdrawn"));
       return;
     }
-    List<Claim> queue = new ArrayList<>(lease.queue());
+    List<Requester> queue = new ArrayList<>(lease.queue());
     queue.removeIf(waiter -> waiter.is(session, acquisitionId));
     leases.put(name, lease.withQueue(queue));
   }
 
   /**
    * Revokes a grant.
+   *
    * @return whether the grant existed
    */
   boolean revoke(String name, long token, String reason, boolean unsafe) {
@@ -167,7 +163,7 @@ final class StoreRules {
       end(lease, event);
     } else if (lease.revokedUntilNanos().isEmpty()) {
       leases.put(name, lease.revokedUntil(lease.expiryNanos()));
-      told.accept(event);
+      listener.accept(event);
     }
     return true;
   }
@@ -176,7 +172,7 @@ final class StoreRules {
   void close(Session session, Set<Long> leftToExpire) {
     // Remove waiters first, so that no lease is handed over to the closing session.
     for (StoredLease lease : all()) {
-      List<Claim> queue = new ArrayList<>(lease.queue());
+      List<Requester> queue = new ArrayList<>(lease.queue());
       if (queue.removeIf(waiter -> waiter.session() == session)) {
         leases.put(lease.name(), lease.withQueue(queue));
       }
@@ -188,9 +184,7 @@ final class StoreRules {
     }
   }
 
-  /**
-   * Expires the holders and waiters whose sessions were not renewed in time.
-   */
+  /** Expires the holders and waiters whose sessions were not renewed in time. */
   void expireDue() {
     long nowNanos = ticker.nanos();
     if (dueNanos.isEmpty() || nowNanos - dueNanos.getAsLong() < 0) {
@@ -217,8 +211,8 @@ final class StoreRules {
   }
 
   private void expireWaiters(StoredLease lease, long nowNanos) {
-    List<Claim> living = new ArrayList<>();
-    for (Claim waiter : lease.queue()) {
+    List<Requester> living = new ArrayList<>();
+    for (Requester waiter : lease.queue()) {
       if (waiter.livesAt(nowNanos)) {
         living.add(waiter);
       } else {
@@ -228,20 +222,17 @@ final class StoreRules {
     leases.put(lease.name(), lease.withQueue(living));
   }
 
-  private void skip(String name, Claim waiter) {
-    told.accept(
-        new StoreEvent(
-            StoreEvent.Kind.SKIPPED, name, waiter, 0, "not renewed within its TTL"));
+  private void skip(String name, Requester waiter) {
+    listener.accept(
+        new StoreEvent(StoreEvent.Kind.SKIPPED, name, waiter, 0, "not renewed within its TTL"));
   }
 
-  /**
-   * Ends a grant and hands the lease over to the first live waiter, if any.
-   */
+  /** Ends a grant and hands the lease over to the first live waiter, if any. */
   private void end(StoredLease lease, StoreEvent how) {
-    told.accept(how);
-    List<Claim> queue = new ArrayList<>(lease.queue());
+    listener.accept(how);
+    List<Requester> queue = new ArrayList<>(lease.queue());
     while (!queue.isEmpty()) {
-      Claim next = queue.remove(0);
+      Requester next = queue.remove(0);
       if (next.livesAt(ticker.nanos())) {
         grant(lease.name(), next, queue);
         return;
@@ -251,11 +242,11 @@ final class StoreRules {
     leases.remove(lease.name());
   }
 
-  private long grant(String name, Claim to, List<Claim> queue) {
+  private long grant(String name, Requester to, List<Requester> queue) {
     StoredLease lease = new StoredLease(name, to, ++lastToken, OptionalLong.empty(), queue);
     leases.put(name, lease);
     dueBy(lease.expiryNanos());
-    told.accept(event(StoreEvent.Kind.GRANTED, lease, "granted"));
+    listener.accept(event(StoreEvent.Kind.GRANTED, lease, "granted"));
     return lease.token();
   }
 

@@ -6,6 +6,7 @@ import java.util.OptionalLong;
 
 /**
  * A held lease. Immutable.
+ *
  * @param name the lease name
  * @param claim the holder
  * @param token the grant's fencing token
@@ -13,7 +14,11 @@ import java.util.OptionalLong;
  * @param queue the waiters in FIFO order
  */
 record StoredLease(
-    String name, Claim claim, long token, OptionalLong revokedUntilNanos, List<Claim> queue) {
+    String name,
+    Requester claim,
+    long token,
+    OptionalLong revokedUntilNanos,
+    List<Requester> queue) {
 
   StoredLease {
     queue = List.copyOf(queue);
@@ -31,15 +36,15 @@ record StoredLease(
     return claim.session() == session && token == itsToken;
   }
 
-  StoredLease withQueue(List<Claim> newQueue) {
+  StoredLease withQueue(List<Requester> newQueue) {
     return new StoredLease(name, claim, token, revokedUntilNanos, newQueue);
   }
 
   /**
    * Returns the queue without the entry of this session and owner, of which there is at most one.
    */
-  List<Claim> queueWithout(Claim holder) {
-    List<Claim> rest = new ArrayList<>(queue);
+  List<Requester> queueWithout(Requester holder) {
+    List<Requester> rest = new ArrayList<>(queue);
     rest.removeIf(waiter -> waiter.isOfSameHolderAs(holder));
     return rest;
   }

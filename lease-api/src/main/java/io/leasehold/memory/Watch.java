@@ -10,18 +10,17 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * One observer's subscription. After a partition, the current state replaces the missed events. Guarded by the store's lock, except for {@link #close()}.
+ * One observer's subscription. After a partition, the current state replaces the missed events.
+ * Guarded by the store's lock, except for {@link #close()}.
  */
 final class Watch implements Subscription {
 
-  private final Node node;
+  private final LeaseClient client;
   private final Optional<String> name;
   private final Consumer<LeaseEvent> observer;
   private final Strand strand = new Strand();
 
-  /**
-   * The leases reported to the observer as held.
-   */
+  /** The leases reported to the observer as held. */
   private final Set<String> held = new TreeSet<>();
 
   private boolean behind;
@@ -30,22 +29,18 @@ final class Watch implements Subscription {
   /**
    * @param name the lease to watch; empty for all
    */
-  Watch(Node node, Optional<String> name, Consumer<LeaseEvent> observer) {
-    this.node = node;
+  Watch(LeaseClient client, Optional<String> name, Consumer<LeaseEvent> observer) {
+    this.client = client;
     this.name = name;
     this.observer = observer;
   }
 
-  /**
-   * Records that the observer missed an event.
-   */
+  /** Records that the observer missed an event. */
   void miss() {
     behind = true;
   }
 
-  /**
-   * Sends the current state if the observer has missed events.
-   */
+  /** Sends the current state if the observer has missed events. */
   void catchUp(StoreRules rules) {
     if (!behind) {
       return;
@@ -64,7 +59,7 @@ final class Watch implements Subscription {
               LeaseEvent.Kind.CURRENT,
               lease.name(),
               lease.claim().owner(),
-              lease.claim().session().node().name(),
+              lease.claim().session().client().name(),
               lease.token()));
     }
   }
@@ -90,12 +85,12 @@ final class Watch implements Subscription {
             observer.accept(event);
           }
         });
-    node.later(strand::runOne);
+    client.later(strand::runOne);
   }
 
   @Override
   public void close() {
     open = false;
-    node.store().run(() -> node.remove(this));
+    client.store().run(() -> client.remove(this));
   }
 }

@@ -6,7 +6,8 @@ import io.leasehold.LeaseProvider;
 import org.apache.pekko.actor.setup.Setup;
 
 /**
- * Supplies a lease provider to an actor system at creation. The system does not close the provider. Immutable.
+ * Supplies a lease provider to an actor system at creation. The system does not close the provider.
+ * Immutable.
  *
  * <pre>{@code
  * ActorSystem.create("shop", BootstrapSetup.create(config).and(LeaseholdSetup.of(leases)));
@@ -22,6 +23,7 @@ public final class LeaseholdSetup extends Setup {
 
   /**
    * Returns a setup that backs Pekko's leases with the given provider.
+   *
    * @param leases this node's provider, which must stay open until the actor system terminates
    */
   public static LeaseholdSetup of(LeaseProvider leases) {

@@ -15,7 +15,8 @@ import org.apache.pekko.event.LoggingAdapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes losses to Pekko's callbacks. A Pekko callback applies to one grant, whereas a {@link Lease#onLost} handler applies to all. Thread-safe; callbacks run outside the lock.
+ * Routes losses to Pekko's callbacks. A Pekko callback applies to one grant, whereas a {@link
+ * Lease#onLost} handler applies to all. Thread-safe; callbacks run outside the lock.
  */
 final class LossCallbacks {
 
@@ -23,9 +24,7 @@ final class LossCallbacks {
   private final LoggingAdapter log;
   private final Object lock = new Object();
 
-  /**
-   * Keyed by fencing token. An entry is removed on loss or release.
-   */
+  /** Keyed by fencing token. An entry is removed on loss or release. */
   @GuardedBy("lock")
   private final Map<Long, Callback> callbacks = new HashMap<>();
 
@@ -37,9 +36,7 @@ final class LossCallbacks {
     this.log = log;
   }
 
-  /**
-   * Subscribes to losses. Call it before the acquire.
-   */
+  /** Subscribes to losses. Call it before the acquire. */
   void open() {
     synchronized (lock) {
       if (subscription == null) {
@@ -50,6 +47,7 @@ final class LossCallbacks {
 
   /**
    * Sets the callback for the current grant, replacing any earlier one. It is called at most once.
+   *
    * @param told completes when the caller has the acquire's result; the callback waits for it
    * @return whether the lease is held
    */
@@ -64,18 +62,14 @@ final class LossCallbacks {
     }
   }
 
-  /**
-   * Drops all callbacks on release.
-   */
+  /** Drops all callbacks on release. */
   void clear() {
     synchronized (lock) {
       callbacks.clear();
     }
   }
 
-  /**
-   * Drops all callbacks and unsubscribes.
-   */
+  /** Drops all callbacks and unsubscribes. */
   void close() {
     synchronized (lock) {
       callbacks.clear();

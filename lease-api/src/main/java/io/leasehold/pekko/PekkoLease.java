@@ -5,11 +5,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.leasehold.Lease;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
+import io.leasehold.concurrent.Futures;
 import io.leasehold.time.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -22,7 +22,10 @@ import org.apache.pekko.coordination.lease.LeaseTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts a {@link Lease} to Pekko's interface. Pekko instantiates it by reflection, sometimes twice, and caches one per name, owner and configuration path, so nothing is sent before the first acquire. Thread-safe. Stages complete on the provider's callback executor or, on timeout, on the JDK's timer thread.
+ * Adapts a {@link Lease} to Pekko's interface. Pekko instantiates it by reflection, sometimes
+ * twice, and caches one per name, owner and configuration path, so nothing is sent before the first
+ * acquire. Thread-safe. Stages complete on the provider's callback executor or, on timeout, on the
+ * JDK's timer thread.
  */
 final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease {
 
@@ -38,9 +41,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   /** Completes when the last release has been passed to the provider. */
   private volatile CompletionStage<?> releaseSent = CompletableFuture.completedStage(true);
 
-  /**
-   * Pekko's LeaseProvider requires this signature.
-   */
+  /** Pekko's LeaseProvider requires this signature. */
   PekkoLease(LeaseSettings pekko, ExtendedActorSystem system) {
     this.pekko = pekko;
     this.settings = PekkoSettings.of(pekko, system.settings().config());
@@ -61,9 +62,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
     return pekko;
   }
 
-  /**
-   * Like {@link #acquire(Consumer)}, but keeps any callback of the current grant.
-   */
+  /** Like {@link #acquire(Consumer)}, but keeps any callback of the current grant. */
   @Override
   public CompletionStage<Boolean> acquire() {
     return acquireHolding(told -> lease.checkAlive());
@@ -71,8 +70,12 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
 
   /**
    * Acquires the lease, or confirms that it is held.
-   * @param leaseLostCallback called once with the reason if this grant is lost, never before the stage completes or after a release. Replaces an earlier callback for the same grant
-   * @return true if held; false if another owner has the lease or it was lost before completion. Fails with {@link LeaseTimeoutException} if the outcome is unknown, in which case any grant is released, or with another {@link LeaseException} if the request had no effect
+   *
+   * @param leaseLostCallback called once with the reason if this grant is lost, never before the
+   *     stage completes or after a release. Replaces an earlier callback for the same grant
+   * @return true if held; false if another owner has the lease or it was lost before completion.
+   *     Fails with {@link LeaseTimeoutException} if the outcome is unknown, in which case any grant
+   *     is released, or with another {@link LeaseException} if the request had no effect
    */
   @Override
   public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> leaseLostCallback) {
@@ -81,7 +84,8 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   }
 
   /**
-   * @param holds tests whether a grant is still valid; its argument completes after the returned stage
+   * @param holds tests whether a grant is still valid; its argument completes after the returned
+   *     stage
    */
   private CompletionStage<Boolean> acquireHolding(Predicate<CompletionStage<?>> holds) {
     if (!releaseSent.toCompletableFuture().isDone()) {
@@ -93,12 +97,12 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
     CompletableFuture<Void> told = new CompletableFuture<>();
     // The timeout completes the acquire's own future, which withdraws the request.
     CompletableFuture<Boolean> acquired =
-        inTime(lease.acquire(settings.acquireWait()).toCompletableFuture());
+        withTimeout(lease.acquire(settings.acquireWait()).toCompletableFuture());
     CompletableFuture<Boolean> unusedAnswered =
         acquired.whenComplete(
             (granted, failure) -> {
               if (failure != null) {
-                answer.completeExceptionally(inPekkosWords("acquire", failure));
+                answer.completeExceptionally(toPekkoException("acquire", failure));
               } else {
                 answer.complete(granted && holds.test(told));
               }
@@ -108,8 +112,11 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   }
 
   /**
-   * Releases the lease. A cluster singleton's lease is released only once the singleton has stopped.
-   * @return always true, even if the lease was not held. Fails with {@link LeaseTimeoutException} if the outcome is unknown, in which case the release is retried in the background
+   * Releases the lease. A cluster singleton's lease is released only once the singleton has
+   * stopped.
+   *
+   * @return always true, even if the lease was not held. Fails with {@link LeaseTimeoutException}
+   *     if the outcome is unknown, in which case the release is retried in the background
    */
   @Override
   public CompletionStage<Boolean> release() {
@@ -130,28 +137,24 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
 
   private void sendRelease(CompletableFuture<Boolean> answer) {
     CompletableFuture<Boolean> unusedAnswered =
-        inTime(lease.release().thenApply(done -> true).toCompletableFuture())
+        withTimeout(lease.release().thenApply(done -> true).toCompletableFuture())
             .whenComplete(
                 (released, failure) -> {
                   if (failure != null) {
-                    answer.completeExceptionally(inPekkosWords("release", failure));
+                    answer.completeExceptionally(toPekkoException("release", failure));
                   } else {
                     answer.complete(released);
                   }
                 });
   }
 
-  /**
-   * Returns whether the lease is held and valid. Local and non-blocking.
-   */
+  /** Returns whether the lease is held and valid. Local and non-blocking. */
   @Override
   public boolean checkLease() {
     return lease.checkAlive();
   }
 
-  /**
-   * Returns the latest release, or a completed stage if there was none.
-   */
+  /** Returns the latest release, or a completed stage if there was none. */
   CompletionStage<Boolean> lastRelease() {
     return lastRelease;
   }
@@ -161,9 +164,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
     return resolver.isEmpty() && lease.checkAlive();
   }
 
-  /**
-   * Called when the actor system has terminated.
-   */
+  /** Called when the actor system has terminated. */
   void end() {
     losses.close();
     if (resolver.isPresent() && lease.checkAlive()) {
@@ -173,25 +174,22 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
     }
   }
 
-  private CompletableFuture<Boolean> inTime(CompletableFuture<Boolean> operation) {
+  private CompletableFuture<Boolean> withTimeout(CompletableFuture<Boolean> operation) {
     return operation.orTimeout(settings.operationTimeout().toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  private Throwable inPekkosWords(String operation, Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+  private Throwable toPekkoException(String operation, Throwable failure) {
+    Throwable cause = Futures.unwrap(failure);
     if (cause instanceof LeaseUnavailableException) {
-      return new LeaseException(sentence(operation, cause.getMessage())).initCause(cause);
+      return new LeaseException(message(operation, cause.getMessage())).initCause(cause);
     }
     if (cause instanceof LeaseIndeterminateException) {
-      return new LeaseTimeoutException(sentence(operation, cause.getMessage())).initCause(cause);
+      return new LeaseTimeoutException(message(operation, cause.getMessage())).initCause(cause);
     }
     if (cause instanceof TimeoutException) {
       Duration limit = settings.operationTimeout();
       return new LeaseTimeoutException(
-              sentence(
+              message(
                   operation,
                   "no response within the lease-operation-timeout of " + DurationText.of(limit)))
           .initCause(cause);
@@ -199,7 +197,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
     return cause;
   }
 
-  private String sentence(String operation, @Nullable String what) {
+  private String message(String operation, @Nullable String what) {
     return "%s of lease '%s' by '%s': %s"
         .formatted(operation, pekko.leaseName(), pekko.ownerName(), what);
   }

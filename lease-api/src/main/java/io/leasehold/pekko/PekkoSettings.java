@@ -10,6 +10,7 @@ import org.apache.pekko.coordination.lease.TimeoutSettings;
 
 /**
  * Pekko's lease settings, converted and validated. Immutable.
+ *
  * @param lease the settings of the underlying handle
  * @param acquireWait how long an acquire waits in the queue
  * @param operationTimeout the timeout of an acquire or release, including that wait

@@ -21,7 +21,8 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 
 /**
- * Tracks one actor system's leases. Coordinated shutdown waits for pending releases, and leases still held at termination are released. Thread-safe.
+ * Tracks one actor system's leases. Coordinated shutdown waits for pending releases, and leases
+ * still held at termination are released. Thread-safe.
  */
 final class SystemLeases implements Extension {
 
@@ -51,15 +52,14 @@ final class SystemLeases implements Extension {
     }
   }
 
-  /**
-   * Registers a lease before it is acquired.
-   */
+  /** Registers a lease before it is acquired. */
   void use(PekkoLease lease) {
     used.add(lease);
   }
 
   /**
-   * Cluster singletons and shards do not wait for their releases. If the process exited first, the next owner would have to wait for expiry.
+   * Cluster singletons and shards do not wait for their releases. If the process exited first, the
+   * next owner would have to wait for expiry.
    */
   private CompletionStage<Done> awaitReleases() {
     return CompletableFuture.allOf(
@@ -69,9 +69,7 @@ final class SystemLeases implements Extension {
         .handle((released, failure) -> Done.getInstance());
   }
 
-  /**
-   * Releases the remaining leases, which a provider that stays open would renew forever.
-   */
+  /** Releases the remaining leases, which a provider that stays open would renew forever. */
   private synchronized void end() {
     if (!ended.isDone()) {
       used.forEach(PekkoLease::end);
@@ -127,7 +125,8 @@ final class SystemLeases implements Extension {
               .orElseThrow(
                   () ->
                       new ConfigurationException(
-                          "No lease provider is configured; create the ActorSystem with" + " LeaseholdSetup.of(leases)"));
+                          "No lease provider is configured; create the ActorSystem with"
+                              + " LeaseholdSetup.of(leases)"));
       SystemLeases made = new SystemLeases(leases);
       made.register(system);
       return made;

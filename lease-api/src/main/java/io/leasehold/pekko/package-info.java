@@ -1,6 +1,10 @@
 /**
- * A lease implementation for <a href="https://pekko.apache.org">Apache Pekko</a>. It backs the leases of cluster singletons, shards, the split brain resolver and your own actors with an {@link io.leasehold.LeaseProvider}. The application supplies {@code pekko-coordination}.
- * <p>Create the actor system with the provider, and close the provider when the system has terminated:
+ * A lease implementation for <a href="https://pekko.apache.org">Apache Pekko</a>. It backs the
+ * leases of cluster singletons, shards, the split brain resolver and your own actors with an {@link
+ * io.leasehold.LeaseProvider}. The application supplies {@code pekko-coordination}.
+ *
+ * <p>Create the actor system with the provider, and close the provider when the system has
+ * terminated:
  *
  * <pre>{@code
  * ActorSystem system =
@@ -8,7 +12,8 @@
  * system.registerOnTermination(leases::close);
  * }</pre>
  *
- * <p>Then refer to {@code leasehold.pekko}, which this library's {@code reference.conf} defines, or to a configuration derived from it:
+ * <p>Then refer to {@code leasehold.pekko}, which this library's {@code reference.conf} defines, or
+ * to a configuration derived from it:
  *
  * <pre>{@code
  * pekko.cluster.singleton.use-lease = singleton-lease
@@ -20,12 +25,35 @@
  * singleton-lease = ${leasehold.pekko} { heartbeat-timeout = 20s, heartbeat-interval = 5s }
  * }</pre>
  *
- * <p><b>Timing.</b> {@code heartbeat-timeout} is the TTL (100 ms to 24 h; Pekko's default is 120 s), and so the time for which a dead node's lease stays unavailable. {@code heartbeat-interval} is the renewal interval and must be less than half of it. {@code lease-operation-timeout} limits acquires and releases. Leasehold's {@code acquire-wait} sets how much of that time an acquire may spend in the queue, so that a hand-over need not wait for Pekko's next retry.
- * <p><b>Names.</b> Pekko's names are used unchanged. Lease names over 512 bytes of UTF-8, owner names over 256 bytes, and names with control characters are rejected when the lease is requested.
- * <p><b>Restarts.</b> Pekko names owners by host and port, and its leases belong to an owner, not a process. Leasehold's {@code reclaim} key is therefore on by default, so a restarted node regains its leases immediately. A paused process keeps its port bound, so no second process on that machine can take its address. Turn reclaim off if an address can move to another machine while the old process is paused or partitioned: both would consider the lease valid until the old one notices, and only fencing tokens would distinguish them. Stores without reclaim (etcd, Kubernetes) ignore the key.
- * <p><b>Fencing tokens.</b> Pekko's interface has none. Read the token through a handle with the same name and owner: {@code leases.lease(LeaseSettings.of(name, owner, ttl)).fencingToken()}. The owner is {@code Cluster.get(system).selfAddress().hostPort()}. For the singleton manager {@code orders}, the name is {@code "shop-singleton-pekko://shop/user/orders"}.
- * <p><b>Shutdown.</b> A lease is released only after its actors have stopped. If the provider closes before that, the lease is left to expire. Do not close the provider from a separate shutdown hook, which would race with Pekko's.
- * <p><b>Split brain resolver.</b> Its lease is kept for at least {@code release-after} when the system terminates. An embedded store cannot arbitrate without its own quorum: no side gets the lease, and every side downs itself.
+ * <p><b>Timing.</b> {@code heartbeat-timeout} is the TTL (100 ms to 24 h; Pekko's default is 120
+ * s), and so the time for which a dead node's lease stays unavailable. {@code heartbeat-interval}
+ * is the renewal interval and must be less than half of it. {@code lease-operation-timeout} limits
+ * acquires and releases. Leasehold's {@code acquire-wait} sets how much of that time an acquire may
+ * spend in the queue, so that a hand-over need not wait for Pekko's next retry.
+ *
+ * <p><b>Names.</b> Pekko's names are used unchanged. Lease names over 512 bytes of UTF-8, owner
+ * names over 256 bytes, and names with control characters are rejected when the lease is requested.
+ *
+ * <p><b>Restarts.</b> Pekko names owners by host and port, and its leases belong to an owner, not a
+ * process. Leasehold's {@code reclaim} key is therefore on by default, so a restarted node regains
+ * its leases immediately. A paused process keeps its port bound, so no second process on that
+ * machine can take its address. Turn reclaim off if an address can move to another machine while
+ * the old process is paused or partitioned: both would consider the lease valid until the old one
+ * notices, and only fencing tokens would distinguish them. Stores without reclaim (etcd,
+ * Kubernetes) ignore the key.
+ *
+ * <p><b>Fencing tokens.</b> Pekko's interface has none. Read the token through a handle with the
+ * same name and owner: {@code leases.lease(LeaseSettings.of(name, owner, ttl)).fencingToken()}. The
+ * owner is {@code Cluster.get(system).selfAddress().hostPort()}. For the singleton manager {@code
+ * orders}, the name is {@code "shop-singleton-pekko://shop/user/orders"}.
+ *
+ * <p><b>Shutdown.</b> A lease is released only after its actors have stopped. If the provider
+ * closes before that, the lease is left to expire. Do not close the provider from a separate
+ * shutdown hook, which would race with Pekko's.
+ *
+ * <p><b>Split brain resolver.</b> Its lease is kept for at least {@code release-after} when the
+ * system terminates. An embedded store cannot arbitrate without its own quorum: no side gets the
+ * lease, and every side downs itself.
  */
 @NullMarked
 package io.leasehold.pekko;

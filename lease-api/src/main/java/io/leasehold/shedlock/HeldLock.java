@@ -32,9 +32,7 @@ final class HeldLock extends AbstractSimpleLock {
         : Optional.empty();
   }
 
-  /**
-   * Waits for the store's response, and converts a failure to ShedLock's exception.
-   */
+  /** Waits for the store's response, and converts a failure to ShedLock's exception. */
   static <T> T await(CompletionStage<T> stage) {
     try {
       return stage.toCompletableFuture().join();

@@ -33,15 +33,15 @@ import net.javacrumbs.shedlock.support.LockException;
  * or crash it expires one TTL after its last renewal, which can be after {@code lockAtMostFor}.
  *
  * <p>Both durations count from the call of {@link #lock}, on a monotonic clock; no wall clock is
- * read. A task can request more time from {@link net.javacrumbs.shedlock.core.LockExtender}, which fails if the lock is lost.
+ * read. A task can request more time from {@link net.javacrumbs.shedlock.core.LockExtender}, which
+ * fails if the lock is lost.
  *
- * <p>Each lock has its own owner, {@code OWNER/shedlock-N}, so tasks also exclude each other within one process. Thread-safe.
+ * <p>Each lock has its own owner, {@code OWNER/shedlock-N}, so tasks also exclude each other within
+ * one process. Thread-safe.
  */
 public final class LeaseLockProvider implements ExtensibleLockProvider, AutoCloseable {
 
-  /**
-   * Numbers the locks across all instances in this process.
-   */
+  /** Numbers the locks across all instances in this process. */
   private static final AtomicLong LOCKS = new AtomicLong();
 
   private final LeaseProvider leases;
@@ -74,7 +74,8 @@ public final class LeaseLockProvider implements ExtensibleLockProvider, AutoClos
    * TTL also frees the lock, while the task may still be running.
    *
    * @param leases stays open when this is closed
-   * @param template supplies the owner and TTL. Each lease has its lock's name and is acquired with one attempt, without reclaim
+   * @param template supplies the owner and TTL. Each lease has its lock's name and is acquired with
+   *     one attempt, without reclaim
    */
   public LeaseLockProvider(LeaseProvider leases, LeaseSettings template) {
     this(leases, template, System::nanoTime, new ExecutorTimer("shedlock-timer"));
@@ -100,8 +101,10 @@ public final class LeaseLockProvider implements ExtensibleLockProvider, AutoClos
 
   /**
    * Makes one attempt to acquire a lock, and waits uninterruptibly for the store's response.
+   *
    * @return empty if this or another process holds the lock
-   * @throws LockException if this provider is closed, or if the store is unavailable, in which case the cause is an {@link io.leasehold.LeaseException}. The lock is not acquired
+   * @throws LockException if this provider is closed, or if the store is unavailable, in which case
+   *     the cause is an {@link io.leasehold.LeaseException}. The lock is not acquired
    */
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {

@@ -7,6 +7,7 @@ import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
+import io.leasehold.concurrent.Threads;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Timer;
@@ -25,14 +26,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a task while this node holds a lease, and competes for the lease otherwise. Thread-safe.
+ *
  * <ul>
- * <li>The task starts once the lease is held. The lease is handed over as soon as another node releases it or it expires. If the store is unavailable, this node tries again after the retry interval.
- * <li>If the lease is lost, the task is cancelled immediately. This node competes again only after the task has stopped.
- * <li>If the task returns or fails, the lease is released, so an idle node never holds it. This node competes again after the retry interval.
- * <li>{@link #stepDown}, {@link #close()} and closing the provider cancel the task, wait for it to stop, and only then release the lease. If the task outlasts the provider's close timeout, the lease is left to expire.
+ *   <li>The task starts once the lease is held. The lease is handed over as soon as another node
+ *       releases it or it expires. If the store is unavailable, this node tries again after the
+ *       retry interval.
+ *   <li>If the lease is lost, the task is cancelled immediately. This node competes again only
+ *       after the task has stopped.
+ *   <li>If the task returns or fails, the lease is released, so an idle node never holds it. This
+ *       node competes again after the retry interval.
+ *   <li>{@link #stepDown}, {@link #close()} and closing the provider cancel the task, wait for it
+ *       to stop, and only then release the lease. If the task outlasts the provider's close
+ *       timeout, the lease is left to expire.
  * </ul>
- * <p>A task that has lost its lease but not yet stopped can overlap with its successor. {@link SingletonContext#checkAlive()} is false in the old task by then, and resources can distinguish the two by their {@link SingletonContext#fencingToken() fencing tokens}.
- * <p>Do not use the same lease name and owner elsewhere, since such handles share the singleton's grant. The design follows Curator's {@code LeaderSelector} and the leader election of Kubernetes' client-go.
+ *
+ * <p>A task that has lost its lease but not yet stopped can overlap with its successor. {@link
+ * SingletonContext#checkAlive()} is false in the old task by then, and resources can distinguish
+ * the two by their {@link SingletonContext#fencingToken() fencing tokens}.
+ *
+ * <p>Do not use the same lease name and owner elsewhere, since such handles share the singleton's
+ * grant. The design follows Curator's {@code LeaderSelector} and the leader election of Kubernetes'
+ * client-go.
  */
 public final class Singleton implements AutoCloseable {
 
@@ -40,43 +54,31 @@ public final class Singleton implements AutoCloseable {
 
   private final LeaseSettings settings;
   private final LeaseProvider provider;
-  private final Candidacy candidacy;
+  private final SingletonStateMachine stateMachine;
   private final BooleanSupplier onTaskThread;
 
   private Singleton(
       LeaseProvider provider,
       LeaseSettings settings,
-      Candidacy candidacy,
+      SingletonStateMachine stateMachine,
       BooleanSupplier onTaskThread) {
     this.settings = settings;
     this.provider = provider;
-    this.candidacy = candidacy;
+    this.stateMachine = stateMachine;
     this.onTaskThread = onTaskThread;
   }
 
-  /**
-   * The state of a singleton on this node.
-   */
+  /** The state of a singleton on this node. */
   public enum State {
-    /**
-     * Waiting for the lease.
-     */
+    /** Waiting for the lease. */
     COMPETING,
-    /**
-     * Holding the lease and running the task.
-     */
+    /** Holding the lease and running the task. */
     RUNNING,
-    /**
-     * The task was cancelled and has not stopped yet.
-     */
+    /** The task was cancelled and has not stopped yet. */
     STOPPING,
-    /**
-     * Releasing the lease; no task is running.
-     */
+    /** Releasing the lease; no task is running. */
     RELEASING,
-    /**
-     * Backing off after a failure, the end of the task, or {@link #stepDown}.
-     */
+    /** Backing off after a failure, the end of the task, or {@link #stepDown}. */
     RESTING,
     /** Closed. */
     CLOSED
@@ -84,6 +86,7 @@ public final class Singleton implements AutoCloseable {
 
   /**
    * Returns a builder.
+   *
    * @param provider not closed by the singleton; closing it first stops the task
    * @param settings the lease's settings; the owner identifies this node
    */
@@ -91,57 +94,60 @@ public final class Singleton implements AutoCloseable {
     return new Builder(provider, settings);
   }
 
-  /**
-   * Returns the local state without blocking.
-   */
+  /** Returns the local state without blocking. */
   public State state() {
-    return candidacy.state();
+    return stateMachine.state();
   }
 
-  /**
-   * Returns the token of the task running on this node, or empty if there is none.
-   */
+  /** Returns the token of the task running on this node, or empty if there is none. */
   public OptionalLong fencingToken() {
-    Term term = candidacy.term();
-    return term != null && term.checkAlive()
-        ? OptionalLong.of(term.fencingToken())
+    TaskRun taskRun = stateMachine.taskRun();
+    return taskRun != null && taskRun.checkAlive()
+        ? OptionalLong.of(taskRun.fencingToken())
         : OptionalLong.empty();
   }
 
   /**
-   * Reports the current leader and each change, as {@link io.leasehold.LeaseInspector#watch} does. There may be several observers. Closing the singleton does not unsubscribe them.
+   * Reports the current leader and each change, as {@link io.leasehold.LeaseInspector#watch} does.
+   * There may be several observers. Closing the singleton does not unsubscribe them.
    */
   public Subscription observe(Consumer<LeaseEvent> observer) {
     return provider.inspector().watch(settings.name(), observer);
   }
 
   /**
-   * Gives up leadership, or leaves the queue, and stops competing for a time so that another node can lead.
+   * Gives up leadership, or leaves the queue, and stops competing for a time so that another node
+   * can lead.
+   *
    * @param cooldown how long to stop competing; does not shorten a longer cooldown in progress
-   * @return completes when the task has stopped and the lease is no longer held locally. An unconfirmed release is retried in the background
+   * @return completes when the task has stopped and the lease is no longer held locally. An
+   *     unconfirmed release is retried in the background
    * @throws IllegalArgumentException if the cooldown is null or negative
    */
   public CompletionStage<Void> stepDown(Duration cooldown) {
     if (cooldown == null || cooldown.isNegative()) {
       throw new IllegalArgumentException("cooldown: must not be null or negative: " + cooldown);
     }
-    return candidacy.stepDown(cooldown);
+    return stateMachine.stepDown(cooldown);
   }
 
   /**
    * Shuts down asynchronously: cancels the task, and releases the lease once the task has stopped.
+   *
    * @return completes when both are done
    */
   public CompletionStage<Void> shutdown() {
-    return candidacy.shutdown();
+    return stateMachine.shutdown();
   }
 
   /**
-   * Calls {@link #shutdown()} and waits for up to the lease's TTL. A task that is still running then keeps its lease until it stops. Does not wait if called from the task. A pending interrupt is preserved and does not shorten the wait. Idempotent; never throws.
+   * Calls {@link #shutdown()} and waits for up to the lease's TTL. A task that is still running
+   * then keeps its lease until it stops. Does not wait if called from the task. A pending interrupt
+   * is preserved and does not shorten the wait. Idempotent; never throws.
    */
   @Override
   public void close() {
-    CompletionStage<Void> closed = candidacy.shutdown();
+    CompletionStage<Void> closed = stateMachine.shutdown();
     if (onTaskThread.getAsBoolean()) {
       return;
     }
@@ -153,7 +159,7 @@ public final class Singleton implements AutoCloseable {
     } catch (TimeoutException e) {
       LOGGER.log(
           System.Logger.Level.WARNING,
-          candidacy.hasWorkEnded()
+          stateMachine.hasWorkEnded()
               ? "The task of singleton {0} has stopped, but the release was not confirmed within {1}"
               : "The task of singleton {0} is still running {1} after cancellation; its lease will be released when it stops",
           settings.name(),
@@ -171,9 +177,7 @@ public final class Singleton implements AutoCloseable {
     return "Singleton[%s, %s, %s]".formatted(settings.name(), settings.owner(), state());
   }
 
-  /**
-   * Configures and starts a singleton. Not thread-safe.
-   */
+  /** Configures and starts a singleton. Not thread-safe. */
   public static final class Builder {
 
     private static final Duration DEFAULT_RETRY_INTERVAL = Duration.ofSeconds(5);
@@ -188,17 +192,14 @@ public final class Singleton implements AutoCloseable {
     private Builder(LeaseProvider provider, LeaseSettings settings) {
       this.provider = requireNonNull(provider, "provider");
       this.settings = requireNonNull(settings, "settings");
-      this.threads = task -> daemon(task, "singleton-" + settings.name());
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-      Thread thread = new Thread(task, name);
-      thread.setDaemon(true);
-      return thread;
+      this.threads = Threads.daemons("singleton-" + settings.name());
     }
 
     /**
-     * Sets the delay before competing again after the task ends or fails, or the store is unavailable. The default is 5 s. Each delay varies by up to 20 %, so that nodes do not retry in lockstep.
+     * Sets the delay before competing again after the task ends or fails, or the store is
+     * unavailable. The default is 5 s. Each delay varies by up to 20 %, so that nodes do not retry
+     * in lockstep.
+     *
      * @throws IllegalArgumentException if the interval is null, zero or negative
      */
     public Builder retryInterval(Duration interval) {
@@ -209,9 +210,7 @@ public final class Singleton implements AutoCloseable {
       return this;
     }
 
-    /**
-     * Sets the factory for task threads. The default creates daemon threads.
-     */
+    /** Sets the factory for task threads. The default creates daemon threads. */
     public Builder threadFactory(ThreadFactory factory) {
       this.threads = requireNonNull(factory, "factory");
       return this;
@@ -225,9 +224,7 @@ public final class Singleton implements AutoCloseable {
       return this;
     }
 
-    /**
-     * Sets the source of retry jitter.
-     */
+    /** Sets the source of retry jitter. */
     public Builder random(RandomGenerator generator) {
       this.random = requireNonNull(generator, "generator");
       return this;
@@ -235,6 +232,7 @@ public final class Singleton implements AutoCloseable {
 
     /**
      * Starts competing for the lease.
+     *
      * @throws IllegalStateException if the provider is closed
      */
     public Singleton start(SingletonTask task) {
@@ -242,9 +240,7 @@ public final class Singleton implements AutoCloseable {
       return start(onThreads, onThreads::isOnTaskThread);
     }
 
-    /**
-     * Like {@link #start}, for a task that needs no dedicated thread.
-     */
+    /** Like {@link #start}, for a task that needs no dedicated thread. */
     public Singleton startAsync(AsyncSingletonTask task) {
       return start(requireNonNull(task, "task"), () -> false);
     }
@@ -252,19 +248,19 @@ public final class Singleton implements AutoCloseable {
     private Singleton start(AsyncSingletonTask task, BooleanSupplier onTaskThread) {
       Lease lease = provider.lease(settings);
       ExecutorTimer own = timer == null ? new ExecutorTimer("singleton-" + settings.name()) : null;
-      Candidacy candidacy =
-          new Candidacy(
+      SingletonStateMachine stateMachine =
+          new SingletonStateMachine(
               lease,
               task,
               own == null ? requireNonNull(timer) : own,
-              new RetryPause(retryInterval, random),
+              new RetryDelay(retryInterval, random),
               () -> {
                 if (own != null) {
                   own.close();
                 }
               });
-      candidacy.begin(provider);
-      return new Singleton(provider, settings, candidacy, onTaskThread);
+      stateMachine.begin(provider);
+      return new Singleton(provider, settings, stateMachine, onTaskThread);
     }
   }
 }

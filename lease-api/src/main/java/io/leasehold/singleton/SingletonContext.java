@@ -3,17 +3,18 @@ package io.leasehold.singleton;
 import java.time.Duration;
 
 /**
- * The context of one task run, tied to one grant of the lease. It stays invalid after that grant ends, even if the lease is acquired again. Thread-safe.
+ * The context of one task run, tied to one grant of the lease. It stays invalid after that grant
+ * ends, even if the lease is acquired again. Thread-safe.
  */
 public interface SingletonContext {
 
-  /**
-   * Returns the token to send with writes. It is greater than that of every earlier run.
-   */
+  /** Returns the token to send with writes. It is greater than that of every earlier run. */
   long fencingToken();
 
   /**
-   * Returns whether the task is not cancelled and its lease is {@linkplain io.leasehold.Lease#checkAlive() still valid}. Call it before each step that needs exclusive access; it is local and cheap. Once false, it stays false.
+   * Returns whether the task is not cancelled and its lease is {@linkplain
+   * io.leasehold.Lease#checkAlive() still valid}. Call it before each step that needs exclusive
+   * access; it is local and cheap. Once false, it stays false.
    */
   boolean checkAlive();
 
@@ -23,13 +24,13 @@ public interface SingletonContext {
    */
   Duration remaining();
 
-  /**
-   * Returns whether the task must stop, because its lease is lost or is about to be released.
-   */
+  /** Returns whether the task must stop, because its lease is lost or is about to be released. */
   boolean isCancelled();
 
   /**
-   * Registers an action to run on cancellation, such as closing a socket or completing a future. It runs immediately if the task is already cancelled. The action runs at most once, on any thread, and must not block. Its exceptions are logged.
+   * Registers an action to run on cancellation, such as closing a socket or completing a future. It
+   * runs immediately if the task is already cancelled. The action runs at most once, on any thread,
+   * and must not block. Its exceptions are logged.
    */
   void onCancel(Runnable action);
 }

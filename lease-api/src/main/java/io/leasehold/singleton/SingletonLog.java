@@ -1,13 +1,11 @@
 package io.leasehold.singleton;
 
+import io.leasehold.concurrent.Futures;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A singleton's log messages. Not thread-safe.
- */
+/** A singleton's log messages. Not thread-safe. */
 final class SingletonLog {
 
   private static final System.Logger LOGGER = System.getLogger(Singleton.class.getName());
@@ -30,10 +28,7 @@ final class SingletonLog {
     if (cause != null && logged.add(cause.getClass())) {
       LOGGER.log(
           System.Logger.Level.WARNING,
-          "Singleton "
-              + name
-              + " cannot compete for its lease, retrying: "
-              + cause.getMessage(),
+          "Singleton " + name + " cannot compete for its lease, retrying: " + cause.getMessage(),
           cause);
     }
   }
@@ -41,16 +36,17 @@ final class SingletonLog {
   void runs(long token) {
     logged.clear();
     LOGGER.log(
-        System.Logger.Level.INFO, "Singleton {0} started on this node with token {1}", name, "" + token);
+        System.Logger.Level.INFO,
+        "Singleton {0} started on this node with token {1}",
+        name,
+        "" + token);
   }
 
   void stops(String why) {
     LOGGER.log(System.Logger.Level.INFO, "Singleton {0} is stopping on this node: {1}", name, why);
   }
 
-  /**
-   * Logs the end of a task that was not cancelled.
-   */
+  /** Logs the end of a task that was not cancelled. */
   void hasEnded(@Nullable Throwable failure) {
     Throwable cause = causeOf(failure);
     if (cause == null) {
@@ -67,15 +63,14 @@ final class SingletonLog {
   }
 
   void mayNotBeReleased(Throwable failure) {
-    Throwable cause = causeOf(failure);
     LOGGER.log(
         System.Logger.Level.WARNING,
         "Lease release of singleton {0} was not confirmed, retrying in the background: {1}",
         name,
-        String.valueOf(cause == null ? failure : cause));
+        String.valueOf(Futures.unwrap(failure)));
   }
 
   private static @Nullable Throwable causeOf(@Nullable Throwable failure) {
-    return failure instanceof CompletionException ? failure.getCause() : failure;
+    return failure == null ? null : Futures.unwrap(failure);
   }
 }

@@ -1,14 +1,17 @@
 package io.leasehold.singleton;
 
-/**
- * A blocking {@link Singleton} task.
- */
+/** A blocking {@link Singleton} task. */
 @FunctionalInterface
 public interface SingletonTask {
 
   /**
-   * Runs on a dedicated thread, which is interrupted on cancellation. Must return promptly once {@link SingletonContext#isCancelled()} is true. The lease is neither released nor reacquired until then, so a task that ignores cancellation prevents this node from leading again.
-   * <p>Returning or throwing releases the lease. This node competes again after the {@linkplain Singleton.Builder#retryInterval retry interval}.
+   * Runs on a dedicated thread, which is interrupted on cancellation. Must return promptly once
+   * {@link SingletonContext#isCancelled()} is true. The lease is neither released nor reacquired
+   * until then, so a task that ignores cancellation prevents this node from leading again.
+   *
+   * <p>Returning or throwing releases the lease. This node competes again after the {@linkplain
+   * Singleton.Builder#retryInterval retry interval}.
+   *
    * @throws Exception on any failure, which is logged
    */
   void run(SingletonContext context) throws Exception;

@@ -5,9 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs a task on a dedicated thread, and interrupts that thread on cancellation.
- */
+/** Runs a task on a dedicated thread, and interrupts that thread on cancellation. */
 final class TaskThreads implements AsyncSingletonTask {
 
   private final SingletonTask task;

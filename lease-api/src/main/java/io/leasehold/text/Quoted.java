@@ -1,7 +1,8 @@
 package io.leasehold.text;
 
 /**
- * Sanitizes untrusted text for logs and messages: escapes line breaks and terminal control characters, and limits the length.
+ * Sanitizes untrusted text for logs and messages: escapes line breaks and terminal control
+ * characters, and limits the length.
  */
 public final class Quoted {
 
@@ -10,16 +11,12 @@ public final class Quoted {
 
   private Quoted() {}
 
-  /**
-   * Returns the text quoted, escaped and truncated to 80 characters.
-   */
+  /** Returns the text quoted, escaped and truncated to 80 characters. */
   public static String text(String text) {
     return '"' + escaped(text, QUOTE_MAX) + '"';
   }
 
-  /**
-   * Returns a message that may contain untrusted text, escaped and truncated to 400 characters.
-   */
+  /** Returns a message that may contain untrusted text, escaped and truncated to 400 characters. */
   public static String line(String text) {
     return escaped(text, LINE_MAX);
   }
@@ -42,9 +39,7 @@ public final class Quoted {
     return escaped.toString();
   }
 
-  /**
-   * Unicode line separators and bidirectional marks also count as unprintable.
-   */
+  /** Unicode line separators and bidirectional marks also count as unprintable. */
   private static boolean isPrintable(int c) {
     return switch (Character.getType(c)) {
       case Character.CONTROL,

@@ -1,6 +1,4 @@
-/**
- * Internal decoding and sanitizing of external text.
- */
+/** Internal decoding and sanitizing of external text. */
 @NullMarked
 package io.leasehold.text;
 

@@ -7,9 +7,7 @@ import io.vertx.core.shareddata.Lock;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/**
- * An acquired lock, valid for one grant. Thread-safe.
- */
+/** An acquired lock, valid for one grant. Thread-safe. */
 public final class LeasedLock implements Lock {
 
   private final Lease lease;
@@ -21,23 +19,20 @@ public final class LeasedLock implements Lock {
   }
 
   /**
-   * Releases the lock without waiting for the response. Does nothing if it is already released or lost. An unconfirmed release is retried in the background for up to the TTL.
+   * Releases the lock without waiting for the response. Does nothing if it is already released or
+   * lost. An unconfirmed release is retried in the background for up to the TTL.
    */
   @Override
   public void release() {
     CompletionStage<Void> unused = lease.release();
   }
 
-  /**
-   * Returns whether the lock is still held; see {@link Lease#checkAlive()}.
-   */
+  /** Returns whether the lock is still held; see {@link Lease#checkAlive()}. */
   public boolean checkAlive() {
     return lease.checkAlive();
   }
 
-  /**
-   * Returns the grant's fencing token, even after a release or loss.
-   */
+  /** Returns the grant's fencing token, even after a release or loss. */
   public long fencingToken() {
     return fencingToken;
   }

@@ -1,6 +1,7 @@
 package io.leasehold.holder;
 
 import io.leasehold.LeaseUnavailableException;
+import io.leasehold.concurrent.Futures;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -10,18 +11,18 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One provider's client of a {@link ClaimStore}. Owns the lock that guards all lease state, and runs requests and callbacks outside it. Methods require the lock unless marked thread-safe.
+ * One provider's client of a {@link ClaimStore}. Owns the lock that guards all lease state, and
+ * runs requests and callbacks outside it. Methods require the lock unless marked thread-safe.
  */
-final class Node {
+final class LeaseClient {
 
-  private static final System.Logger LOGGER = System.getLogger(Node.class.getName());
+  private static final System.Logger LOGGER = System.getLogger(StoreLeases.class.getName());
 
   private final Object lock = new Object();
   private final ClaimStore store;
@@ -29,13 +30,13 @@ final class Node {
   private final Timer timer;
   private final Callbacks callbacks;
   private final Queue<Runnable> requests = new ConcurrentLinkedQueue<>();
-  private final HoldTable<Hold> holds = new HoldTable<>();
-  private final Set<GiveBack> givenBack = new LinkedHashSet<>();
-  private final CompletableFuture<Void> everythingGivenBack = new CompletableFuture<>();
+  private final HoldTable<LeaseState> states = new HoldTable<>();
+  private final Set<BackgroundRelease> pendingReleases = new LinkedHashSet<>();
+  private final CompletableFuture<Void> allReleased = new CompletableFuture<>();
   private final OutageLog outageLog;
   private boolean closed;
 
-  Node(ClaimStore store, Ticker ticker, Timer timer, Callbacks callbacks) {
+  LeaseClient(ClaimStore store, Ticker ticker, Timer timer, Callbacks callbacks) {
     this.store = store;
     this.ticker = ticker;
     this.timer = timer;
@@ -51,9 +52,9 @@ final class Node {
     return store;
   }
 
-  HoldTable<Hold> holds() {
+  HoldTable<LeaseState> states() {
     assert Thread.holdsLock(lock) : "the client's lock must be held";
-    return holds;
+    return states;
   }
 
   /** Thread-safe. */
@@ -62,7 +63,8 @@ final class Node {
   }
 
   /**
-   * Runs an action under the lock, then dispatches its requests and callbacks after unlocking. Thread-safe.
+   * Runs an action under the lock, then dispatches its requests and callbacks after unlocking.
+   * Thread-safe.
    */
   <T> T call(Supplier<T> action) {
     T result;
@@ -88,30 +90,26 @@ final class Node {
             });
   }
 
-  /**
-   * Queues a task to run after unlocking.
-   */
+  /** Queues a task to run after unlocking. */
   void send(Runnable request) {
     requests.add(request);
   }
 
-  /**
-   * Sends a request to the store and handles the response under the lock.
-   */
+  /** Sends a request to the store and handles the response under the lock. */
   <R> void ask(
-      Supplier<CompletionStage<R>> request, Consumer<R> answered, Consumer<Throwable> failed) {
+      Supplier<CompletionStage<R>> request, Consumer<R> onResponse, Consumer<Throwable> failed) {
     send(
         () -> {
           CompletionStage<?> unusedDependent =
               started(request)
                   .whenComplete(
-                      (answer, failure) ->
+                      (result, failure) ->
                           run(
                               () -> {
                                 if (failure == null) {
-                                  answered.accept(answer);
+                                  onResponse.accept(result);
                                 } else {
-                                  failed.accept(causeOf(failure));
+                                  failed.accept(Futures.unwrap(failure));
                                 }
                               }));
         });
@@ -120,14 +118,9 @@ final class Node {
   private static <R> CompletionStage<R> started(Supplier<CompletionStage<R>> request) {
     try {
       return request.get();
-    } catch (RuntimeException notHandedOver) {
-      return CompletableFuture.failedFuture(notHandedOver);
+    } catch (RuntimeException notSent) {
+      return CompletableFuture.failedFuture(notSent);
     }
-  }
-
-  private static Throwable causeOf(Throwable failure) {
-    Throwable cause = failure.getCause();
-    return failure instanceof CompletionException && cause != null ? causeOf(cause) : failure;
   }
 
   /** Runs a task under the lock later. */
@@ -135,71 +128,61 @@ final class Node {
     return timer.schedule(delay, () -> run(task));
   }
 
-  /**
-   * Schedules a task for the given {@link #nanos()} reading.
-   */
+  /** Schedules a task for the given {@link #nanos()} reading. */
   Timer.Cancellable scheduleAt(long nanos, Runnable task) {
     return schedule(Duration.ofNanos(Math.max(0, nanos - nanos())), task);
   }
 
-  /**
-   * Queues a user callback to run after unlocking.
-   */
+  /** Queues a user callback to run after unlocking. */
   void later(Runnable callback) {
     callbacks.add(callback);
   }
 
-  /**
-   * Logs a background failure at DEBUG.
-   */
-  static void logged(String what, Throwable failure) {
+  /** Logs a background failure at DEBUG. */
+  static void logDebug(String what, Throwable failure) {
     LOGGER.log(System.Logger.Level.DEBUG, what, failure);
   }
 
-
-  /**
-   * Returns the exception for new requests once closed; empty until then.
-   */
+  /** Returns the exception for new requests once closed; empty until then. */
   Optional<LeaseUnavailableException> refusal() {
     return closed
         ? Optional.of(new LeaseUnavailableException("the provider is closed"))
         : Optional.empty();
   }
 
-  void begun(GiveBack giveBack) {
-    givenBack.add(giveBack);
+  void begun(BackgroundRelease giveBack) {
+    pendingReleases.add(giveBack);
   }
 
-  void ended(GiveBack giveBack) {
-    givenBack.remove(giveBack);
+  void ended(BackgroundRelease giveBack) {
+    pendingReleases.remove(giveBack);
     settle();
   }
 
   private void settle() {
-    if (closed && givenBack.isEmpty()) {
+    if (closed && pendingReleases.isEmpty()) {
       // Safe under the lock: only the closing thread depends on this future.
-      everythingGivenBack.complete(null);
+      allReleased.complete(null);
     }
   }
 
   /**
    * Rejects new requests and starts releasing all held leases.
+   *
    * @param workStopped if false, held leases are left to expire instead
    * @return completes when all releases have ended
    */
   CompletableFuture<Void> close(boolean workStopped) {
     if (!closed) {
       closed = true;
-      holds.inUse().forEach(hold -> hold.close(workStopped));
+      states.inUse().forEach(state -> state.close(workStopped));
       settle();
     }
-    return everythingGivenBack;
+    return allReleased;
   }
 
-  /**
-   * Abandons the releases that are still pending.
-   */
+  /** Abandons the releases that are still pending. */
   void abandon() {
-    List.copyOf(givenBack).forEach(GiveBack::abandon);
+    List.copyOf(pendingReleases).forEach(BackgroundRelease::abandon);
   }
 }

@@ -7,14 +7,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Retries the release of a claim until the store confirms it or the TTL elapses, by which time the lease has expired. Guarded by the client's lock.
+ * Retries the release of a claim until the store confirms it or the TTL elapses, by which time the
+ * lease has expired. Guarded by the client's lock.
  */
-final class GiveBack {
+final class BackgroundRelease {
 
   private static final int TRIES_PER_TTL = 10;
   private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
-  private final Node node;
+  private final LeaseClient client;
   private final Claim claim;
   private final Duration pause;
   private final Consumer<Optional<String>> ended;
@@ -22,24 +23,26 @@ final class GiveBack {
   private String lastFailure = "the store did not confirm the release within the TTL";
   private boolean over;
 
-  private GiveBack(
-      Node node, LeaseSettings settings, Claim claim, Consumer<Optional<String>> ended) {
-    this.node = node;
+  private BackgroundRelease(
+      LeaseClient client, LeaseSettings settings, Claim claim, Consumer<Optional<String>> ended) {
+    this.client = client;
     this.claim = claim;
     this.pause =
         Duration.ofNanos(Math.min(settings.ttl().toNanos() / TRIES_PER_TTL, PAUSE_MAX.toNanos()));
     this.ended = ended;
-    this.limit = node.schedule(settings.ttl(), () -> end(Optional.of(lastFailure)));
+    this.limit = client.schedule(settings.ttl(), () -> end(Optional.of(lastFailure)));
   }
 
   /**
    * Starts releasing a claim.
-   * @param ended called once: with empty on success, otherwise with the reason that the outcome is unknown
+   *
+   * @param ended called once: with empty on success, otherwise with the reason that the outcome is
+   *     unknown
    */
   static void begin(
-      Node node, LeaseSettings settings, Claim claim, Consumer<Optional<String>> ended) {
-    GiveBack begun = new GiveBack(node, settings, claim, ended);
-    node.begun(begun);
+      LeaseClient client, LeaseSettings settings, Claim claim, Consumer<Optional<String>> ended) {
+    BackgroundRelease begun = new BackgroundRelease(client, settings, claim, ended);
+    client.begun(begun);
     begun.send();
   }
 
@@ -47,19 +50,18 @@ final class GiveBack {
     if (over) {
       return;
     }
-    node.ask(
+    client.ask(
         claim::giveBack,
         done -> end(Optional.empty()),
         failure -> {
-          lastFailure = "the release did not succeed within the TTL: " + OutageLog.describe(failure);
-          Node.logged("Cannot release a lease, retrying", failure);
-          Timer.Cancellable unusedForItLooksItself = node.schedule(pause, this::send);
+          lastFailure =
+              "the release did not succeed within the TTL: " + OutageLog.describe(failure);
+          LeaseClient.logDebug("Cannot release a lease, retrying", failure);
+          Timer.Cancellable unusedRetry = client.schedule(pause, this::send);
         });
   }
 
-  /**
-   * Stops waiting for the store.
-   */
+  /** Stops waiting for the store. */
   void abandon() {
     end(Optional.of("the provider was closed before the operation completed"));
   }
@@ -70,7 +72,7 @@ final class GiveBack {
     }
     over = true;
     limit.cancel();
-    node.ended(this);
+    client.ended(this);
     ended.accept(fault);
   }
 }

@@ -7,25 +7,25 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The client's view of a grant; sends and retries its renewals. A grant is valid until its local deadline, and permanently invalid once any thread has seen the deadline pass. Methods require the client's lock unless marked thread-safe.
+ * The client's view of a grant; sends and retries its renewals. A grant is valid until its local
+ * deadline, and permanently invalid once any thread has seen the deadline pass. Methods require the
+ * client's lock unless marked thread-safe.
  */
-final class Tenure {
+final class Grant {
 
-  /**
-   * An unacknowledged renewal is retried this many times per TTL.
-   */
+  /** An unacknowledged renewal is retried this many times per TTL. */
   private static final int TRIES_PER_TTL = 10;
 
-  private final Node node;
-  private final Hold hold;
+  private final LeaseClient client;
+  private final LeaseState state;
   private final LeaseSettings settings;
   private final Claim claim;
   private final long token;
-  private final long trustNanos;
+  private final long validityNanos;
   private final long retryNanos;
 
   private volatile long deadlineNanos;
-  private volatile boolean distrusted;
+  private volatile boolean invalidated;
 
   private boolean ended;
 
@@ -34,9 +34,7 @@ final class Tenure {
 
   private final Recipients recipients = new Recipients();
 
-  /**
-   * The time of the next renewal, unless a response reschedules it.
-   */
+  /** The time of the next renewal, unless a response reschedules it. */
   private long dueNanos;
 
   private Timer.Cancellable timer = () -> {};
@@ -44,15 +42,21 @@ final class Tenure {
   /**
    * @param sentNanos when the granted request was sent
    */
-  Tenure(Node node, Hold hold, LeaseSettings settings, Claim claim, long token, long sentNanos) {
-    this.node = node;
-    this.hold = hold;
+  Grant(
+      LeaseClient client,
+      LeaseState state,
+      LeaseSettings settings,
+      Claim claim,
+      long token,
+      long sentNanos) {
+    this.client = client;
+    this.state = state;
     this.settings = settings;
     this.claim = claim;
     this.token = token;
-    this.trustNanos = Trust.nanosOf(settings);
+    this.validityNanos = Trust.nanosOf(settings);
     this.retryNanos = settings.ttl().toNanos() / TRIES_PER_TTL;
-    this.deadlineNanos = sentNanos + trustNanos;
+    this.deadlineNanos = sentNanos + validityNanos;
     this.dueNanos = sentNanos + settings.renewalInterval().toNanos();
   }
 
@@ -70,14 +74,15 @@ final class Tenure {
   }
 
   /**
-   * Returns whether the grant is valid. The result never changes from false to true, even if an acknowledgement extends the deadline concurrently. Thread-safe.
+   * Returns whether the grant is valid. The result never changes from false to true, even if an
+   * acknowledgement extends the deadline concurrently. Thread-safe.
    */
-  boolean isTrusted() {
-    if (distrusted) {
+  boolean isValid() {
+    if (invalidated) {
       return false;
     }
-    if (node.nanos() - deadlineNanos >= 0) {
-      distrusted = true;
+    if (client.nanos() - deadlineNanos >= 0) {
+      invalidated = true;
       return false;
     }
     return true;
@@ -85,23 +90,19 @@ final class Tenure {
 
   /** Thread-safe. */
   long remainingNanos() {
-    return deadlineNanos - node.nanos();
+    return deadlineNanos - client.nanos();
   }
 
   Recipients recipients() {
     return recipients;
   }
 
-  /**
-   * Starts renewals and deadline checks.
-   */
+  /** Starts renewals and deadline checks. */
   void begin() {
     setTimer();
   }
 
-  /**
-   * Stops renewals.
-   */
+  /** Stops renewals. */
   void end() {
     ended = true;
     timer.cancel();
@@ -113,15 +114,15 @@ final class Tenure {
     }
     timer.cancel();
     long nextNanos = dueNanos - deadlineNanos < 0 ? dueNanos : deadlineNanos;
-    timer = node.scheduleAt(nextNanos, this::timerRings);
+    timer = client.scheduleAt(nextNanos, this::onTimer);
   }
 
-  private void timerRings() {
+  private void onTimer() {
     if (ended) {
       return;
     }
-    noticeDeadline();
-    if (!ended && node.nanos() - dueNanos >= 0) {
+    checkDeadline();
+    if (!ended && client.nanos() - dueNanos >= 0) {
       renew(held -> {}, this::renewalFailed);
     }
     setTimer();
@@ -130,16 +131,14 @@ final class Tenure {
   private void renewalFailed(Throwable failure) {
     if (!ended) {
       lastFailure = ": " + OutageLog.describe(failure);
-      node.outageLog().failed("renew", settings.name(), failure);
+      client.outageLog().failed("renew", settings.name(), failure);
     }
   }
 
-  /**
-   * Reports the grant as lost if its deadline has passed.
-   */
-  void noticeDeadline() {
-    if (!ended && !isTrusted()) {
-      hold.lose(
+  /** Reports the grant as lost if its deadline has passed. */
+  void checkDeadline() {
+    if (!ended && !isValid()) {
+      state.lose(
           this,
           LeaseLost.Reason.UNREACHABLE,
           "no renewal was acknowledged before the local deadline" + lastFailure);
@@ -148,33 +147,35 @@ final class Tenure {
 
   /**
    * Sends a renewal immediately.
-   * @param answered receives whether the store confirmed the grant and it is still valid; also called after a release
+   *
+   * @param onResponse receives whether the store confirmed the grant and it is still valid; also
+   *     called after a release
    * @param failed receives the failure if the outcome is unknown
    */
-  void renew(Consumer<Boolean> answered, Consumer<Throwable> failed) {
-    long sentNanos = node.nanos();
+  void renew(Consumer<Boolean> onResponse, Consumer<Throwable> failed) {
+    long sentNanos = client.nanos();
     dueNanos = sentNanos + retryNanos;
-    node.ask(
+    client.ask(
         claim::renew,
         reason -> {
           renewed(sentNanos, reason);
-          answered.accept(reason.isEmpty() && isTrusted());
+          onResponse.accept(reason.isEmpty() && isValid());
         },
         failed);
   }
 
   private void renewed(long sentNanos, Optional<LeaseLost.Reason> lost) {
-    noticeDeadline();
+    checkDeadline();
     if (ended) {
       return;
     }
     if (lost.isPresent()) {
-      hold.lose(this, lost.get(), "the store reports that the lease is no longer held");
+      state.lose(this, lost.get(), "the store reports that the lease is no longer held");
       return;
     }
     lastFailure = "";
-    if (sentNanos + trustNanos - deadlineNanos > 0) {
-      deadlineNanos = sentNanos + trustNanos;
+    if (sentNanos + validityNanos - deadlineNanos > 0) {
+      deadlineNanos = sentNanos + validityNanos;
       dueNanos = sentNanos + settings.renewalInterval().toNanos();
     }
     setTimer();

@@ -4,9 +4,10 @@ import io.leasehold.Subscription;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A waiter's watch on a lease, opened and closed once. If the watch cannot be opened, the waiter relies on polling. Thread-safe.
+ * A waiter's watch on a lease, opened and closed once. If the watch cannot be opened, the waiter
+ * relies on polling. Thread-safe.
  */
-final class FreedWatch {
+final class WaiterWatch {
 
   private final ClaimStore store;
   private final String name;
@@ -14,7 +15,7 @@ final class FreedWatch {
   private @Nullable Subscription subscription;
   private boolean closed;
 
-  FreedWatch(ClaimStore store, String name, Runnable freed) {
+  WaiterWatch(ClaimStore store, String name, Runnable freed) {
     this.store = store;
     this.name = name;
     this.freed = freed;
@@ -27,7 +28,7 @@ final class FreedWatch {
     try {
       subscription = store.watch(name, freed);
     } catch (RuntimeException failure) {
-      Node.logged("Cannot watch a lease; falling back to polling", failure);
+      LeaseClient.logDebug("Cannot watch a lease; falling back to polling", failure);
     }
   }
 

@@ -16,26 +16,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of one simulated node: its session, pending requests, undelivered events and injected faults. Methods require the store's lock unless marked thread-safe.
+ * The client of one simulated node: its session, pending requests, undelivered events and injected
+ * faults. Methods require the store's lock unless marked thread-safe.
  */
-final class Node {
+final class LeaseClient {
 
   private final SharedStore store;
   private final String name;
   private final Session session;
-  private final Renewal renewal;
-  private final HoldTable<Hold> holds = new HoldTable<>();
+  private final RenewalSchedule renewal;
+  private final HoldTable<LeaseState> states = new HoldTable<>();
   private final Outbox outbox = new Outbox();
-  private final Queue<StoreEvent> unheard = new ArrayDeque<>();
+  private final Queue<StoreEvent> undelivered = new ArrayDeque<>();
   private final List<Watch> watches = new ArrayList<>();
 
   private boolean connected = true;
   private boolean paused;
   private boolean ended;
 
-  /**
-   * The reason for rejecting new requests; null while running.
-   */
+  /** The reason for rejecting new requests; null while running. */
   private @Nullable String refusal;
 
   private final Queue<Runnable> postponedTasks = new ArrayDeque<>();
@@ -44,11 +43,11 @@ final class Node {
   private long lastAcquisitionId;
 
   /** Must be called inside {@link SharedStore#call}. */
-  Node(SharedStore store, String name) {
+  LeaseClient(SharedStore store, String name) {
     this.store = store;
     this.name = name;
     this.session = store.rules().open(this);
-    this.renewal = new Renewal(this, nanos());
+    this.renewal = new RenewalSchedule(this, nanos());
     store.join(this);
   }
 
@@ -64,14 +63,12 @@ final class Node {
     return store;
   }
 
-  HoldTable<Hold> holds() {
-    return holds;
+  HoldTable<LeaseState> states() {
+    return states;
   }
 
-  /**
-   * Any thread may read the schedule's deadlines.
-   */
-  Renewal renewal() {
+  /** Any thread may read the schedule's deadlines. */
+  RenewalSchedule renewal() {
     return renewal;
   }
 
@@ -84,9 +81,7 @@ final class Node {
     return ++lastAcquisitionId;
   }
 
-  /**
-   * Returns the exception for new requests after a close or crash; empty until then.
-   */
+  /** Returns the exception for new requests after a close or crash; empty until then. */
   Optional<LeaseUnavailableException> refusal() {
     return Optional.ofNullable(refusal).map(LeaseUnavailableException::new);
   }
@@ -99,16 +94,16 @@ final class Node {
     return connected && !paused && !ended;
   }
 
-
   /**
    * Sends a request as soon as the store is reachable. Every applied request renews the session.
+   *
    * @param limit the timeout, or null for none
-   * @param unanswered runs on timeout or close
+   * @param onNoResponse runs on timeout or close
    * @return withdraws the request if it has not been applied
    */
   <R> Timer.Cancellable send(
-      Supplier<R> ask, Consumer<R> answered, @Nullable Duration limit, Runnable unanswered) {
-    Outbox.Request<R> request = new Outbox.Request<>(nanos(), ask, answered, unanswered);
+      Supplier<R> ask, Consumer<R> onResponse, @Nullable Duration limit, Runnable onNoResponse) {
+    Outbox.Request<R> request = new Outbox.Request<>(nanos(), ask, onResponse, onNoResponse);
     if (isReachable()) {
       perform(request);
       return () -> {};
@@ -120,67 +115,60 @@ final class Node {
               limit,
               () -> {
                 outbox.remove(request);
-                unanswered.run();
+                onNoResponse.run();
               }));
     }
     return () -> outbox.remove(request);
   }
 
-  /**
-   * Sends a request that has no timeout and no result.
-   */
-  void sendAlways(Runnable ask, Runnable answered) {
+  /** Sends a request that has no timeout and no result. */
+  void sendAlways(Runnable ask, Runnable onResponse) {
     Timer.Cancellable unusedWithdrawal =
         send(
             () -> {
               ask.run();
               return true;
             },
-            done -> answered.run(),
+            done -> onResponse.run(),
             null,
             () -> {});
   }
 
-  /**
-   * Releases a grant that is not valid locally.
-   */
-  void giveBack(String lease, long token) {
+  /** Releases a grant that is not valid locally. */
+  void releaseInBackground(String lease, long token) {
     sendAlways(() -> store.rules().release(lease, session, token), () -> {});
   }
 
   private void perform(Outbox.Request<?> request) {
     // Check before the acknowledgement extends the deadlines, so that overdue grants stay lost.
-    renewal.noticeDeadlines();
+    renewal.checkDeadlines();
     session.renew(nanos());
-    Runnable answered = request.perform();
+    Runnable onResponse = request.perform();
     renewal.acknowledge(request.sentNanos());
-    answered.run();
+    onResponse.run();
   }
 
-
-  /**
-   * Handles an event as soon as the store is reachable.
-   */
-  void hear(StoreEvent event) {
+  /** Handles an event as soon as the store is reachable. */
+  void onEvent(StoreEvent event) {
     if (!isReachable()) {
       watches.forEach(Watch::miss);
       if (event.claim().session() == session && !ended) {
-        unheard.add(event);
+        undelivered.add(event);
       }
       return;
     }
     if (event.claim().session() == session) {
-      takeIn(event);
+      dispatch(event);
     }
     List.copyOf(watches).forEach(watch -> watch.tell(event));
   }
 
-  private void takeIn(StoreEvent event) {
-    Optional<Hold> hold = holds.find(event.name(), event.claim().owner());
-    if (hold.isPresent()) {
-      hold.get().hear(event);
+  private void dispatch(StoreEvent event) {
+    Optional<LeaseState> state = states.find(event.name(), event.claim().owner());
+    if (state.isPresent()) {
+      state.get().onEvent(event);
     } else if (event.kind() == StoreEvent.Kind.GRANTED) {
-      giveBack(event.name(), event.token());
+      releaseInBackground(event.name(), event.token());
     }
   }
 
@@ -196,10 +184,7 @@ final class Node {
     watches.remove(watch);
   }
 
-
-  /**
-   * Schedules a task under the lock. A pause defers it; a close or crash drops it.
-   */
+  /** Schedules a task under the lock. A pause defers it; a close or crash drops it. */
   Timer.Cancellable schedule(Duration delay, Runnable task) {
     return store.schedule(
         delay,
@@ -215,9 +200,7 @@ final class Node {
         });
   }
 
-  /**
-   * Queues a user callback to run after unlocking.
-   */
+  /** Queues a user callback to run after unlocking. */
   void later(Runnable callback) {
     if (paused) {
       postponedCallbacks.add(callback);
@@ -225,7 +208,6 @@ final class Node {
       store.callbacks().add(callback);
     }
   }
-
 
   void disconnect() {
     connected = false;
@@ -245,7 +227,7 @@ final class Node {
       return;
     }
     paused = false;
-    renewal.noticeDeadlines();
+    renewal.checkDeadlines();
     for (Runnable task = postponedTasks.poll(); task != null; task = postponedTasks.poll()) {
       task.run();
     }
@@ -254,11 +236,11 @@ final class Node {
   }
 
   private void catchUp() {
-    for (StoreEvent event = unheard.peek();
+    for (StoreEvent event = undelivered.peek();
         event != null && isReachable();
-        event = unheard.peek()) {
-      unheard.remove();
-      takeIn(event);
+        event = undelivered.peek()) {
+      undelivered.remove();
+      dispatch(event);
     }
     while (isReachable()) {
       Outbox.Request<?> request = outbox.next();
@@ -278,21 +260,20 @@ final class Node {
     }
   }
 
-  /**
-   * Stops without releasing leases or running callbacks.
-   */
+  /** Stops without releasing leases or running callbacks. */
   void crash() {
     refusal = "node " + name + " has crashed";
     paused = false;
     end();
     List<Outbox.Request<?>> unusedRequests = outbox.drain();
-    holds.inUse().forEach(Hold::vanish);
+    states.inUse().forEach(LeaseState::discard);
     postponedTasks.clear();
     postponedCallbacks.clear();
   }
 
   /**
    * Shuts down gracefully: releases the leases, or reports them lost if the store is unreachable.
+   *
    * @param workStopped if false, all leases are left to expire
    */
   void close(boolean workStopped) {
@@ -300,12 +281,14 @@ final class Node {
       return;
     }
     refusal = "the provider of node " + name + " is closed";
-    renewal.noticeDeadlines();
+    renewal.checkDeadlines();
     boolean reachable = connected;
     Set<Long> leftToExpire = new HashSet<>();
-    holds.inUse().forEach(hold -> hold.close(reachable, workStopped).ifPresent(leftToExpire::add));
-    List<Outbox.Request<?>> unanswered = outbox.drain();
-    unanswered.forEach(Outbox.Request::giveUp);
+    states
+        .inUse()
+        .forEach(state -> state.close(reachable, workStopped).ifPresent(leftToExpire::add));
+    List<Outbox.Request<?>> onNoResponse = outbox.drain();
+    onNoResponse.forEach(Outbox.Request::giveUp);
     if (reachable) {
       store.rules().close(session, leftToExpire);
     }
@@ -317,7 +300,7 @@ final class Node {
   private void end() {
     ended = true;
     watches.clear();
-    unheard.clear();
+    undelivered.clear();
     store.leave(this);
   }
 }

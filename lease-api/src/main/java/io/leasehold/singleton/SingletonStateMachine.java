@@ -14,34 +14,32 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A singleton's lifecycle. Events from the lease, the task, the timer and the user are handled one at a time on an {@link EventQueue}. Private methods run on that queue, except for {@link #stopWork}; the others are thread-safe.
+ * A singleton's lifecycle. Events from the lease, the task, the timer and the user are handled one
+ * at a time on an {@link EventQueue}. Private methods run on that queue, except for {@link
+ * #stopWork}; the others are thread-safe.
  */
-final class Candidacy {
+final class SingletonStateMachine {
 
-  /**
-   * The singleton rejoins the lease's queue after this time; long enough to cost little.
-   */
+  /** The singleton rejoins the lease's queue after this time; long enough to cost little. */
   private static final Duration QUEUE_WAIT = Duration.ofHours(1);
 
-  /**
-   * Prevents overflow, since timers count in nanoseconds.
-   */
+  /** Prevents overflow, since timers count in nanoseconds. */
   private static final Duration COOLDOWN_MAX = Duration.ofDays(36_500);
 
   private final Lease lease;
   private final SingletonLog log;
   private final AsyncSingletonTask task;
   private final Timer timer;
-  private final RetryPause retryPause;
+  private final RetryDelay retryDelay;
   private final Runnable atEnd;
-  private final Turns turns = new Turns();
+  private final EventQueue events = new EventQueue();
   private final List<Subscription> subscriptions = new ArrayList<>();
   private final List<CompletableFuture<Void>> steppedDown = new ArrayList<>();
   private final CompletableFuture<Void> workEnded = new CompletableFuture<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   private volatile State state = State.COMPETING;
-  private volatile @Nullable Term term;
+  private volatile @Nullable TaskRun taskRun;
   private Timer.Cancellable alarm = () -> {};
   private Duration rest = Duration.ZERO;
   private long attempts;
@@ -52,32 +50,29 @@ final class Candidacy {
    * @param timer schedules retries and lease checks
    * @param atEnd runs once, on close
    */
-  Candidacy(
-      Lease lease, AsyncSingletonTask task, Timer timer, RetryPause retryPause, Runnable atEnd) {
+  SingletonStateMachine(
+      Lease lease, AsyncSingletonTask task, Timer timer, RetryDelay retryDelay, Runnable atEnd) {
     this.lease = lease;
     this.log = new SingletonLog(lease.settings().name());
     this.task = task;
     this.timer = timer;
-    this.retryPause = retryPause;
+    this.retryDelay = retryDelay;
     this.atEnd = atEnd;
   }
-
 
   State state() {
     return state;
   }
 
-  /**
-   * Returns the current run, or null if no task is running.
-   */
-  @Nullable Term term() {
-    return term;
+  /** Returns the current run, or null if no task is running. */
+  @Nullable TaskRun taskRun() {
+    return taskRun;
   }
 
   void begin(LeaseProvider provider) {
-    turns.take(
+    events.execute(
         () -> {
-          subscriptions.add(lease.onLost(lost -> turns.take(() -> lost(lost))));
+          subscriptions.add(lease.onLost(lost -> events.execute(() -> lost(lost))));
           subscriptions.add(provider.beforeClose(this::stopWork));
           compete();
         });
@@ -86,12 +81,12 @@ final class Candidacy {
   CompletionStage<Void> stepDown(Duration cooldown) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     Duration bounded = cooldown.compareTo(COOLDOWN_MAX) > 0 ? COOLDOWN_MAX : cooldown;
-    turns.take(() -> stepDown(bounded, done));
+    events.execute(() -> stepDown(bounded, done));
     return done.minimalCompletionStage();
   }
 
   CompletionStage<Void> shutdown() {
-    turns.take(this::close);
+    events.execute(this::close);
     return closed.minimalCompletionStage();
   }
 
@@ -99,17 +94,14 @@ final class Candidacy {
    * Shuts down, completing as soon as the task has stopped. The provider then releases the lease.
    */
   private CompletionStage<Void> stopWork() {
-    turns.take(this::close);
+    events.execute(this::close);
     return workEnded.minimalCompletionStage();
   }
 
-  /**
-   * Returns whether shutdown has begun and the task has stopped.
-   */
+  /** Returns whether shutdown has begun and the task has stopped. */
   boolean hasWorkEnded() {
     return workEnded.isDone();
   }
-
 
   private void compete() {
     rest = Duration.ZERO;
@@ -117,16 +109,18 @@ final class Candidacy {
     long attempt = ++attempts;
     lease
         .acquire(QUEUE_WAIT)
-        .whenComplete((granted, failure) -> turns.take(() -> answered(attempt, granted, failure)));
+        .whenComplete(
+            (granted, failure) -> events.execute(() -> onAcquireResult(attempt, granted, failure)));
   }
 
-  private void answered(long attempt, @Nullable Boolean granted, @Nullable Throwable failure) {
+  private void onAcquireResult(
+      long attempt, @Nullable Boolean granted, @Nullable Throwable failure) {
     if (state != State.COMPETING || attempt != attempts) {
       return; // withdrawn by a release, which also undoes any grant
     }
     if (granted == null) {
       log.cannotCompete(failure);
-      rest(retryPause.next());
+      rest(retryDelay.next());
     } else if (granted) {
       granted();
     } else {
@@ -140,8 +134,8 @@ final class Candidacy {
       compete(); // lost before the task could start
       return;
     }
-    Term begun = new Term(lease, token);
-    term = begun;
+    TaskRun begun = new TaskRun(lease, token);
+    taskRun = begun;
     state = State.RUNNING;
     log.runs(token);
     CompletionStage<?> run;
@@ -153,31 +147,32 @@ final class Candidacy {
     if (run == null) {
       run = CompletableFuture.failedFuture(new NullPointerException("The task returned no stage"));
     }
-    run.whenComplete((done, failure) -> turns.take(() -> ended(begun, failure)));
-    lookAgain(begun);
+    run.whenComplete((done, failure) -> events.execute(() -> ended(begun, failure)));
+    scheduleLeaseCheck(begun);
   }
 
   private void lost(LeaseLost lost) {
     lostToken = Math.max(lostToken, lost.fencingToken());
-    Term current = term;
+    TaskRun current = taskRun;
     if (current != null && current.fencingToken() == lost.fencingToken()) {
       cancel(current, lost.message());
     }
   }
 
   /**
-   * Polls the lease, because no loss is reported if it is released through another handle, or by a provider that does not wait for the task.
+   * Polls the lease, because no loss is reported if it is released through another handle, or by a
+   * provider that does not wait for the task.
    */
-  private void lookAgain(Term running) {
+  private void scheduleLeaseCheck(TaskRun running) {
     alarm =
         timer.schedule(
             lease.settings().renewalInterval(),
             () ->
-                turns.take(
+                events.execute(
                     () -> {
-                      if (term == running && state == State.RUNNING) {
+                      if (taskRun == running && state == State.RUNNING) {
                         if (running.isHeld()) {
-                          lookAgain(running);
+                          scheduleLeaseCheck(running);
                         } else {
                           cancel(running, "the lease is no longer held");
                         }
@@ -185,8 +180,7 @@ final class Candidacy {
                     }));
   }
 
-
-  private void cancel(Term current, String why) {
+  private void cancel(TaskRun current, String why) {
     if (state == State.RUNNING) {
       alarm.cancel();
       state = State.STOPPING;
@@ -195,60 +189,57 @@ final class Candidacy {
     }
   }
 
-  private void ended(Term over, @Nullable Throwable failure) {
+  private void ended(TaskRun over, @Nullable Throwable failure) {
     alarm.cancel();
     if (state == State.RUNNING) {
-      rest = retryPause.next();
+      rest = retryDelay.next();
       log.hasEnded(failure);
     }
     over.cancel();
-    term = null;
+    taskRun = null;
     release();
   }
 
-  /**
-   * Releases the lease or withdraws the acquire. No task is running at this point.
-   */
+  /** Releases the lease or withdraws the acquire. No task is running at this point. */
   private void release() {
     state = State.RELEASING;
-    tellWorkEnded();
+    signalWorkEnded();
     lease
         .release()
         .whenComplete(
             (done, failure) ->
-                turns.take(
+                events.execute(
                     () -> {
                       if (failure != null) {
                         log.mayNotBeReleased(failure);
                       }
-                      goOn();
+                      afterRelease();
                     }));
   }
 
-  private void tellWorkEnded() {
+  private void signalWorkEnded() {
     if (closing) {
-      turns.leave(() -> workEnded.complete(null));
+      events.defer(() -> workEnded.complete(null));
     }
   }
 
-
-  private void goOn() {
+  private void afterRelease() {
     if (closing) {
-      tellWorkEnded();
+      signalWorkEnded();
       state = State.CLOSED;
       subscriptions.forEach(Subscription::close);
       atEnd.run();
-      turns.leave(() -> closed.complete(null));
+      events.defer(() -> closed.complete(null));
     } else if (rest.isZero()) {
       compete();
     } else {
       rest(rest);
     }
-    answerStepDowns();
+    completeStepDowns();
   }
 
-  private void answerStepDowns() {
-    steppedDown.forEach(done -> turns.leave(() -> done.complete(null)));
+  private void completeStepDowns() {
+    steppedDown.forEach(done -> events.defer(() -> done.complete(null)));
     steppedDown.clear();
   }
 
@@ -260,7 +251,7 @@ final class Candidacy {
         timer.schedule(
             pause,
             () ->
-                turns.take(
+                events.execute(
                     () -> {
                       if (state == State.RESTING && attempt == attempts) {
                         compete();
@@ -272,11 +263,11 @@ final class Candidacy {
     steppedDown.add(done);
     Duration longer = cooldown.compareTo(rest) > 0 ? cooldown : rest;
     switch (state) {
-      case CLOSED -> answerStepDowns();
+      case CLOSED -> completeStepDowns();
       case RESTING -> {
         alarm.cancel();
         rest(longer);
-        answerStepDowns();
+        completeStepDowns();
       }
       default -> {
         leave("stepping down for " + cooldown);
@@ -293,20 +284,20 @@ final class Candidacy {
     switch (state) {
       case RESTING -> {
         alarm.cancel();
-        goOn();
+        afterRelease();
       }
       case COMPETING -> {
         // No lease is held, so withdraw the acquire without waiting for the store.
         CompletionStage<Void> unusedRelease = lease.release();
-        goOn();
+        afterRelease();
       }
-      case RELEASING -> tellWorkEnded();
+      case RELEASING -> signalWorkEnded();
       default -> leave("shutting down");
     }
   }
 
   private void leave(String why) {
-    Term current = term;
+    TaskRun current = taskRun;
     if (state == State.COMPETING) {
       release();
     } else if (current != null) {

@@ -5,12 +5,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * One run of the task, under one grant. Thread-safe.
- */
-final class Term implements SingletonContext {
+/** One run of the task, under one grant. Thread-safe. */
+final class TaskRun implements SingletonContext {
 
-  private static final System.Logger LOGGER = System.getLogger(Term.class.getName());
+  private static final System.Logger LOGGER = System.getLogger(Singleton.class.getName());
 
   private final Object lock = new Object();
   private final Lease lease;
@@ -19,7 +17,7 @@ final class Term implements SingletonContext {
   private volatile boolean cancelled;
   private volatile boolean over;
 
-  Term(Lease lease, long fencingToken) {
+  TaskRun(Lease lease, long fencingToken) {
     this.lease = lease;
     this.fencingToken = fencingToken;
   }
@@ -34,9 +32,7 @@ final class Term implements SingletonContext {
     return !cancelled && isHeld();
   }
 
-  /**
-   * Returns whether this run's grant is still valid, regardless of cancellation.
-   */
+  /** Returns whether this run's grant is still valid, regardless of cancellation. */
   boolean isHeld() {
     if (over) {
       return false;
@@ -70,9 +66,7 @@ final class Term implements SingletonContext {
     runLogged(action);
   }
 
-  /**
-   * Cancels the task. Idempotent.
-   */
+  /** Cancels the task. Idempotent. */
   void cancel() {
     List<Runnable> due;
     synchronized (lock) {
@@ -80,7 +74,7 @@ final class Term implements SingletonContext {
       due = List.copyOf(actions);
       actions.clear();
     }
-    due.forEach(Term::runLogged);
+    due.forEach(TaskRun::runLogged);
   }
 
   private static void runLogged(Runnable action) {

@@ -2,14 +2,15 @@ package io.leasehold.memory;
 
 /**
  * A holder or waiter as recorded in the store. Immutable.
+ *
  * @param session the client's session
  * @param owner the owner name
  * @param ttlNanos the time from the session's last renewal to this claim's expiry
  * @param acquisitionId identifies the acquire within its session; strictly increasing
  */
-record Claim(Session session, String owner, long ttlNanos, long acquisitionId) {
+record Requester(Session session, String owner, long ttlNanos, long acquisitionId) {
 
-  boolean isOfSameHolderAs(Claim other) {
+  boolean isOfSameHolderAs(Requester other) {
     return session == other.session && owner.equals(other.owner);
   }
 

@@ -6,19 +6,18 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs event handlers sequentially on a strand, and then their user callbacks outside it, where they may block. Thread-safe.
+ * Runs event handlers sequentially on a strand, and then their user callbacks outside it, where
+ * they may block. Thread-safe.
  */
-final class Turns {
+final class EventQueue {
 
   private final Strand strand = new Strand();
   private final Queue<Runnable> afterwards = new ConcurrentLinkedQueue<>();
   private volatile @Nullable Thread current;
 
-  /**
-   * Runs a handler after all earlier ones.
-   */
-  void take(Runnable task) {
-    boolean inTurn = current == Thread.currentThread();
+  /** Runs a handler after all earlier ones. */
+  void execute(Runnable task) {
+    boolean nested = current == Thread.currentThread();
     strand.execute(
         () -> {
           current = Thread.currentThread();
@@ -28,17 +27,15 @@ final class Turns {
             current = null;
           }
         });
-    if (!inTurn) {
+    if (!nested) {
       for (Runnable next = afterwards.poll(); next != null; next = afterwards.poll()) {
         next.run();
       }
     }
   }
 
-  /**
-   * Queues a user callback to run outside the strand.
-   */
-  void leave(Runnable usersCode) {
-    afterwards.add(usersCode);
+  /** Queues a user callback to run outside the strand. */
+  void defer(Runnable callback) {
+    afterwards.add(callback);
   }
 }

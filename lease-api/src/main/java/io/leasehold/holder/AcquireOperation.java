@@ -13,96 +13,80 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An acquire, shared by all calls until the next release. Confirms an existing grant, or requests the lease and retries with a new claim each time. Guarded by the client's lock.
+ * An acquire, shared by all calls until the next release. Confirms an existing grant, or requests
+ * the lease and retries with a new claim each time. Guarded by the client's lock.
  */
-final class Acquisition implements Step {
+final class AcquireOperation implements Operation {
 
   private enum Phase {
-    /**
-     * Not started, or waiting to retry.
-     */
+    /** Not started, or waiting to retry. */
     IDLE,
-    /**
-     * A request is in flight.
-     */
-    ASKED,
+    /** A request is in flight. */
+    IN_FLIGHT,
     ENDED
   }
 
-  /**
-   * Waiters poll this many times per TTL, in addition to reacting to watch events.
-   */
+  /** Waiters poll this many times per TTL, in addition to reacting to watch events. */
   private static final int TRIES_PER_TTL = 5;
 
   private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
-  /**
-   * The request timeout, unless a grant would be valid for less than this.
-   */
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+  /** The request timeout, unless a grant would be valid for less than this. */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration ENDLESS = Duration.ofDays(36_500);
 
-  private final Node node;
-  private final Hold hold;
+  private final LeaseClient client;
+  private final LeaseState state;
   private final LeaseSettings settings;
   private final List<Caller> callers = new ArrayList<>();
 
   private Phase phase = Phase.IDLE;
   private boolean begun;
-  private int triesLeft;
+  private int attemptsLeft;
   private Timer.Cancellable timer = () -> {};
-  private @Nullable Release undoneBy;
-  private @Nullable FreedWatch watch;
+  private @Nullable ReleaseOperation undoneBy;
+  private @Nullable WaiterWatch watch;
 
   /** Whether the lease may have become free since the last request. */
   private boolean freed;
 
-  /**
-   * The number of the current request. Responses to earlier requests are ignored.
-   */
+  /** The number of the current request. Responses to earlier requests are ignored. */
   private long request;
 
-  /**
-   * The claim of the latest attempt.
-   */
+  /** The claim of the latest attempt. */
   private @Nullable Claim claimed;
 
-  Acquisition(Node node, Hold hold, LeaseSettings settings) {
-    this.node = node;
-    this.hold = hold;
+  AcquireOperation(LeaseClient client, LeaseState state, LeaseSettings settings) {
+    this.client = client;
+    this.state = state;
     this.settings = settings;
-    this.triesLeft = settings.acquireRetries();
+    this.attemptsLeft = settings.acquireRetries();
   }
 
-
   /** One call of acquire. */
-  private record Caller(CompletableFuture<Boolean> answer, boolean waits, long untilNanos) {}
+  private record Caller(CompletableFuture<Boolean> result, boolean waits, long untilNanos) {}
 
   /** Adds a call. */
-  void join(CompletableFuture<Boolean> answer, Duration maxWait) {
-    if (answer.isDone()) {
+  void join(CompletableFuture<Boolean> result, Duration maxWait) {
+    if (result.isDone()) {
       return;
     }
     Duration wait = maxWait.compareTo(ENDLESS) > 0 ? ENDLESS : maxWait;
-    callers.add(new Caller(answer, !wait.isZero(), node.nanos() + wait.toNanos()));
-    askIfIdle();
+    callers.add(new Caller(result, !wait.isZero(), client.nanos() + wait.toNanos()));
+    retryIfIdle();
   }
 
-  /**
-   * Removes a caller that completed its own stage. Stops waiting if it was the last.
-   */
-  void forget(CompletableFuture<Boolean> answer) {
-    boolean left = callers.removeIf(caller -> caller.answer == answer);
+  /** Removes a caller that completed its own stage. Stops waiting if it was the last. */
+  void forget(CompletableFuture<Boolean> result) {
+    boolean left = callers.removeIf(caller -> caller.result == result);
     if (left && callers.isEmpty()) {
       stopWaiting();
     }
   }
 
-  /**
-   * Passes any resulting grant to the given release.
-   */
-  void undo(Release release) {
+  /** Passes any resulting grant to the given release. */
+  void undo(ReleaseOperation release) {
     if (undoneBy == null) {
       undoneBy = release;
       stopWaiting();
@@ -127,7 +111,7 @@ final class Acquisition implements Step {
   @Override
   public void begin() {
     begun = true;
-    Tenure held = hold.tenure();
+    Grant held = state.grant();
     if (callers.isEmpty()) {
       end();
     } else if (held != null) {
@@ -137,28 +121,27 @@ final class Acquisition implements Step {
     }
   }
 
-
-  private long asked(Runnable unanswered) {
+  private long startRequest(Runnable onNoResponse) {
     timer.cancel();
-    phase = Phase.ASKED;
+    phase = Phase.IN_FLIGHT;
     long number = ++request;
     timer =
-        node.schedule(
-            Duration.ofNanos(Math.min(Trust.nanosOf(settings), ANSWER_MAX.toNanos())),
+        client.schedule(
+            Duration.ofNanos(Math.min(Trust.nanosOf(settings), REQUEST_TIMEOUT.toNanos())),
             () -> {
               if (isAwaited(number)) {
-                unanswered.run();
+                onNoResponse.run();
               }
             });
     return number;
   }
 
   private boolean isAwaited(long number) {
-    return phase == Phase.ASKED && request == number;
+    return phase == Phase.IN_FLIGHT && request == number;
   }
 
-  private void confirm(Tenure held) {
-    long number = asked(() -> fail(indeterminate("timed out waiting for the store", null)));
+  private void confirm(Grant held) {
+    long number = startRequest(() -> fail(indeterminate("timed out waiting for the store", null)));
     held.renew(
         confirmed -> {
           if (isAwaited(number)) {
@@ -172,12 +155,12 @@ final class Acquisition implements Step {
         });
   }
 
-  private void confirmed(Tenure held, boolean confirmed) {
-    if (confirmed && (undoneBy != null || hold.tenure() == held)) {
+  private void confirmed(Grant held, boolean confirmed) {
+    if (confirmed && (undoneBy != null || state.grant() == held)) {
       succeed(held);
     } else if (undoneBy != null) {
       fail(unavailable("released while the acquire was in progress"));
-    } else if (!held.isTrusted()) {
+    } else if (!held.isValid()) {
       // The grant is being released; until then it would block a new attempt.
       fail(indeterminate("the confirmation arrived after the local deadline; releasing it", null));
     } else {
@@ -186,23 +169,23 @@ final class Acquisition implements Step {
   }
 
   private void ask() {
-    watchIfSomebodyWaits();
+    watchIfWaiting();
     freed = false;
-    triesLeft--;
-    Claim claim = node.store().claim(settings);
+    attemptsLeft--;
+    Claim claim = client.store().claim(settings);
     claimed = claim;
-    long sentNanos = node.nanos();
+    long sentNanos = client.nanos();
     long number =
-        asked(
+        startRequest(
             () -> {
               giveBack(claim);
               fail(indeterminate("timed out waiting for the store", null));
             });
-    node.ask(
+    client.ask(
         claim::ask,
         token -> {
           if (isAwaited(number)) {
-            answered(claim, sentNanos, token);
+            onResponse(claim, sentNanos, token);
           }
         },
         failure -> {
@@ -216,7 +199,7 @@ final class Acquisition implements Step {
     if (undoneBy != null) {
       undoneBy.giveBack(settings, claim);
     } else {
-      hold.giveBack(settings, claim);
+      state.giveBack(settings, claim);
     }
   }
 
@@ -227,8 +210,8 @@ final class Acquisition implements Step {
               "lease " + settings.name() + ": " + failure.getMessage(), failure.getCause()));
     } else if (failure instanceof LeaseUnavailableException nothing) {
       if (!isUnwanted() && callers.stream().allMatch(this::canWait)) {
-        node.outageLog().failed("acquire", settings.name(), nothing);
-        askLater();
+        client.outageLog().failed("acquire", settings.name(), nothing);
+        scheduleRetry();
       } else {
         fail(nothing);
       }
@@ -238,27 +221,26 @@ final class Acquisition implements Step {
     }
   }
 
-  private void answered(Claim claim, long sentNanos, OptionalLong token) {
+  private void onResponse(Claim claim, long sentNanos, OptionalLong token) {
     if (token.isPresent()) {
-      granted(claim, new Tenure(node, hold, settings, claim, token.getAsLong(), sentNanos));
+      granted(claim, new Grant(client, state, settings, claim, token.getAsLong(), sentNanos));
     } else {
       refused();
     }
   }
 
-  private void granted(Claim claim, Tenure granted) {
-    if (!granted.isTrusted()) {
+  private void granted(Claim claim, Grant granted) {
+    if (!granted.isValid()) {
       giveBack(claim);
       fail(indeterminate("the grant arrived after its local deadline; releasing it", null));
     } else if (isUnwanted()) {
       giveBack(claim);
       succeed(granted);
     } else {
-      hold.granted(granted);
+      state.granted(granted);
       succeed(granted);
     }
   }
-
 
   private void refused() {
     phase = Phase.IDLE;
@@ -266,34 +248,32 @@ final class Acquisition implements Step {
       refuse();
       return;
     }
-    dismiss(callers.stream().filter(this::hasHadItsTries).toList());
+    dismiss(callers.stream().filter(this::isExhausted).toList());
     if (callers.isEmpty()) {
       end();
     } else if (freed) {
       ask();
     } else {
-      askLater();
+      scheduleRetry();
     }
   }
 
-  private void askLater() {
+  private void scheduleRetry() {
     phase = Phase.IDLE;
     timer.cancel();
     long pauseNanos = callers.stream().mapToLong(this::pauseNanos).min().orElseThrow();
-    timer = node.schedule(Duration.ofNanos(pauseNanos), this::askIfIdle);
+    timer = client.schedule(Duration.ofNanos(pauseNanos), this::retryIfIdle);
   }
 
   private boolean canWait(Caller caller) {
     return caller.waits && leftNanos(caller) > 0;
   }
 
-  private boolean hasHadItsTries(Caller caller) {
-    return caller.waits ? !canWait(caller) : triesLeft <= 0;
+  private boolean isExhausted(Caller caller) {
+    return caller.waits ? !canWait(caller) : attemptsLeft <= 0;
   }
 
-  /**
-   * Returns a caller's delay before the next attempt.
-   */
+  /** Returns a caller's delay before the next attempt. */
   private long pauseNanos(Caller caller) {
     if (!caller.waits) {
       return settings.acquireRetryDelay().toNanos();
@@ -303,46 +283,43 @@ final class Acquisition implements Step {
   }
 
   private long leftNanos(Caller caller) {
-    return caller.untilNanos - node.nanos();
+    return caller.untilNanos - client.nanos();
   }
 
   private void dismiss(List<Caller> refused) {
     callers.removeAll(refused);
-    refused.forEach(caller -> node.later(() -> caller.answer.complete(false)));
+    refused.forEach(caller -> client.later(() -> caller.result.complete(false)));
   }
 
-  private void watchIfSomebodyWaits() {
+  private void watchIfWaiting() {
     if (watch == null && callers.stream().anyMatch(Caller::waits)) {
-      FreedWatch opened =
-          new FreedWatch(node.store(), settings.name(), () -> node.run(this::mayBeFree));
+      WaiterWatch opened =
+          new WaiterWatch(client.store(), settings.name(), () -> client.run(this::mayBeFree));
       watch = opened;
-      node.send(opened::open);
+      client.send(opened::open);
     }
   }
 
   private void mayBeFree() {
     freed = true;
-    askIfIdle();
+    retryIfIdle();
   }
 
-  private void askIfIdle() {
+  private void retryIfIdle() {
     if (begun && phase == Phase.IDLE) {
       ask();
     }
   }
 
-
-  /**
-   * Completes all callers with true.
-   */
-  private void succeed(Tenure granted) {
+  /** Completes all callers with true. */
+  private void succeed(Grant granted) {
     granted.recipients().expect(callers.size());
     for (Caller caller : callers) {
-      node.later(
+      client.later(
           () -> {
-            granted.recipients().told(caller.answer.complete(true));
+            granted.recipients().told(caller.result.complete(true));
             if (granted.recipients().haveLeft()) {
-              node.run(hold::giveBackIfAllHaveLeft);
+              client.run(state::releaseIfAbandoned);
             }
           });
     }
@@ -356,7 +333,7 @@ final class Acquisition implements Step {
   }
 
   private void fail(LeaseException why) {
-    callers.forEach(caller -> node.later(() -> caller.answer.completeExceptionally(why)));
+    callers.forEach(caller -> client.later(() -> caller.result.completeExceptionally(why)));
     callers.clear();
     end();
   }
@@ -365,19 +342,19 @@ final class Acquisition implements Step {
     phase = Phase.ENDED;
     timer.cancel();
     if (watch != null) {
-      node.send(watch::close);
+      client.send(watch::close);
     }
-    hold.ended(this);
+    state.ended(this);
   }
 
   @Override
   public void close() {
     LeaseException why = unavailable("the provider was closed before the operation completed");
     if (!begun) {
-      callers.forEach(caller -> node.later(() -> caller.answer.completeExceptionally(why)));
+      callers.forEach(caller -> client.later(() -> caller.result.completeExceptionally(why)));
       callers.clear();
     } else if (phase != Phase.ENDED) {
-      if (phase == Phase.ASKED && claimed != null) {
+      if (phase == Phase.IN_FLIGHT && claimed != null) {
         giveBack(claimed);
       }
       fail(why);

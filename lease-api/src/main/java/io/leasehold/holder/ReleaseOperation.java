@@ -9,21 +9,23 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Releases the current grant and any grant that earlier acquires obtain. Shared by all release calls until the next acquire. Also runs without a caller, to clean up an invalid claim before the next acquire. Guarded by the client's lock.
+ * Releases the current grant and any grant that earlier acquires obtain. Shared by all release
+ * calls until the next acquire. Also runs without a caller, to clean up an invalid claim before the
+ * next acquire. Guarded by the client's lock.
  */
-final class Release implements Step {
+final class ReleaseOperation implements Operation {
 
-  private final Node node;
-  private final Hold hold;
+  private final LeaseClient client;
+  private final LeaseState state;
   private final String name;
   private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
-  private int givenBack;
+  private int pendingReleases;
   private boolean begun;
   private @Nullable String fault;
 
-  Release(Node node, Hold hold, String name) {
-    this.node = node;
-    this.hold = hold;
+  ReleaseOperation(LeaseClient client, LeaseState state, String name) {
+    this.client = client;
+    this.state = state;
     this.name = name;
   }
 
@@ -31,17 +33,15 @@ final class Release implements Step {
     waiting.add(released);
   }
 
-  /**
-   * Starts releasing a claim immediately. This operation waits for the result.
-   */
+  /** Starts releasing a claim immediately. This operation waits for the result. */
   void giveBack(LeaseSettings settings, Claim claim) {
-    givenBack++;
-    GiveBack.begin(
-        node,
+    pendingReleases++;
+    BackgroundRelease.begin(
+        client,
         settings,
         claim,
         itsFault -> {
-          givenBack--;
+          pendingReleases--;
           if (itsFault.isPresent()) {
             fault = itsFault.get();
           }
@@ -66,12 +66,12 @@ final class Release implements Step {
   }
 
   private void endWhenDone() {
-    if (!begun || givenBack > 0) {
+    if (!begun || pendingReleases > 0) {
       return;
     }
     Optional<String> unknown = Optional.ofNullable(fault);
     for (CompletableFuture<Void> released : waiting) {
-      node.later(
+      client.later(
           () -> {
             if (unknown.isPresent()) {
               released.completeExceptionally(
@@ -81,6 +81,6 @@ final class Release implements Step {
             }
           });
     }
-    hold.ended(this);
+    state.ended(this);
   }
 }

@@ -18,38 +18,36 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's state for one lease name and owner. The {@link SharedHold} methods are thread-safe; the others require the store's lock unless marked otherwise.
+ * The client's state for one lease name and owner. The {@link SharedHold} methods are thread-safe;
+ * the others require the store's lock unless marked otherwise.
  */
-final class Hold implements SharedHold {
+final class LeaseState implements SharedHold {
 
-  private final Node node;
+  private final LeaseClient client;
   private final String name;
   private final String owner;
   private final List<Registration> handlers = new ArrayList<>();
 
   private volatile @Nullable Grant grant;
   private volatile boolean expiresOnClose;
-  private @Nullable Attempt attempt;
-  private @Nullable Release release;
+  private @Nullable AcquireOperation attempt;
+  private @Nullable ReleaseOperation release;
 
-  Hold(Node node, String name, String owner) {
-    this.node = node;
+  LeaseState(LeaseClient client, String name, String owner) {
+    this.client = client;
     this.name = name;
     this.owner = owner;
   }
-
 
   @Override
   public boolean isAlive() {
     return aliveGrant() != null;
   }
 
-  /**
-   * Returns the grant if it is valid. Thread-safe.
-   */
+  /** Returns the grant if it is valid. Thread-safe. */
   @Nullable Grant aliveGrant() {
     Grant seen = grant;
-    if (seen == null || !seen.isTrusted(node.renewal())) {
+    if (seen == null || !seen.isValid(client.renewal())) {
       return null;
     }
     // A loss clears the grant before an acknowledgement extends the deadline. Reading the grant
@@ -63,7 +61,7 @@ final class Hold implements SharedHold {
     if (alive == null) {
       return Duration.ZERO;
     }
-    long nanos = node.renewal().deadlineNanos(alive.trustNanos()) - node.nanos();
+    long nanos = client.renewal().deadlineNanos(alive.validityNanos()) - client.nanos();
     return Duration.ofNanos(Math.max(0, nanos));
   }
 
@@ -75,25 +73,27 @@ final class Hold implements SharedHold {
 
   @Override
   public CompletableFuture<Boolean> acquire(LeaseSettings settings, Duration maxWait) {
-    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
     CompletableFuture<Boolean> unusedDependent =
-        answer.whenComplete((held, failure) -> node.store().run(() -> forget(answer)));
-    node.store().run(() -> acquire(settings, maxWait, answer));
-    return answer;
+        result.whenComplete((held, failure) -> client.store().run(() -> forget(result)));
+    client.store().run(() -> acquire(settings, maxWait, result));
+    return result;
   }
 
   @Override
   public CompletableFuture<Void> release() {
     CompletableFuture<Void> released = new CompletableFuture<>();
-    node.store().run(() -> release(released));
+    client.store().run(() -> release(released));
     return released;
   }
 
   @Override
   public Subscription onLost(Consumer<LeaseLost> handler) {
     Registration registration =
-        new Registration(handler, node::later, closed -> node.store().run(() -> forget(closed)));
-    node.store()
+        new Registration(
+            handler, client::later, closed -> client.store().run(() -> forget(closed)));
+    client
+        .store()
         .run(
             () -> {
               handlers.add(registration);
@@ -107,30 +107,29 @@ final class Hold implements SharedHold {
     expiresOnClose = true;
   }
 
-
   private void acquire(
-      LeaseSettings settings, Duration maxWait, CompletableFuture<Boolean> answer) {
-    if (answer.isDone()) {
+      LeaseSettings settings, Duration maxWait, CompletableFuture<Boolean> result) {
+    if (result.isDone()) {
       return;
     }
-    Optional<LeaseUnavailableException> refusal = node.refusal();
+    Optional<LeaseUnavailableException> refusal = client.refusal();
     if (refusal.isPresent()) {
-      node.later(() -> answer.completeExceptionally(refusal.get()));
+      client.later(() -> result.completeExceptionally(refusal.get()));
       return;
     }
-    noticeDeadline();
+    checkDeadline();
     if (attempt != null && attempt.isBeingUndone()) {
-      attempt.follow(() -> acquire(settings, maxWait, answer));
+      attempt.defer(() -> acquire(settings, maxWait, result));
       return;
     }
     if (attempt != null) {
-      attempt.join(answer, maxWait);
+      attempt.join(result, maxWait);
       return;
     }
-    Attempt started = new Attempt(node, this, settings);
+    AcquireOperation started = new AcquireOperation(client, this, settings);
     attempt = started;
     updateUse();
-    started.join(answer, maxWait);
+    started.join(result, maxWait);
     started.begin(Optional.ofNullable(grant));
   }
 
@@ -139,19 +138,15 @@ final class Hold implements SharedHold {
     updateUse();
   }
 
-  /**
-   * Removes a caller that completed its own stage, by cancellation or timeout.
-   */
-  private void forget(CompletableFuture<Boolean> answer) {
+  /** Removes a caller that completed its own stage, by cancellation or timeout. */
+  private void forget(CompletableFuture<Boolean> result) {
     if (attempt != null) {
-      attempt.forget(answer);
+      attempt.forget(result);
     }
   }
 
-  /**
-   * Called when an acquire ends, with any outcome.
-   */
-  void attemptEnded(Attempt ended) {
+  /** Called when an acquire ends, with any outcome. */
+  void attemptEnded(AcquireOperation ended) {
     if (attempt == ended) {
       attempt = null;
       updateUse();
@@ -160,17 +155,18 @@ final class Hold implements SharedHold {
 
   /**
    * Installs a grant, or releases it if its local deadline has already passed.
+   *
    * @return the grant, or null if it arrived too late
    */
   @Nullable Grant granted(long token, LeaseSettings settings) {
     Grant granted = new Grant(token, settings);
-    if (!granted.isTrusted(node.renewal())) {
-      node.giveBack(name, token);
+    if (!granted.isValid(client.renewal())) {
+      client.releaseInBackground(name, token);
       return null;
     }
     grant = granted;
     updateUse();
-    node.renewal().include(settings);
+    client.renewal().include(settings);
     return granted;
   }
 
@@ -178,22 +174,19 @@ final class Hold implements SharedHold {
     return grant == held;
   }
 
-  /**
-   * Releases a grant whose callers all cancelled. An acquire that is confirming it starts over.
-   */
-  void giveBackIfAllHaveLeft(Grant unheard) {
-    if (grant == unheard && unheard.recipients().haveLeft()) {
+  /** Releases a grant whose callers all cancelled. An acquire that is confirming it starts over. */
+  void releaseIfAbandoned(Grant undelivered) {
+    if (grant == undelivered && undelivered.recipients().haveLeft()) {
       grant = null;
       updateUse();
-      node.giveBack(name, unheard.token());
+      client.releaseInBackground(name, undelivered.token());
     }
   }
 
-
   private void release(CompletableFuture<Void> released) {
-    noticeDeadline();
-    if (attempt != null && attempt.hasFollowers()) {
-      attempt.follow(() -> release(released));
+    checkDeadline();
+    if (attempt != null && attempt.hasDeferredCalls()) {
+      attempt.defer(() -> release(released));
       return;
     }
     Grant held = grant;
@@ -207,29 +200,25 @@ final class Hold implements SharedHold {
     } else if (release != null) {
       release.waiting.add(released);
     } else {
-      node.later(() -> released.complete(null));
+      client.later(() -> released.complete(null));
     }
   }
 
-  /**
-   * Releases a grant, first locally and then in the store.
-   */
+  /** Releases a grant, first locally and then in the store. */
   void release(Grant given, List<CompletableFuture<Void>> released) {
     grant = null;
     send(given, released);
     updateUse();
   }
 
-  /**
-   * Sends a release, which stays pending until the store responds.
-   */
+  /** Sends a release, which stays pending until the store responds. */
   private void send(Grant given, List<CompletableFuture<Void>> released) {
-    Release sent = new Release(released);
+    ReleaseOperation sent = new ReleaseOperation(released);
     release = sent;
     Timer.Cancellable unusedWithdrawal =
-        node.send(
+        client.send(
             () -> {
-              node.store().rules().release(name, node.session(), given.token());
+              client.store().rules().release(name, client.session(), given.token());
               return true;
             },
             done -> sent.end(Optional.empty()),
@@ -237,21 +226,19 @@ final class Hold implements SharedHold {
             () -> sent.end(Optional.of("the provider was closed before the operation completed")));
     if (release == sent) {
       sent.limit =
-          node.schedule(
+          client.schedule(
               given.settings().ttl(),
               () -> sent.end(Optional.of("the store did not confirm the release within the TTL")));
     }
   }
 
-  /**
-   * A pending release and its callers.
-   */
-  private final class Release {
+  /** A pending release and its callers. */
+  private final class ReleaseOperation {
 
     private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
     private Timer.@Nullable Cancellable limit;
 
-    Release(List<CompletableFuture<Void>> first) {
+    ReleaseOperation(List<CompletableFuture<Void>> first) {
       waiting.addAll(first);
     }
 
@@ -264,7 +251,7 @@ final class Hold implements SharedHold {
         updateUse();
       }
       for (CompletableFuture<Void> released : List.copyOf(waiting)) {
-        node.later(
+        client.later(
             () -> {
               if (fault.isPresent()) {
                 released.completeExceptionally(
@@ -278,13 +265,12 @@ final class Hold implements SharedHold {
     }
   }
 
-
-  void hear(StoreEvent event) {
+  void onEvent(StoreEvent event) {
     switch (event.kind()) {
-      case GRANTED -> hearGranted(event);
+      case GRANTED -> onGranted(event);
       case SKIPPED -> {
         if (attempt != null) {
-          attempt.hearSkipped(event.claim().acquisitionId());
+          attempt.onSkipped(event.claim().acquisitionId());
         }
       }
       case EXPIRED -> lose(event.token(), LeaseLost.Reason.EXPIRED, event.message());
@@ -292,7 +278,7 @@ final class Hold implements SharedHold {
       case REVOKED -> {
         lose(event.token(), LeaseLost.Reason.REVOKED, event.message());
         // Acknowledge the revocation, so that the store need not wait for expiry.
-        node.giveBack(name, event.token());
+        client.releaseInBackground(name, event.token());
       }
       case RELEASED -> {
         // This client requested the release.
@@ -300,30 +286,28 @@ final class Hold implements SharedHold {
     }
   }
 
-  private void hearGranted(StoreEvent event) {
+  private void onGranted(StoreEvent event) {
     Grant held = grant;
     if (held != null && held.token() == event.token()) {
       return;
     }
-    if (attempt == null || !attempt.hearGranted(event.claim().acquisitionId(), event.token())) {
-      node.giveBack(name, event.token());
+    if (attempt == null || !attempt.onGranted(event.claim().acquisitionId(), event.token())) {
+      client.releaseInBackground(name, event.token());
     }
   }
 
-  /**
-   * Ends the grant or queued acquire if its local deadline has passed.
-   */
-  void noticeDeadline() {
+  /** Ends the grant or queued acquire if its local deadline has passed. */
+  void checkDeadline() {
     Grant held = grant;
-    if (held != null && !held.isTrusted(node.renewal())) {
+    if (held != null && !held.isValid(client.renewal())) {
       lose(
           held.token(),
           LeaseLost.Reason.UNREACHABLE,
           "no renewal was acknowledged before the local deadline");
-      node.giveBack(name, held.token());
+      client.releaseInBackground(name, held.token());
     }
     if (attempt != null) {
-      attempt.noticeDeadline();
+      attempt.checkDeadline();
     }
   }
 
@@ -338,10 +322,7 @@ final class Hold implements SharedHold {
     updateUse();
   }
 
-
-  /**
-   * Returns the settings of the grant or queued acquire that needs renewals, if any.
-   */
+  /** Returns the settings of the grant or queued acquire that needs renewals, if any. */
   Optional<LeaseSettings> settingsInForce() {
     Grant held = grant;
     if (held != null) {
@@ -369,17 +350,16 @@ final class Hold implements SharedHold {
     return OptionalLong.of(held.token());
   }
 
-  /**
-   * Discards the state after a simulated crash.
-   */
-  void vanish() {
+  /** Discards the state after a simulated crash. */
+  void discard() {
     grant = null;
     attempt = null;
     handlers.clear();
   }
 
   private void updateUse() {
-    node.holds()
+    client
+        .states()
         .setInUse(this, grant != null || attempt != null || release != null || !handlers.isEmpty());
   }
 }

@@ -14,79 +14,69 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An acquire, shared by all calls made while it is in progress. Confirms an existing grant, requests the lease with retries, or waits in the queue. Guarded by the store's lock.
+ * An acquire, shared by all calls made while it is in progress. Confirms an existing grant,
+ * requests the lease with retries, or waits in the queue. Guarded by the store's lock.
  */
-final class Attempt {
+final class AcquireOperation {
 
   private enum Phase {
-    /**
-     * A request is in flight.
-     */
-    ASKED,
-    /**
-     * Another holder has the lease; waiting to retry.
-     */
+    /** A request is in flight. */
+    IN_FLIGHT,
+    /** Another holder has the lease; waiting to retry. */
     PAUSING,
-    /**
-     * Waiting in the store's queue.
-     */
+    /** Waiting in the store's queue. */
     QUEUED,
     ENDED
   }
 
-  private final Node node;
-  private final Hold hold;
+  private final LeaseClient client;
+  private final LeaseState state;
   private final LeaseSettings settings;
-  private final long trustNanos;
+  private final long validityNanos;
   private final List<Caller> callers = new ArrayList<>();
 
-  /**
-   * Releases that will undo this acquire.
-   */
+  /** Releases that will undo this acquire. */
   private final List<CompletableFuture<Void>> releases = new ArrayList<>();
 
-  /**
-   * Deferred calls: the first acquire after such a release, and all later calls.
-   */
-  private final List<Runnable> followers = new ArrayList<>();
+  /** Deferred calls: the first acquire after such a release, and all later calls. */
+  private final List<Runnable> deferredCalls = new ArrayList<>();
 
-  private Phase phase = Phase.ASKED;
+  private Phase phase = Phase.IN_FLIGHT;
   private boolean released;
-  private int triesLeft;
+  private int attemptsLeft;
   private long acquisitionId;
 
   private Timer.Cancellable request = () -> {};
   private Timer.Cancellable pause = () -> {};
 
-  Attempt(Node node, Hold hold, LeaseSettings settings) {
-    this.node = node;
-    this.hold = hold;
+  AcquireOperation(LeaseClient client, LeaseState state, LeaseSettings settings) {
+    this.client = client;
+    this.state = state;
     this.settings = settings;
-    this.trustNanos = Trust.nanosOf(settings);
-    this.triesLeft = settings.acquireRetries();
+    this.validityNanos = Trust.nanosOf(settings);
+    this.attemptsLeft = settings.acquireRetries();
   }
-
 
   /** One call of acquire. */
   private final class Caller {
 
-    private final CompletableFuture<Boolean> answer;
+    private final CompletableFuture<Boolean> result;
     private final long waitsUntilNanos;
     private final boolean waits;
     private Timer.@Nullable Cancellable waitEnd;
 
-    Caller(CompletableFuture<Boolean> answer, Duration maxWait) {
-      this.answer = answer;
+    Caller(CompletableFuture<Boolean> result, Duration maxWait) {
+      this.result = result;
       this.waits = !maxWait.isZero();
-      this.waitsUntilNanos = node.nanos() + saturatedNanos(maxWait);
+      this.waitsUntilNanos = client.nanos() + saturatedNanos(maxWait);
     }
 
     void startWait() {
-      long leftNanos = waitsUntilNanos - node.nanos();
+      long leftNanos = waitsUntilNanos - client.nanos();
       if (leftNanos <= 0) {
         endWait(this);
       } else if (waitEnd == null) {
-        waitEnd = node.schedule(Duration.ofNanos(leftNanos), () -> endWait(this));
+        waitEnd = client.schedule(Duration.ofNanos(leftNanos), () -> endWait(this));
       }
     }
 
@@ -97,30 +87,24 @@ final class Attempt {
     }
   }
 
-  /**
-   * Returns whether a release will undo this acquire, so later acquires must be deferred.
-   */
+  /** Returns whether a release will undo this acquire, so later acquires must be deferred. */
   boolean isBeingUndone() {
     return released || !releases.isEmpty();
   }
 
-  /**
-   * Returns whether any call is deferred until this operation ends.
-   */
-  boolean hasFollowers() {
-    return !followers.isEmpty();
+  /** Returns whether any call is deferred until this operation ends. */
+  boolean hasDeferredCalls() {
+    return !deferredCalls.isEmpty();
   }
 
-  /**
-   * Defers a call until this operation has ended and its releases are sent.
-   */
-  void follow(Runnable call) {
-    followers.add(call);
+  /** Defers a call until this operation has ended and its releases are sent. */
+  void defer(Runnable call) {
+    deferredCalls.add(call);
   }
 
   /** Adds a call. */
-  void join(CompletableFuture<Boolean> answer, Duration maxWait) {
-    Caller caller = new Caller(answer, maxWait);
+  void join(CompletableFuture<Boolean> result, Duration maxWait) {
+    Caller caller = new Caller(result, maxWait);
     callers.add(caller);
     if (phase == Phase.QUEUED) {
       startWaits();
@@ -130,12 +114,10 @@ final class Attempt {
     }
   }
 
-  /**
-   * Removes a caller that completed its own stage. Withdraws the acquire if it was the last.
-   */
-  void forget(CompletableFuture<Boolean> answer) {
+  /** Removes a caller that completed its own stage. Withdraws the acquire if it was the last. */
+  void forget(CompletableFuture<Boolean> result) {
     Optional<Caller> leaving =
-        callers.stream().filter(caller -> caller.answer == answer).findFirst();
+        callers.stream().filter(caller -> caller.result == result).findFirst();
     if (leaving.isEmpty()) {
       return;
     }
@@ -146,14 +128,11 @@ final class Attempt {
     }
   }
 
-  private boolean somebodyWaits() {
+  private boolean hasWaiter() {
     return callers.stream().anyMatch(caller -> caller.waits);
   }
 
-
-  /**
-   * Confirms the current grant if there is one, and otherwise requests the lease.
-   */
+  /** Confirms the current grant if there is one, and otherwise requests the lease. */
   void begin(Optional<Grant> held) {
     if (held.isPresent()) {
       confirm(held.get());
@@ -164,16 +143,16 @@ final class Attempt {
 
   private void confirm(Grant held) {
     request =
-        node.send(
-            () -> node.store().rules().confirm(settings.name(), node.session(), held.token()),
+        client.send(
+            () -> client.store().rules().confirm(settings.name(), client.session(), held.token()),
             confirmed -> confirmed(held, confirmed),
-            Duration.ofNanos(trustNanos),
-            this::unanswered);
+            Duration.ofNanos(validityNanos),
+            this::onNoResponse);
   }
 
   private void confirmed(Grant held, boolean confirmed) {
-    hold.noticeDeadline();
-    if (confirmed && (released || hold.has(held))) {
+    state.checkDeadline();
+    if (confirmed && (released || state.has(held))) {
       succeed(held);
     } else if (released || !releases.isEmpty()) {
       fail(unavailable("released while the acquire was in progress"));
@@ -183,25 +162,26 @@ final class Attempt {
   }
 
   private void ask() {
-    phase = Phase.ASKED;
-    triesLeft--;
-    acquisitionId = node.nextAcquisitionId();
-    Claim claim =
-        new Claim(node.session(), settings.owner(), settings.ttl().toNanos(), acquisitionId);
-    boolean queued = somebodyWaits();
+    phase = Phase.IN_FLIGHT;
+    attemptsLeft--;
+    acquisitionId = client.nextAcquisitionId();
+    Requester claim =
+        new Requester(client.session(), settings.owner(), settings.ttl().toNanos(), acquisitionId);
+    boolean queued = hasWaiter();
     request =
-        node.send(
-            () -> node.store().rules().acquire(settings.name(), claim, queued, settings.reclaim()),
-            this::answered,
-            Duration.ofNanos(trustNanos),
-            this::unanswered);
+        client.send(
+            () ->
+                client.store().rules().acquire(settings.name(), claim, queued, settings.reclaim()),
+            this::onResponse,
+            Duration.ofNanos(validityNanos),
+            this::onNoResponse);
   }
 
-  private void unanswered() {
+  private void onNoResponse() {
     fail(indeterminate("timed out waiting for the store"));
   }
 
-  private void answered(StoreReply reply) {
+  private void onResponse(StoreReply reply) {
     if (reply instanceof StoreReply.Granted granted) {
       granted(granted.token());
     } else if (reply instanceof StoreReply.Queued) {
@@ -216,7 +196,7 @@ final class Attempt {
   }
 
   private void granted(long token) {
-    Grant granted = hold.granted(token, settings);
+    Grant granted = state.granted(token, settings);
     if (granted == null) {
       fail(indeterminate("the grant arrived after its local deadline; releasing it"));
     } else {
@@ -226,7 +206,7 @@ final class Attempt {
 
   private void queued() {
     phase = Phase.QUEUED;
-    node.renewal().include(settings);
+    client.renewal().include(settings);
     if (releases.isEmpty()) {
       startWaits();
     } else {
@@ -235,38 +215,36 @@ final class Attempt {
   }
 
   private void heldByOther() {
-    if (!releases.isEmpty() || (triesLeft <= 0 && !somebodyWaits())) {
+    if (!releases.isEmpty() || (attemptsLeft <= 0 && !hasWaiter())) {
       finish().refused();
-      runFollowers();
-    } else if (somebodyWaits()) {
+      runDeferredCalls();
+    } else if (hasWaiter()) {
       ask();
     } else {
       phase = Phase.PAUSING;
-      pause = node.schedule(settings.acquireRetryDelay(), this::ask);
+      pause = client.schedule(settings.acquireRetryDelay(), this::ask);
     }
   }
-
 
   private void startWaits() {
     List.copyOf(callers).forEach(Caller::startWait);
   }
 
-  /**
-   * Times out one caller. The last caller also leaves the queue.
-   */
+  /** Times out one caller. The last caller also leaves the queue. */
   private void endWait(Caller caller) {
     if (callers.size() == 1 && callers.contains(caller)) {
       withdraw();
     } else if (callers.remove(caller)) {
-      node.later(() -> caller.answer.complete(false));
+      client.later(() -> caller.result.complete(false));
     }
   }
 
   /**
    * Handles a hand-over from the queue.
+   *
    * @return false if the grant is not for this operation
    */
-  boolean hearGranted(long itsAcquisitionId, long token) {
+  boolean onGranted(long itsAcquisitionId, long token) {
     if (phase != Phase.QUEUED || acquisitionId != itsAcquisitionId) {
       return false;
     }
@@ -274,17 +252,15 @@ final class Attempt {
     return true;
   }
 
-  void hearSkipped(long itsAcquisitionId) {
+  void onSkipped(long itsAcquisitionId) {
     if (phase == Phase.QUEUED && acquisitionId == itsAcquisitionId) {
       fail(unavailable("removed from the queue because the session was not renewed in time"));
     }
   }
 
-  /**
-   * Fails a queued acquire once any grant would already be past its local deadline.
-   */
-  void noticeDeadline() {
-    if (phase == Phase.QUEUED && node.renewal().isPastDeadline(trustNanos)) {
+  /** Fails a queued acquire once any grant would already be past its local deadline. */
+  void checkDeadline() {
+    if (phase == Phase.QUEUED && client.renewal().isPastDeadline(validityNanos)) {
       fail(indeterminate("lost contact with the store while waiting in the queue"));
     }
   }
@@ -293,104 +269,94 @@ final class Attempt {
     return phase == Phase.QUEUED ? Optional.of(settings) : Optional.empty();
   }
 
-
-  /**
-   * Records that the grant being confirmed has been released.
-   */
+  /** Records that the grant being confirmed has been released. */
   void releasedMeanwhile() {
     released = true;
   }
 
-  /**
-   * Undoes the acquire: immediately if it is waiting, otherwise after the pending response.
-   */
+  /** Undoes the acquire: immediately if it is waiting, otherwise after the pending response. */
   void undo(CompletableFuture<Void> done) {
     releases.add(done);
-    if (phase != Phase.ASKED) {
+    if (phase != Phase.IN_FLIGHT) {
       withdraw();
     }
   }
 
   private void succeed(Grant granted) {
-    Answers answers = finish();
-    answers.granted(
-        granted.recipients(), () -> node.store().run(() -> hold.giveBackIfAllHaveLeft(granted)));
-    if (!answers.releases().isEmpty()) {
-      hold.release(granted, answers.releases());
+    AcquireCallers pending = finish();
+    pending.granted(
+        granted.recipients(), () -> client.store().run(() -> state.releaseIfAbandoned(granted)));
+    if (!pending.releases().isEmpty()) {
+      state.release(granted, pending.releases());
     }
-    runFollowers();
+    runDeferredCalls();
   }
 
-  private void runFollowers() {
-    List<Runnable> calls = List.copyOf(followers);
-    followers.clear();
+  private void runDeferredCalls() {
+    List<Runnable> calls = List.copyOf(deferredCalls);
+    deferredCalls.clear();
     calls.forEach(Runnable::run);
   }
 
-  /**
-   * Withdraws the request, then completes the callers with false.
-   */
+  /** Withdraws the request, then completes the callers with false. */
   private void withdraw() {
     boolean queued = phase == Phase.QUEUED;
-    Answers answers = finish();
+    AcquireCallers pending = finish();
     if (queued) {
-      leaveQueue(answers);
+      leaveQueue(pending);
     } else {
-      answers.refused();
+      pending.refused();
     }
-    runFollowers();
+    runDeferredCalls();
   }
 
-  private void leaveQueue(Answers answers) {
+  private void leaveQueue(AcquireCallers pending) {
     Timer.Cancellable unusedWithdrawal =
-        node.send(
+        client.send(
             () -> {
-              node.store().rules().leave(settings.name(), node.session(), acquisitionId);
+              client.store().rules().leave(settings.name(), client.session(), acquisitionId);
               return true;
             },
-            left -> answers.refused(),
+            left -> pending.refused(),
             null,
-            () -> answers.failed(closedMeanwhile()));
-    if (!answers.areTold()) {
+            () -> pending.failed(closedMeanwhile()));
+    if (!pending.isCompleted()) {
       // Only the callers time out. The request stays pending, so the queue entry does not leak.
       Timer.Cancellable unusedLimit =
-          node.schedule(
-              Duration.ofNanos(trustNanos),
-              () -> answers.failed(indeterminate("timed out waiting for the store")));
+          client.schedule(
+              Duration.ofNanos(validityNanos),
+              () -> pending.failed(indeterminate("timed out waiting for the store")));
     }
   }
 
-  /**
-   * Fails the callers. Any queue entry is removed once the store is reachable.
-   */
+  /** Fails the callers. Any queue entry is removed once the store is reachable. */
   private void fail(LeaseException why) {
     boolean queued = phase == Phase.QUEUED;
-    Answers answers = finish();
-    answers.failed(why);
+    AcquireCallers pending = finish();
+    pending.failed(why);
     if (queued) {
-      leaveQueue(answers);
+      leaveQueue(pending);
     }
-    runFollowers();
+    runDeferredCalls();
   }
 
-  /**
-   * Called when the provider closes.
-   */
+  /** Called when the provider closes. */
   void close() {
     fail(closedMeanwhile());
   }
 
-  private Answers finish() {
+  private AcquireCallers finish() {
     phase = Phase.ENDED;
     request.cancel();
     pause.cancel();
     callers.forEach(Caller::stopWait);
-    Answers answers =
-        new Answers(node, callers.stream().map(caller -> caller.answer).toList(), releases);
+    AcquireCallers pending =
+        new AcquireCallers(
+            client, callers.stream().map(caller -> caller.result).toList(), releases);
     callers.clear();
     releases.clear();
-    hold.attemptEnded(this);
-    return answers;
+    state.attemptEnded(this);
+    return pending;
   }
 
   private LeaseException indeterminate(String why) {

@@ -3,23 +3,21 @@ package io.leasehold.singleton;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/**
- * A retry interval with up to 20 % jitter in either direction.
- */
-final class RetryPause {
+/** A retry interval with up to 20 % jitter in either direction. */
+final class RetryDelay {
 
-  private static final double SPREAD = 0.2;
+  private static final double JITTER = 0.2;
 
   private final Duration interval;
   private final RandomGenerator random;
 
-  RetryPause(Duration interval, RandomGenerator random) {
+  RetryDelay(Duration interval, RandomGenerator random) {
     this.interval = interval;
     this.random = random;
   }
 
   Duration next() {
-    double factor = 1 - SPREAD + 2 * SPREAD * random.nextDouble();
+    double factor = 1 - JITTER + 2 * JITTER * random.nextDouble();
     return Duration.ofNanos((long) (interval.toNanos() * factor));
   }
 }

@@ -1,0 +1,114 @@
+package io.leasehold.memory;
+
+import io.leasehold.LeaseSettings;
+import io.leasehold.holder.Trust;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Renews a client's session at the shortest interval among its grants and queued acquires, and
+ * enforces their local deadlines, with one timer. Methods require the store's lock unless marked
+ * thread-safe.
+ */
+final class RenewalSchedule {
+
+  /** Effectively infinite, but small enough not to overflow in additions. */
+  private static final long NEVER_NANOS = Long.MAX_VALUE / 2;
+
+  private final LeaseClient client;
+
+  /** When the last acknowledged request was first sent. */
+  private volatile long acknowledgedNanos;
+
+  /** A lower bound on the validity of all grants and queued acquires. */
+  private long shortestValidityNanos = NEVER_NANOS;
+
+  private long shortestIntervalNanos = NEVER_NANOS;
+  private boolean inProgress;
+  private Timer.@Nullable Cancellable timer;
+  private long timerNanos;
+
+  RenewalSchedule(LeaseClient client, long nowNanos) {
+    this.client = client;
+    this.acknowledgedNanos = nowNanos;
+  }
+
+  /** Returns whether the deadline for the given validity has passed. Thread-safe. */
+  boolean isPastDeadline(long validityNanos) {
+    return client.nanos() - deadlineNanos(validityNanos) >= 0;
+  }
+
+  /** Thread-safe. */
+  long deadlineNanos(long validityNanos) {
+    return acknowledgedNanos + validityNanos;
+  }
+
+  /** Records a response. Every acknowledged request renews the session. */
+  void acknowledge(long sentNanos) {
+    if (sentNanos - acknowledgedNanos > 0) {
+      acknowledgedNanos = sentNanos;
+    }
+  }
+
+  /** Adds a grant or queued acquire to the schedule. */
+  void include(LeaseSettings settings) {
+    count(settings);
+    setTimer();
+  }
+
+  /** Ends the grants and queued acquires whose local deadline has passed. */
+  void checkDeadlines() {
+    if (isPastDeadline(shortestValidityNanos)) {
+      client.states().inUse().forEach(LeaseState::checkDeadline);
+    }
+  }
+
+  private void count(LeaseSettings settings) {
+    shortestValidityNanos = Math.min(shortestValidityNanos, Trust.nanosOf(settings));
+    shortestIntervalNanos = Math.min(shortestIntervalNanos, settings.renewalInterval().toNanos());
+  }
+
+  private void setTimer() {
+    if (shortestValidityNanos == NEVER_NANOS) {
+      return;
+    }
+    long waitNanos =
+        inProgress ? shortestValidityNanos : Math.min(shortestIntervalNanos, shortestValidityNanos);
+    long nextNanos = deadlineNanos(waitNanos);
+    if (timer != null && timerNanos - nextNanos <= 0) {
+      return;
+    }
+    if (timer != null) {
+      timer.cancel();
+    }
+    timerNanos = nextNanos;
+    timer = client.schedule(Duration.ofNanos(nextNanos - client.nanos()), this::onTimer);
+  }
+
+  private void onTimer() {
+    timer = null;
+    // Check all of them: a reader may have invalidated a grant concurrently with an
+    // acknowledgement.
+    client.states().inUse().forEach(LeaseState::checkDeadline);
+    shortestValidityNanos = NEVER_NANOS;
+    shortestIntervalNanos = NEVER_NANOS;
+    for (LeaseState state : client.states().inUse()) {
+      state.settingsInForce().ifPresent(this::count);
+    }
+    if (!inProgress && isPastDeadline(shortestIntervalNanos)) {
+      renew();
+    }
+    setTimer();
+  }
+
+  private void renew() {
+    inProgress = true;
+    client.sendAlways(
+        () -> {},
+        () -> {
+          inProgress = false;
+          setTimer();
+        });
+  }
+}
