@@ -9,7 +9,6 @@ import java.util.concurrent.CompletionException;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag")
 public final class Futures {
 
   /** Removes every enclosing {@link CompletionException} that has a cause. */

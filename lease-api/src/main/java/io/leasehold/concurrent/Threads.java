@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag")
 public final class Threads {
 
   /** Returns a daemon thread. */

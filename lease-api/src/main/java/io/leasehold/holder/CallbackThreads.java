@@ -1,5 +1,6 @@
 package io.leasehold.holder;
 
+import io.leasehold.Internal;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -7,7 +8,12 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** An unbounded pool of daemon threads for user callbacks, which may block. Thread-safe. */
+/**
+ * An unbounded pool of daemon threads for user callbacks, which may block. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public final class CallbackThreads implements Executor, AutoCloseable {
 
   private static final Duration IDLE = Duration.ofSeconds(5);

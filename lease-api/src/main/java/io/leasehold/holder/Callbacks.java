@@ -1,10 +1,16 @@
 package io.leasehold.holder;
 
+import io.leasehold.Internal;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 
-/** Queues user callbacks under a lock, to be dispatched after unlocking. Thread-safe. */
+/**
+ * Queues user callbacks under a lock, to be dispatched after unlocking. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public final class Callbacks {
 
   private final Executor executor;

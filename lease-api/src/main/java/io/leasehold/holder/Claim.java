@@ -1,5 +1,6 @@
 package io.leasehold.holder;
 
+import io.leasehold.Internal;
 import io.leasehold.LeaseLost;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -9,7 +10,10 @@ import java.util.concurrent.CompletionStage;
  * One acquire attempt and the resulting grant, with a unique identity in the store. Methods are
  * called with no lock held and must not block; their stages may complete on any thread.
  * Thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public interface Claim {
 
   /**

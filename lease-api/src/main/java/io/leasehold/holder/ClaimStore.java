@@ -1,9 +1,15 @@
 package io.leasehold.holder;
 
+import io.leasehold.Internal;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 
-/** A store with one record per lease. Thread-safe. */
+/**
+ * A store with one record per lease. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public interface ClaimStore {
 
   /** Returns a new claim. No request is sent. */

@@ -1,5 +1,6 @@
 package io.leasehold.holder;
 
+import io.leasehold.Internal;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.Lease;
 import io.leasehold.LeaseLimits;
@@ -11,7 +12,12 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** A lease handle that validates arguments and delegates to shared state. Thread-safe. */
+/**
+ * A lease handle that validates arguments and delegates to shared state. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public final class HoldHandle implements Lease {
 
   private final LeaseSettings settings;

@@ -1,11 +1,17 @@
 package io.leasehold.holder;
 
+import io.leasehold.Internal;
 import io.leasehold.LeaseLost;
 import io.leasehold.Subscription;
 import io.leasehold.concurrent.Strand;
 import java.util.function.Consumer;
 
-/** A registered loss handler, called for one loss at a time and in order. Thread-safe. */
+/**
+ * A registered loss handler, called for one loss at a time and in order. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public final class Registration implements Subscription {
 
   private final Consumer<LeaseLost> handler;

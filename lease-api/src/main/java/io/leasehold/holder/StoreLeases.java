@@ -1,5 +1,6 @@
 package io.leasehold.holder;
 
+import io.leasehold.Internal;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.Lease;
 import io.leasehold.LeaseInspector;
@@ -18,7 +19,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** A provider on a {@link ClaimStore}. It has no inspector, reclaim or FIFO queue. Thread-safe. */
+/**
+ * A provider on a {@link ClaimStore}. It has no inspector, reclaim or FIFO queue. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public final class StoreLeases implements LeaseProvider {
 
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(3);

@@ -6,8 +6,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * The contract of {@link io.leasehold.Lease}, {@link io.leasehold.LeaseProvider} and {@link
- * io.leasehold.LeaseInspector} as tests. Extend it and supply the subject:
+ * Tests a backend against the contract of {@link io.leasehold.Lease}, {@link
+ * io.leasehold.LeaseProvider} and {@link io.leasehold.LeaseInspector}. Extend this class and supply
+ * a cluster:
  *
  * <pre>{@code
  * final class MyLeasesTest extends LeaseContract {
@@ -18,13 +19,13 @@ import org.junit.jupiter.api.TestMethodOrder;
  * }
  * }</pre>
  *
- * <p>Each rule stands in the interface of its subject, with its number, which is also its number in
- * {@code docs/CONTRACT.md}. A rule that needs a {@link ContractCluster.Capability} the subject does
- * not have is reported as aborted, with the reason.
+ * <p>Rules are grouped into one interface per topic and numbered as in {@code docs/contract.md}. A
+ * rule that needs a {@link ContractCluster.Capability} that the backend lacks is reported as
+ * aborted, with the reason.
  *
- * <p>The number is the beginning of the rule's display name, {@code R5 the same owner on two nodes
- * is two holders}, which IDEs and JUnit's console launcher show. Surefire's reports have the
- * method's name unless they are told to use phrases:
+ * <p>IDEs and JUnit's console launcher show the number in the display name, as in {@code R5 the
+ * same owner on two nodes is two holders}. Surefire reports method names unless configured as
+ * follows:
  *
  * <pre>{@code
  * <statelessTestsetReporter
@@ -51,7 +52,7 @@ public abstract class LeaseContract
   private @Nullable ContractCluster cluster;
   private @Nullable Scene scene;
 
-  /** Returns the cluster for one rule, with no fault and no node closed. */
+  /** Returns the cluster for one rule, with no active fault and no closed node. */
   protected abstract ContractCluster newCluster();
 
   @BeforeEach

@@ -1,7 +1,7 @@
 /**
- * The contract of leases as tests that any backend can be put to: extend {@link
- * io.leasehold.contract.LeaseContract} and supply a {@link io.leasehold.contract.ContractCluster}.
- * The rules' numbers are those of {@code docs/CONTRACT.md}.
+ * A conformance test kit for lease backends. Extend {@link io.leasehold.contract.LeaseContract} and
+ * supply a {@link io.leasehold.contract.ContractCluster}. Rules are numbered as in {@code
+ * docs/contract.md}.
  */
 @NullMarked
 package io.leasehold.contract;

@@ -317,7 +317,7 @@ final class InMemoryClusterTest {
     assertThat(acquired(lease)).isTrue();
 
     boolean alive =
-        node.node()
+        node.client()
             .store()
             .call(
                 () ->
