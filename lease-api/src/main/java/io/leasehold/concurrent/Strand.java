@@ -2,17 +2,25 @@ package io.leasehold.concurrent;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.Internal;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks one at a time and in order, on whichever thread comes: no thread of its own, and no
- * lock that is held while one runs. What is confined to a strand needs none: a task sees all that
- * earlier ones did. One that throws is told of, and the next one runs. Safe for many threads.
+ * Runs tasks one at a time, in order, on the submitting threads and without holding a lock. Each
+ * task sees the effects of earlier ones, so state confined to a strand needs no lock. A task's
+ * exception is reported and does not stop later tasks. Thread-safe.
+ *
+ * <p>A thread that finds the strand idle runs tasks until the queue is empty, including those that
+ * other threads add, unless a {@linkplain #Strand(Consumer, int, Executor) limit} is set.
+ *
+ * @hidden
  */
+@Internal
 public final class Strand implements Executor {
 
   private static final System.Logger LOGGER = System.getLogger(Strand.class.getName());
@@ -20,20 +28,45 @@ public final class Strand implements Executor {
   private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
   private final AtomicInteger waiting = new AtomicInteger();
   private final Consumer<Throwable> failures;
+  private final int tasksPerDrain;
+  private final @Nullable Executor overflow;
 
-  /** One whose tasks are handlers of users: what they throw is logged. */
+  /** Creates a strand for user handlers, whose exceptions are logged. */
   public Strand() {
     this(failure -> LOGGER.log(System.Logger.Level.WARNING, "a handler failed", failure));
   }
 
   /**
-   * @param failures is told what a task throws, on the thread that ran it
+   * Creates a strand with no drain limit.
+   *
+   * @param failures receives each task's exception, on the thread that ran the task
    */
   public Strand(Consumer<Throwable> failures) {
     this.failures = requireNonNull(failures, "failures");
+    this.tasksPerDrain = Integer.MAX_VALUE;
+    this.overflow = null;
   }
 
-  /** Runs a task after those before it, on this thread or on the one that is at it. */
+  /**
+   * Creates a strand that limits how many tasks it runs on a caller's thread, such as an event
+   * loop.
+   *
+   * @param failures receives each task's exception, on the thread that ran the task
+   * @param tasksPerDrain the maximum number of tasks per call; at least 1
+   * @param overflow continues with the remaining tasks asynchronously. If it throws, the current
+   *     thread continues instead. It must run every task that it accepts, even during shutdown, or
+   *     the strand stalls permanently
+   */
+  public Strand(Consumer<Throwable> failures, int tasksPerDrain, Executor overflow) {
+    if (tasksPerDrain < 1) {
+      throw new IllegalArgumentException("tasksPerDrain must be at least 1: " + tasksPerDrain);
+    }
+    this.failures = requireNonNull(failures, "failures");
+    this.tasksPerDrain = tasksPerDrain;
+    this.overflow = requireNonNull(overflow, "overflow");
+  }
+
+  /** Runs a task after all earlier ones, on this thread or the one that is draining the queue. */
   @Override
   public void execute(Runnable task) {
     add(task);
@@ -47,26 +80,65 @@ public final class Strand implements Executor {
 
   /** Runs the next task, or leaves it to the thread that is running one. */
   public void runOne() {
-    if (waiting.getAndIncrement() > 0) {
-      return;
+    if (waiting.getAndIncrement() == 0) {
+      drain();
     }
+  }
+
+  private void drain() {
     do {
-      Runnable next = queue.poll();
-      if (next != null) {
-        run(next);
+      for (int i = 0; i < tasksPerDrain; i++) {
+        Runnable next = queue.poll();
+        if (next != null) {
+          run(next);
+        }
+        if (waiting.decrementAndGet() == 0) {
+          return;
+        }
       }
-    } while (waiting.decrementAndGet() > 0);
+    } while (overflow == null || !continueOn(overflow));
+  }
+
+  /** Returns whether the executor has taken over the drain. */
+  private boolean continueOn(Executor executor) {
+    Continuation continuation = null;
+    try {
+      continuation = new Continuation();
+      executor.execute(continuation);
+      return true;
+    } catch (Throwable rejectedOrOutOfMemory) {
+      // A pool that cannot start a thread may throw after it has queued the task.
+      return continuation != null && !continuation.claim();
+    }
+  }
+
+  /** The rest of a drain, which only one thread may claim. */
+  private final class Continuation implements Runnable {
+    private boolean claimed;
+
+    synchronized boolean claim() {
+      boolean first = !claimed;
+      claimed = true;
+      return first;
+    }
+
+    @Override
+    public void run() {
+      if (claim()) {
+        drain();
+      }
+    }
   }
 
   private void run(Runnable task) {
     try {
       task.run();
     } catch (Throwable failure) { // other JVM languages throw checked exceptions, too
-      tell(failure);
+      report(failure);
     }
   }
 
-  private void tell(Throwable failure) {
+  private void report(Throwable failure) {
     try {
       failures.accept(failure);
     } catch (Throwable ignored) {
