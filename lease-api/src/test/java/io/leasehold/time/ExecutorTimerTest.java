@@ -82,17 +82,28 @@ final class ExecutorTimerTest {
   }
 
   @Test
-  void closedTimerTakesTasksAndRunsNone() {
-    timer.close();
-
-    Timer.Cancellable task =
+  void closedTimerTakesTasksAndRunsNone() throws InterruptedException {
+    CompletableFuture<Thread> started = new CompletableFuture<>();
+    CompletableFuture<Void> proceed = new CompletableFuture<>();
+    CompletableFuture<String> ran = new CompletableFuture<>();
+    var unusedBlocker =
         timer.schedule(
             Duration.ZERO,
             () -> {
-              throw new IllegalStateException("a closed timer ran a task");
+              started.complete(Thread.currentThread());
+              proceed.join();
             });
+    Thread thread = started.orTimeout(10, TimeUnit.SECONDS).join();
+    var unusedPending = timer.schedule(Duration.ZERO, () -> ran.complete("scheduled before close"));
 
-    task.cancel();
     timer.close();
+    Timer.Cancellable late =
+        timer.schedule(Duration.ZERO, () -> ran.complete("scheduled after close"));
+    proceed.complete(null);
+    thread.join(10_000);
+
+    assertThat(thread.isAlive()).isFalse();
+    assertThat(ran).isNotDone();
+    late.cancel();
   }
 }
