@@ -8,9 +8,10 @@ import java.lang.annotation.Target;
 
 /**
  * Marks a type that is public only so that Leasehold's packages can share it. Such types are not
- * meant for applications and are left out of the Javadoc.
+ * meant for applications and are left out of the Javadoc. On a package, it applies to all types in
+ * that package.
  */
 @Documented
 @Retention(RetentionPolicy.CLASS)
-@Target(ElementType.TYPE)
+@Target({ElementType.TYPE, ElementType.PACKAGE})
 public @interface Internal {}

@@ -9,11 +9,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * The view of the whole store for observers and operators. Reads are linearizable: they see every
- * operation that completed before they were called. Stages fail with {@link
- * LeaseUnavailableException} when no majority answers in time. A name that no lease can have, a
- * null observer or a null reason is refused with an {@link InvalidLeaseArgumentException} by the
- * call itself. Safe for many threads.
+ * Lists, watches and revokes the leases of the whole store. Reads are linearizable: they see every
+ * operation that completed before the call. Stages fail with {@link LeaseUnavailableException} if
+ * no quorum responds in time. An invalid name, a null observer or a null reason causes an immediate
+ * {@link InvalidLeaseArgumentException}. Thread-safe.
  */
 public interface LeaseInspector {
 
@@ -25,7 +24,7 @@ public interface LeaseInspector {
       Comparator.comparing(name -> name.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
 
   /**
-   * Every lease that is held or queued for, in the order of their names. The whole list is built in
+   * Returns all leases that have a holder or waiters, sorted by name. The whole list is built in
    * memory; use {@link #list(String, int)} for a large store.
    */
   CompletionStage<List<LeaseStatus>> list();
@@ -65,43 +64,42 @@ public interface LeaseInspector {
     }
   }
 
-  /** One lease; empty when it is free. */
+  /** Returns a lease's status, or empty if it is free. */
   CompletionStage<Optional<LeaseStatus>> find(String name);
 
   /**
-   * Tells an observer who holds a lease now and then each change, in order. The first events are
-   * {@link LeaseEvent.Kind#CURRENT} ones, or {@link LeaseEvent.Kind#FREE}; after falling behind, or
-   * reconnecting, they come again, so the last state always arrives. The observer runs on the
-   * callback executor, one event at a time; one that throws is logged, and is told of the events to
-   * come.
+   * Reports a lease's current state and then each change, in order. The state is a {@link
+   * LeaseEvent.Kind#CURRENT} or {@link LeaseEvent.Kind#FREE} event. It is sent again after the
+   * watch falls behind or reconnects, so the observer always gets the latest state. The observer
+   * runs on the callback executor, one event at a time. Its exceptions are logged and do not end
+   * the watch.
    */
   Subscription watch(String name, Consumer<LeaseEvent> observer);
 
   /**
-   * As {@link #watch(String, Consumer)}, for all leases. It begins with those that are held; none
-   * of them held, it begins with the first change.
+   * Like {@link #watch(String, Consumer)}, for all leases. Starts with the held leases, or with the
+   * first change if none is held.
    */
   Subscription watchAll(Consumer<LeaseEvent> observer);
 
   /**
-   * Ends a hold on an operator's behalf, safely: from now on no renewal counts, the holder is told
-   * at once ({@link LeaseLost.Reason#REVOKED}), and the lease is free as soon as the holder's
-   * process has confirmed, or when the time to live has run out.
+   * Revokes a grant safely. Renewals no longer extend it, and the holder is notified immediately
+   * with {@link LeaseLost.Reason#REVOKED}. The lease becomes free when the holder's process
+   * acknowledges the revocation or the lease expires.
    *
-   * @param expectedToken the hold that is meant; another one is left alone
-   * @param reason one sentence for the holder's log, of at most 1,000 characters and without line
-   *     ends
-   * @return completes with whether that hold was there to be revoked, also when it has been revoked
-   *     before and still runs out; true does not mean that the lease is free yet. Fails with {@link
-   *     LeaseUnavailableException} when it certainly had no effect and with {@link
-   *     LeaseIndeterminateException} when it may have had one
+   * @param expectedToken the token of the grant to revoke; any other grant is unaffected
+   * @param reason a message for the holder's log; at most 1,000 characters, without line breaks
+   * @return completes with whether the grant existed, even if it was already revoked; true does not
+   *     mean that the lease is free yet. Fails with {@link LeaseUnavailableException} if the
+   *     request had no effect, or with {@link LeaseIndeterminateException} if the outcome is
+   *     unknown
    */
   CompletionStage<Boolean> revoke(String name, long expectedToken, String reason);
 
   /**
-   * As {@link #revoke}, but frees the lease at once, while its holder may still believe in it for
-   * the rest of its local deadline. <b>Unsafe</b>: only the fencing token excludes the old holder
-   * for that time.
+   * Like {@link #revoke}, but frees the lease immediately. <b>Unsafe</b>: the old holder may
+   * consider the lease valid until its local deadline, and only the fencing token excludes it until
+   * then.
    */
   CompletionStage<Boolean> revokeUnsafely(String name, long expectedToken, String reason);
 }

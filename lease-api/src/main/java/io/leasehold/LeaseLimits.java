@@ -8,45 +8,47 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits of every backend. They are checked where a user's value comes in, and again where a
- * replicated command is applied: no peer is trusted.
+ * The limits common to all backends. Values are validated at the API, and again when a replicated
+ * command is applied, because peers are not trusted.
  */
 public final class LeaseLimits {
 
-  /** Most bytes of UTF-8 in a lease's name. */
+  /** The maximum length of a lease name, in UTF-8 bytes. */
   public static final int NAME_BYTES_MAX = 512;
 
-  /** Most bytes of UTF-8 in an owner. */
+  /** The maximum length of an owner, in UTF-8 bytes. */
   public static final int OWNER_BYTES_MAX = 256;
 
-  /** Shortest time to live. */
+  /** The minimum TTL. */
   public static final Duration TTL_MIN = Duration.ofMillis(100);
 
-  /** Longest time to live. */
+  /** The maximum TTL. */
   public static final Duration TTL_MAX = Duration.ofHours(24);
 
-  /** Shortest interval of renewals that can be asked for. */
+  /** The minimum renewal interval. */
   public static final Duration RENEWAL_INTERVAL_MIN = Duration.ofMillis(10);
 
-  /** Longest pause between two attempts to acquire. */
+  /** The maximum delay between two acquire attempts. */
   public static final Duration ACQUIRE_RETRY_DELAY_MAX = Duration.ofHours(24);
 
-  /** Most characters in the reason of a revocation. */
+  /** The maximum length of a revocation reason, in characters. */
   public static final int REASON_CHARS_MAX = 1_000;
+
+  // The errors for names, owners and TTLs are stored in replicated replies. Do not reword them.
 
   private LeaseLimits() {}
 
-  /** Says what is wrong with a lease's name; empty when it is fine. */
+  /** Returns the validation error for a lease name, or empty if it is valid. */
   public static Optional<String> faultInName(@Nullable String name) {
     return faultInText(name, NAME_BYTES_MAX);
   }
 
-  /** Says what is wrong with an owner; empty when it is fine. */
+  /** Returns the validation error for an owner, or empty if it is valid. */
   public static Optional<String> faultInOwner(@Nullable String owner) {
     return faultInText(owner, OWNER_BYTES_MAX);
   }
 
-  /** Says what is wrong with a time to live; empty when it is fine. */
+  /** Returns the validation error for a TTL, or empty if it is valid. */
   public static Optional<String> faultInTtl(@Nullable Duration ttl) {
     if (ttl == null) {
       return Optional.of("must not be null");
@@ -59,7 +61,7 @@ public final class LeaseLimits {
     return Optional.empty();
   }
 
-  /** Says what is wrong with how long a caller would wait at most; empty when it is fine. */
+  /** Returns the validation error for a maximum wait time, or empty if it is valid. */
   public static Optional<String> faultInMaxWait(@Nullable Duration maxWait) {
     if (maxWait == null) {
       return Optional.of("must not be null");
@@ -69,7 +71,7 @@ public final class LeaseLimits {
         : Optional.empty();
   }
 
-  /** Says what is wrong with the reason of a revocation; empty when it is fine. */
+  /** Returns the validation error for a revocation reason, or empty if it is valid. */
   public static Optional<String> faultInReason(@Nullable String reason) {
     if (reason == null) {
       return Optional.of("must not be null");

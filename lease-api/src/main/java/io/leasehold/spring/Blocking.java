@@ -1,12 +1,12 @@
 package io.leasehold.spring;
 
-/** A call that waits, and can be made again after an interrupt. */
+/** A blocking call that is safe to retry after an interrupt. */
 @FunctionalInterface
 interface Blocking {
 
   boolean call() throws InterruptedException;
 
-  /** Makes the call until no interrupt ends it; an interrupt is kept for whoever comes next. */
+  /** Retries the call after each interrupt, and restores the interrupt status at the end. */
   static boolean uninterruptibly(Blocking blocking) {
     boolean interrupted = false;
     try {

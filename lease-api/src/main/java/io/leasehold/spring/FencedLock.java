@@ -9,21 +9,20 @@ import java.util.concurrent.locks.Condition;
 import org.springframework.integration.support.locks.DistributedLock;
 
 /**
- * A lock of a {@link LeaseLockRegistry}: a view of a lease, owned by the thread that took it, and
- * reentrant. Locks of one registry with the same key are the same. Safe for many threads.
+ * A reentrant, thread-owned lock backed by a lease. Instances from one {@link LeaseLockRegistry}
+ * with the same key are the same lock. Thread-safe.
  *
- * <p>Whoever waits for it waits in the lease's queue. Methods that take it throw {@link
- * org.springframework.dao.CannotAcquireLockException}
+ * <p>Waiters join the lease's queue. The locking methods throw {@link
+ * org.springframework.dao.CannotAcquireLockException} in these cases:
  *
  * <ul>
- *   <li>when the store did not answer within its own limits, however long the caller would have
- *       waited: the cause is the {@link io.leasehold.LeaseException}, and what may have been
- *       granted is given back;
- *   <li>when this thread has it already and it was lost: another one may have it now, so it has to
- *       be unlocked first.
+ *   <li>The store did not respond within its own timeouts, regardless of the caller's wait time.
+ *       The cause is the {@link io.leasehold.LeaseException}, and any grant is released.
+ *   <li>The thread re-enters a lock whose lease was lost. Another process may hold it now, so it
+ *       must be unlocked first.
  * </ul>
  *
- * <p>An interrupt gives back what the store may have granted by then.
+ * <p>An interrupted attempt releases any grant that it obtained.
  */
 public final class FencedLock implements DistributedLock {
 
@@ -33,13 +32,13 @@ public final class FencedLock implements DistributedLock {
     this.delegate = delegate;
   }
 
-  /** Waits for the lock; an interrupt does not end the wait, and is kept. */
+  /** Waits for the lock. An interrupt is preserved and does not end the wait. */
   @Override
   public void lock() {
     delegate.lock();
   }
 
-  /** As {@link #lock()}, with a ttl of its own instead of the registry's. */
+  /** Like {@link #lock()}, but overrides the registry's TTL. */
   @Override
   public void lock(Duration ttl) {
     delegate.withTtl(ttl).lock();
@@ -50,7 +49,7 @@ public final class FencedLock implements DistributedLock {
     delegate.lockInterruptibly();
   }
 
-  /** Asks the store once, without waiting in its queue; an interrupt is kept. */
+  /** Makes one attempt without queueing. An interrupt is preserved. */
   @Override
   public boolean tryLock() {
     return delegate.tryLock();
@@ -61,21 +60,21 @@ public final class FencedLock implements DistributedLock {
     return delegate.tryLock(time, unit);
   }
 
-  /** As {@link #tryLock(long, TimeUnit)}, with a ttl of its own instead of the registry's. */
+  /** Like {@link #tryLock(long, TimeUnit)}, but overrides the registry's TTL. */
   @Override
   public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
     return delegate.withTtl(ttl).tryLock(NANOSECONDS.convert(waitTime), NANOSECONDS);
   }
 
   /**
-   * Gives the lock back, as often as it was taken.
+   * Decrements the hold count, and releases the lease when it reaches zero.
    *
-   * @throws IllegalMonitorStateException if this thread does not hold it
-   * @throws java.util.ConcurrentModificationException if it was lost before: another process may
-   *     have held it meanwhile. It is unlocked all the same
-   * @throws org.springframework.dao.DataAccessResourceFailureException if the store did not answer:
-   *     it is unlocked here, and free for others once the store has heard of it, at the latest
-   *     after its ttl
+   * @throws IllegalMonitorStateException if this thread does not hold the lock
+   * @throws java.util.ConcurrentModificationException if the lease had been lost, so another
+   *     process may have held it. The lock is unlocked regardless
+   * @throws org.springframework.dao.DataAccessResourceFailureException if the store did not
+   *     respond. The lock is unlocked locally, and free for other processes once the release
+   *     arrives or the lease expires
    */
   @Override
   public void unlock() {
@@ -83,16 +82,17 @@ public final class FencedLock implements DistributedLock {
   }
 
   /**
-   * Returns whether a thread of this process holds the lock, by this registry, and can prove it:
-   * false from the moment it is lost, until it is taken anew. Local and cheap; for any thread.
+   * Returns whether a thread holds the lock through this registry and its lease is still valid.
+   * After a loss it is false until the lock is acquired again. Local and cheap; any thread may call
+   * it.
    */
   public boolean checkAlive() {
     return delegate.checkAlive();
   }
 
   /**
-   * Returns the fencing token of the hold, greater than those of all holds before it, for a
-   * resource to compare; empty unless {@link #checkAlive()}. For any thread.
+   * Returns the current fencing token, which is greater than all earlier ones; empty unless {@link
+   * #checkAlive()}. Any thread may call it.
    */
   public OptionalLong fencingToken() {
     return delegate.fencingToken();

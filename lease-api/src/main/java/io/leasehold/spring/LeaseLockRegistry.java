@@ -9,14 +9,13 @@ import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 
 /**
- * A registry whose locks are leases: each excludes the threads of this process, as a {@code
- * ReentrantLock} does, and every other process, as a lease does. Safe for many threads.
+ * A lock registry backed by leases. Each lock excludes other threads, like a {@code ReentrantLock},
+ * and other processes. Thread-safe.
  *
  * <p>Requires Spring Integration 7. On version 6, use {@link BasicLeaseLockRegistry}.
  *
- * <p>Of two registries on one provider with the same name and owner in their settings either could
- * take what the other one holds, for to the provider they are one holder: have one of them, or give
- * them different owners.
+ * <p>Two registries with the same provider, name and owner count as one holder and do not exclude
+ * each other. Share one registry, or use different owners.
  */
 public final class LeaseLockRegistry
     implements RenewableLockRegistry<DistributedLock>, ExpirableLockRegistry<DistributedLock> {
@@ -24,20 +23,21 @@ public final class LeaseLockRegistry
   final LockTable table;
 
   /**
-   * @param leases who is not closed with this registry
-   * @param settings of the lease of each lock, whose name is this name with the lock's key after
-   *     it. An acquire is tried as often as the lock's methods say, whatever {@link
-   *     LeaseSettings#acquireRetries()} is
+   * Creates a registry.
+   *
+   * @param leases the provider; the caller closes it
+   * @param settings the settings of each lock's lease; the lock's key is appended to the name.
+   *     {@link LeaseSettings#acquireRetries()} is ignored
    */
   public LeaseLockRegistry(LeaseProvider leases, LeaseSettings settings) {
     this.table = new LockTable(leases, settings);
   }
 
   /**
-   * Returns the lock of a key; nothing is sent.
+   * Returns the lock for a key. No request is sent.
    *
    * @param lockKey a string
-   * @throws InvalidLeaseArgumentException if it is no string, or cannot be part of a lease's name
+   * @throws InvalidLeaseArgumentException if the key is not a string or gives an invalid lease name
    */
   @Override
   public FencedLock obtain(Object lockKey) {
@@ -45,29 +45,26 @@ public final class LeaseLockRegistry
   }
 
   /**
-   * Asks the store whether the lock is still held. That need not be done to keep it: a lease renews
-   * itself.
+   * Confirms with the store that the lock is still held. This is optional, since renewal is
+   * automatic.
    *
    * @throws IllegalMonitorStateException if this thread does not hold the lock
    * @throws IllegalStateException if the lock has been lost
-   * @throws org.springframework.dao.DataAccessResourceFailureException if the store did not answer;
-   *     the lock may still be held, see {@link FencedLock#checkAlive()}
+   * @throws org.springframework.dao.DataAccessResourceFailureException if the store did not
+   *     respond; the lock may still be held, see {@link FencedLock#checkAlive()}
    */
   @Override
   public void renewLock(Object lockKey) {
     table.confirm(lockKey);
   }
 
-  /**
-   * The same as {@link #renewLock(Object)}: a lock that is held keeps the ttl it was taken with,
-   * and is held for as long as its holder lives.
-   */
+  /** Same as {@link #renewLock(Object)}: a held lock keeps its TTL and is renewed automatically. */
   @Override
   public void renewLock(Object lockKey, Duration ttl) {
     renewLock(lockKey);
   }
 
-  /** Does nothing: a lock that is neither held nor waited for leaves nothing behind. */
+  /** Does nothing, because unused locks keep no state. */
   @Override
   public void expireUnusedOlderThan(long age) {}
 

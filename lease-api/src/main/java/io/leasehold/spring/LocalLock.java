@@ -16,19 +16,18 @@ import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.dao.DataAccessResourceFailureException;
 
 /**
- * What the threads of this process share of one lock: a mutex among them, whose holder has the
- * lease or has lost it. Safe for many threads.
+ * The in-process state of one lock: a mutex whose owner holds, or has lost, the lease. Thread-safe.
  */
 final class LocalLock {
 
   private final String name;
   private final ReentrantLock mutex = new ReentrantLock();
 
-  /** Written by the mutex' holder. */
-  private volatile @Nullable Hold hold;
+  /** Written only by the mutex's owner. */
+  private volatile @Nullable Grant grant;
 
   /**
-   * How many threads wait, and how often the lock was taken. Only the registry's map touches it.
+   * The number of waiting threads plus the hold count. Accessed only in the table's atomic updates.
    */
   int users;
 
@@ -41,16 +40,16 @@ final class LocalLock {
   }
 
   OptionalLong fencingToken() {
-    Hold current = hold;
+    Grant current = grant;
     return current != null && current.isAlive()
         ? OptionalLong.of(current.token())
         : OptionalLong.empty();
   }
 
   /**
-   * Takes the lock, once more if this thread has it.
+   * Acquires or re-enters the lock.
    *
-   * @param waitNanos how long to wait for it, in the mutex' queue and the lease's together
+   * @param waitNanos the maximum total wait for the mutex and the lease
    */
   boolean take(LeaseProvider leases, LeaseSettings settings, long waitNanos)
       throws InterruptedException {
@@ -79,7 +78,7 @@ final class LocalLock {
       throw new CannotAcquireLockException(
           "Lock '"
               + name
-              + "' was lost while this thread held it; unlock it before taking it anew");
+              + "' was lost while this thread held it; unlock it before locking it again");
     }
     return true;
   }
@@ -95,29 +94,31 @@ final class LocalLock {
       undo(asked, lease);
       throw e;
     } catch (ExecutionException e) {
-      throw new CannotAcquireLockException(failed("be taken", e), e.getCause());
+      throw new CannotAcquireLockException(failed("be acquired", e), e.getCause());
     }
     long token =
         lease
             .fencingToken()
             .orElseThrow(
-                () -> new CannotAcquireLockException("Lock '" + name + "' was lost at once"));
-    hold = new Hold(lease, token);
+                () ->
+                    new CannotAcquireLockException(
+                        "Lock '" + name + "' was lost immediately after it was granted"));
+    grant = new Grant(lease, token);
     return true;
   }
 
-  /** Nobody is told of the grant that may come, or has just come. */
+  /** Withdraws an acquire, or releases the lease if the acquire has already completed. */
   private static void undo(CompletableFuture<Boolean> asked, Lease lease) {
     if (!asked.cancel(true)) {
-      var unusedReleased = lease.release(); // in the background, for an interrupt wants no wait
+      var unusedReleased = lease.release(); // not awaited, since the thread was interrupted
     }
   }
 
   /** Asks the store whether the lease is still held. */
   void confirm() {
-    Hold held = current();
+    Grant held = current();
     if (held.isAlive() && askAgain(held.lease()) && !held.isAlive()) {
-      // It was lost, and granted anew to a thread that did not ask for that.
+      // The lease was lost, and the confirmation obtained a new, unwanted grant.
       var unusedReleased = held.lease().release();
     }
     if (!held.isAlive()) {
@@ -137,7 +138,7 @@ final class LocalLock {
         });
   }
 
-  /** Gives the lock back, as often as it was taken; to be called by its holder. */
+  /** Decrements the hold count and releases the lease at zero. The caller must hold the mutex. */
   void unlock() {
     try {
       if (mutex.getHoldCount() == 1) {
@@ -148,8 +149,8 @@ final class LocalLock {
     }
   }
 
-  private void release(Hold held) {
-    hold = null;
+  private void release(Grant held) {
+    grant = null;
     if (!held.isAlive()) {
       throw new ConcurrentModificationException(
           "Lock '" + name + "' was lost before it was unlocked; another holder may have had it");
@@ -167,10 +168,10 @@ final class LocalLock {
             });
   }
 
-  private Hold current() {
-    Hold current = hold;
+  private Grant current() {
+    Grant current = grant;
     if (current == null) {
-      throw new IllegalStateException("the mutex' holder has a hold");
+      throw new IllegalStateException("the mutex is held without a grant");
     }
     return current;
   }
@@ -181,8 +182,8 @@ final class LocalLock {
         .formatted(name, what, cause == null ? failure : cause.getMessage());
   }
 
-  /** A lease as it was granted once. */
-  private record Hold(Lease lease, long token) {
+  /** One grant of the lease. */
+  private record Grant(Lease lease, long token) {
 
     boolean isAlive() {
       return lease.fencingToken().equals(OptionalLong.of(token));

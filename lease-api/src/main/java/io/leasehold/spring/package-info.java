@@ -12,11 +12,11 @@
  * new LockRegistryLeaderInitiator(locks, candidate).start();
  * }</pre>
  *
- * <p>A lock that is held is renewed until it is unlocked or its process dies, so nobody has to
- * renew it, and the heartbeat of a leader is how soon it learns of a loss. It may be lost all the
- * same, when the store cannot be reached or somebody revokes it: ask {@link
- * io.leasehold.spring.FencedLock#checkAlive()} before what must not be done twice, and send {@link
- * io.leasehold.spring.FencedLock#fencingToken()} along with it.
+ * <p>A lock is renewed automatically until it is unlocked or its process dies, so a leader's
+ * heartbeat only determines how soon it detects a loss. A lock can be lost if the store is
+ * unreachable or an operator revokes it. Call {@link io.leasehold.spring.FencedLock#checkAlive()}
+ * before each step that needs exclusive access, and send {@link
+ * io.leasehold.spring.FencedLock#fencingToken()} with each write.
  */
 @NullMarked
 package io.leasehold.spring;

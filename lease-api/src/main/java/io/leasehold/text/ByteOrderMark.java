@@ -1,11 +1,17 @@
 package io.leasehold.text;
 
+import io.leasehold.Internal;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
-/** Decodes text files that Windows editors and PowerShell have saved with a byte order mark. */
+/**
+ * Decodes text files that Windows editors and PowerShell have saved with a byte order mark.
+ *
+ * @hidden
+ */
+@Internal
 public final class ByteOrderMark {
 
   private ByteOrderMark() {}

@@ -1,6 +1,13 @@
 package io.leasehold.text;
 
-/** Invisible characters that editors and copy-and-paste leave around a configuration value. */
+import io.leasehold.Internal;
+
+/**
+ * Invisible characters that editors and copy-and-paste leave around a configuration value.
+ *
+ * @hidden
+ */
+@Internal
 public final class Padding {
 
   private static final int BYTE_ORDER_MARK = 0xFEFF;

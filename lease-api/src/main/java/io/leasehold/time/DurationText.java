@@ -86,7 +86,7 @@ public final class DurationText {
         "must be written like 250ms, 3s or 1m: " + Quoted.text(text));
   }
 
-  /** Writes a duration exactly, in the largest unit that it is a whole number of. */
+  /** Formats a duration exactly, in the largest unit that divides it. */
   public static String of(Duration duration) {
     long seconds = duration.toSeconds();
     int nanos = duration.toNanosPart();

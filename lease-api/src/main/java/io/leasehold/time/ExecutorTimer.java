@@ -2,6 +2,7 @@ package io.leasehold.time;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.concurrent.Threads;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -11,9 +12,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Real time: runs tasks on one daemon thread of its own. A task should be short, for the others
- * wait; one that throws is logged. Safe for many threads. After {@link #close()} nothing runs any
- * more, and what is scheduled then is dropped.
+ * A real-time timer with one daemon thread. Tasks should be short, since they delay each other;
+ * their exceptions are logged. Tasks scheduled after {@link #close()} are dropped. Thread-safe.
  */
 public final class ExecutorTimer implements Timer, AutoCloseable {
 
@@ -23,9 +23,7 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
   private final ScheduledThreadPoolExecutor executor;
   private final Consumer<Throwable> onError;
 
-  /**
-   * @param threadName the name of its thread
-   */
+  /** Creates a timer whose thread has the given name. */
   public ExecutorTimer(String threadName) {
     this(threadName, error -> {});
   }
@@ -42,8 +40,7 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
         new ScheduledThreadPoolExecutor(
             1,
             work -> {
-              Thread thread = new Thread(work, threadName);
-              thread.setDaemon(true);
+              Thread thread = Threads.daemon(threadName, work);
               thread.setUncaughtExceptionHandler((ended, failure) -> replaceThread(failure));
               return thread;
             });
@@ -76,7 +73,7 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
     }
   }
 
-  /** Drops what has not begun and ends the thread; a task under way is not awaited. */
+  /** Drops pending tasks and stops the thread, without waiting for a running task. */
   @Override
   public void close() {
     executor.shutdownNow();
@@ -89,7 +86,7 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
       if (failure instanceof Error) {
         onError.accept(failure);
       }
-      LOGGER.log(System.Logger.Level.ERROR, "a timed task failed", failure);
+      LOGGER.log(System.Logger.Level.ERROR, "A scheduled task failed", failure);
     }
   }
 }

@@ -1,11 +1,9 @@
 package io.leasehold.time;
 
-/**
- * A source of elapsed time. Only differences mean anything; readings are compared by subtraction.
- */
+/** A monotonic clock. Only differences are meaningful, so compare readings by subtraction. */
 @FunctionalInterface
 public interface Ticker {
 
-  /** Returns nanoseconds since some fixed moment, never less than before on any thread. */
+  /** Returns nanoseconds since an arbitrary origin. Never decreases, even across threads. */
   long nanos();
 }

@@ -6,17 +6,17 @@ import java.time.Duration;
 public interface Timer {
 
   /**
-   * Runs a task once, not before the delay has passed.
+   * Runs a task once, after at least the given delay.
    *
-   * @return cancels the task if it has not begun
+   * @return a handle for cancelling the task
    */
   Cancellable schedule(Duration delay, Runnable task);
 
-  /** Something that can be called off. */
+  /** A handle for a scheduled task. */
   @FunctionalInterface
   interface Cancellable {
 
-    /** Calls it off; idempotent, no effect once it has begun. */
+    /** Cancels the task unless it has started. Idempotent. */
     void cancel();
   }
 }

@@ -6,10 +6,9 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Time that is turned by hand, for tests: a ticker and a timer whose tasks run on the thread that
- * advances it, one at a time, in the order they fall due; of those due at the same moment, in the
- * order they were scheduled. A task sees the time at which it was due, and may schedule others, or
- * advance time itself. Safe for many threads; one advances at a time.
+ * A manually advanced clock and timer for tests. Tasks run one at a time on the advancing thread,
+ * ordered by due time and then by scheduling order. A task sees its due time as the current time,
+ * and may schedule tasks or advance time. Thread-safe; concurrent advances are serialized.
  */
 public final class VirtualTime implements Ticker, Timer {
 
@@ -20,7 +19,7 @@ public final class VirtualTime implements Ticker, Timer {
   private volatile long nowNanos;
   private long scheduled;
 
-  /** Returns the nanoseconds it has been advanced by; starts at 0. Takes no lock. */
+  /** Returns the total time advanced in nanoseconds, starting at 0. Lock-free. */
   @Override
   public long nanos() {
     return nowNanos;
@@ -41,9 +40,8 @@ public final class VirtualTime implements Ticker, Timer {
   }
 
   /**
-   * Moves time forward, running what falls due on the way at the moment it is due. A task that
-   * throws ends the call, with the time at which that task was due; the next call goes on with the
-   * rest.
+   * Advances time, running each task at its due time. If a task throws, the exception propagates
+   * and time stays at that task's due time; the next call continues with the remaining tasks.
    */
   public void advance(Duration duration) {
     if (duration.isNegative()) {
@@ -57,7 +55,7 @@ public final class VirtualTime implements Ticker, Timer {
     }
   }
 
-  /** Runs what is due now without moving time. */
+  /** Runs the due tasks without advancing time. */
   public void runDue() {
     advance(Duration.ZERO);
   }

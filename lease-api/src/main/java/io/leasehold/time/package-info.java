@@ -1,7 +1,4 @@
-/**
- * Elapsed time and "run later" as collaborators, so that everything that waits can be tested
- * without waiting.
- */
+/** Injectable clocks and timers, so that time-dependent code can be tested without waiting. */
 @NullMarked
 package io.leasehold.time;
 

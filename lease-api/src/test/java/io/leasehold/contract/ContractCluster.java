@@ -7,19 +7,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The subject of the kit: up to three nodes on one store. A rule uses the nodes {@code n1}, {@code
- * n2} and {@code n3}, and closes, crashes or cuts off at most one of them, so that three members
- * keep their majority.
+ * The backend under test: up to three nodes on one store. A rule uses the nodes {@code n1}, {@code
+ * n2} and {@code n3}, and closes, crashes or partitions at most one, so three members keep their
+ * quorum.
  *
- * <p>Each rule gets a cluster from {@link LeaseContract#newCluster()} and closes it in the end. A
- * subject that is costly to start may hand out the same one again, as long as all faults are mended
- * and every node runs by then: the rules use lease names that nobody else has used.
+ * <p>Each rule gets a cluster from {@link LeaseContract#newCluster()} and closes it afterwards. A
+ * cluster that is expensive to start may be reused, provided that all faults are healed and all
+ * nodes are running. Each rule uses unique lease names.
  */
 public interface ContractCluster extends AutoCloseable {
 
-  /** What a subject may be unable to do. Rules that need it are then reported as aborted. */
+  /** An optional feature. Rules that need a missing capability are reported as aborted. */
   enum Capability {
-    /** {@link LeaseProvider#inspector()} works; about half of the rules look into the store. */
+    /** {@link LeaseProvider#inspector()} works; about half of the rules inspect the store. */
     INSPECTOR,
     /** {@link #disconnect} and {@link #reconnect} work. */
     DISCONNECT,
@@ -29,22 +29,22 @@ public interface ContractCluster extends AutoCloseable {
     CRASH,
     /** {@link #pause} and {@link #resume} work. */
     PAUSE,
-    /** The cluster goes on while a callback blocks, so a callback may wait for a stage. */
+    /** The cluster makes progress while a callback blocks, so a callback may wait for a stage. */
     BLOCKING_CALLBACKS,
-    /** Leases can be asked for with {@link io.leasehold.LeaseSettings#reclaim()}. */
+    /** {@link io.leasehold.LeaseSettings#reclaim()} is supported. */
     RECLAIM,
-    /** A waiter has a place in the store's queue, and loses it when it is not renewed in time. */
+    /** Waiters have queue entries in the store, which expire unless renewed. */
     QUEUE_PLACES,
-    /** Tokens grow in the store as a whole, and not only for each lease. */
+    /** Tokens increase across the whole store, not only per lease. */
     STORE_WIDE_TOKENS
   }
 
-  /** Returns what this subject can do. */
+  /** Returns the backend's capabilities. */
   Set<Capability> capabilities();
 
   /**
-   * Reads directly from the store whether a lease has a holder. This lets a subject without an
-   * inspector run the rules that need to know no more.
+   * Reads directly from the store whether a lease has a holder. This lets a backend without an
+   * inspector run the rules that need only this fact.
    *
    * @return empty, by default, to use the inspector
    */
@@ -53,81 +53,82 @@ public interface ContractCluster extends AutoCloseable {
   }
 
   /**
-   * Returns the provider of a running node. Starts the node when it was never mentioned, was
-   * crashed, or its provider was closed; it then has a session newer than every other.
+   * Returns a node's provider. Starts the node on first use and after a crash or close, with a
+   * session newer than all others.
    *
-   * @param name also the {@link io.leasehold.LeaseStatus#node()} of what it holds
+   * @param name also the {@link io.leasehold.LeaseStatus#node()} of its leases
    */
   LeaseProvider node(String name);
 
   /**
-   * Lets time pass: a virtual subject turns its clock, a real one waits. In a virtual subject
-   * everything happens inside this call.
+   * Advances virtual time, or waits in real time. On virtual time, all activity happens inside this
+   * call.
    */
   void advance(Duration duration);
 
-  /** Returns the time that {@link #advance} moves. */
+  /** Returns the clock that {@link #advance} moves. */
   Ticker time();
 
   /**
-   * Returns the time to live the rules use: several times a round trip, a leader change and the
-   * pauses of the machine, so that nothing is lost by accident.
+   * Returns the TTL that the rules use. It should be several times as long as a round trip, a
+   * leader change or a machine pause, so that no lease is lost by accident.
    */
   Duration ttl();
 
   /**
-   * Closes a node's provider and returns when that has ended. A virtual subject whose provider
-   * waits for answers lets time pass meanwhile.
+   * Closes a node's provider and waits for it. On virtual time, an implementation must advance time
+   * if closing waits for responses.
    */
   default void close(String node) {
     node(node).close();
   }
 
-  /** Returns how many rounds a rule with many steps makes; a virtual subject can bear hundreds. */
+  /** Returns the iteration count of repetitive rules. Hundreds are practical on virtual time. */
   default int rounds() {
     return 30;
   }
 
   /**
-   * Cuts a node off from the store in both directions, silently: nothing is answered or refused.
+   * Silently partitions a node from the store in both directions: requests get no response or
+   * error.
    */
   default void disconnect(String node) {
     throw new UnsupportedOperationException("disconnect " + node);
   }
 
   /**
-   * Lets a node's requests through to the store and holds back what the store answers to those made
-   * from now on, silently, until {@link #reconnect}.
+   * Delivers a node's requests but silently withholds the responses to those sent from now on,
+   * until {@link #reconnect}.
    */
   default void deafen(String node) {
     throw new UnsupportedOperationException("deafen " + node);
   }
 
-  /** Mends {@link #disconnect} and {@link #deafen}. */
+  /** Undoes {@link #disconnect} and {@link #deafen}. */
   default void reconnect(String node) {
     throw new UnsupportedOperationException("reconnect " + node);
   }
 
-  /** Ends a node's process: nothing of it runs any more and nothing is released. */
+  /** Stops a node abruptly, without releasing its leases. */
   default void crash(String node) {
     throw new UnsupportedOperationException("crash " + node);
   }
 
   /**
-   * Stops a node's threads while its clock goes on, as SIGSTOP or a long collection does. The kit
-   * still calls {@link io.leasehold.Lease#checkAlive()} then, as its first act after the pause
-   * would.
+   * Suspends a node's threads while its clock continues, like SIGSTOP or a long GC pause. The kit
+   * still calls {@link io.leasehold.Lease#checkAlive()}, to simulate the first call after the
+   * pause.
    */
   default void pause(String node) {
     throw new UnsupportedOperationException("pause " + node);
   }
 
-  /** Mends {@link #pause}. */
+  /** Undoes {@link #pause}. */
   default void resume(String node) {
     throw new UnsupportedOperationException("resume " + node);
   }
 
-  /** Ends the rule: stops the nodes, or mends and restarts them for the next rule. */
+  /** Stops the nodes, or heals and restarts them for the next rule. */
   @Override
   void close();
 }

@@ -359,7 +359,7 @@ final class LeaseLockRegistryTest {
         .isInstanceOf(CannotAcquireLockException.class)
         .hasCauseInstanceOf(LeaseIndeterminateException.class)
         .hasMessage(
-            "Lock 'locks/printer' could not be taken: lease locks/printer: the store did not answer in time");
+            "Lock 'locks/printer' could not be acquired: lease locks/printer: timed out waiting for the store");
   }
 
   @Test
