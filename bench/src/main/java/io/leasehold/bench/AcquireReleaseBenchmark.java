@@ -51,7 +51,7 @@ public class AcquireReleaseBenchmark {
   @Benchmark
   public void acquireAndRelease(Caller caller) {
     if (!caller.lease.acquire().toCompletableFuture().join()) {
-      throw new IllegalStateException("the lease is held by another");
+      throw new IllegalStateException("the lease is held by another owner");
     }
     caller.lease.release().toCompletableFuture().join();
   }

@@ -40,7 +40,7 @@ public class CheckAliveBenchmark {
               .nodeAt(Place.LEADER)
               .lease(LeaseSettings.of("held", "bench", Duration.ofSeconds(10)));
       if (!lease.acquire().toCompletableFuture().join()) {
-        throw new IllegalStateException("the lease is held by another");
+        throw new IllegalStateException("the lease is held by another owner");
       }
     }
   }
@@ -48,7 +48,7 @@ public class CheckAliveBenchmark {
   @Benchmark
   public boolean checkAlive(Held held) {
     if (!held.lease.checkAlive()) {
-      throw new IllegalStateException("the lease was lost while it was measured");
+      throw new IllegalStateException("the lease was lost during the measurement");
     }
     return true;
   }

@@ -79,7 +79,7 @@ final class HashLeaseTable implements LeaseView {
     } else if (change instanceof Change.PutLastReply put) {
       lastReplies.put(put.id(), put.reply());
     } else {
-      throw new IllegalStateException("neither an acquire nor a release changes this: " + change);
+      throw new IllegalStateException("unexpected change for an acquire or release: " + change);
     }
   }
 }

@@ -128,7 +128,7 @@ public final class ChildNode implements AutoCloseable {
       commands.flush();
       return read();
     } catch (IOException e) {
-      throw new UncheckedIOException("node " + id + " does not answer", e);
+      throw new UncheckedIOException("node " + id + " is not responding", e);
     }
   }
 
@@ -141,7 +141,7 @@ public final class ChildNode implements AutoCloseable {
       others.append(line).append('\n');
     }
     throw new IllegalStateException(
-        "node " + id + " has ended: " + others + Files.readString(errors));
+        "node " + id + " exited: " + others + Files.readString(errors));
   }
 
   /** Ends its process as kill -9 does, and returns when it is gone. */

@@ -48,7 +48,7 @@ public record ClusterPlan(List<Member> members, Path folder) {
     try {
       return Files.createDirectories(own);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make the folder " + own, e);
+      throw new UncheckedIOException("cannot create directory " + own, e);
     }
   }
 

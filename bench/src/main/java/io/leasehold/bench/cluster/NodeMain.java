@@ -110,7 +110,7 @@ final class NodeMain {
   private long first() {
     Lease lease = leases.lease(LeaseSettings.of("first-of-" + id, id, FIRST_TTL));
     if (!lease.acquire().toCompletableFuture().join()) {
-      throw new IllegalStateException("the first lease of " + id + " is held by another");
+      throw new IllegalStateException("the first lease of " + id + " is held by another owner");
     }
     long took = System.nanoTime() - startNanos;
     lease.release().toCompletableFuture().join();

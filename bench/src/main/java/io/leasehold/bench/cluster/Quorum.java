@@ -15,7 +15,7 @@ final class Quorum {
 
   /** Waits until a majority answers a node, and returns the node. */
   static RaftLeases await(RaftLeases node) {
-    return Patience.until("an answer of a majority", LIMIT, () -> answered(node));
+    return Patience.until("a quorum response", LIMIT, () -> answered(node));
   }
 
   private static Optional<RaftLeases> answered(RaftLeases node) {

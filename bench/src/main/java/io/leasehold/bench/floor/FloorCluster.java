@@ -43,7 +43,7 @@ public final class FloorCluster implements AutoCloseable {
         processes.add(process);
         String port = process.inputReader().readLine();
         if (port == null) {
-          throw new IOException("follower " + i + " of the floor has ended");
+          throw new IOException("floor follower " + i + " exited");
         }
         ports.add(Integer.parseInt(port));
       }

@@ -61,7 +61,7 @@ final class FloorFollower implements AutoCloseable {
   private static void read(SocketChannel from, ByteBuffer into) throws IOException {
     while (into.hasRemaining()) {
       if (from.read(into) < 0) {
-        throw new EOFException("the leader has gone");
+        throw new EOFException("the leader disconnected");
       }
     }
   }

@@ -70,7 +70,7 @@ final class FloorLeader implements AutoCloseable {
   }
 
   private void failAll(Collection<FloorRequest> requests) {
-    IllegalStateException failure = new IllegalStateException("the floor has ended", end);
+    IllegalStateException failure = new IllegalStateException("the floor has stopped", end);
     requests.forEach(request -> request.answer().completeExceptionally(failure));
   }
 

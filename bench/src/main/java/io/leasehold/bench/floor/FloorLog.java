@@ -29,7 +29,7 @@ final class FloorLog implements AutoCloseable {
       }
       file.force(false);
     } catch (IOException e) {
-      throw new UncheckedIOException("a log of the floor cannot be written", e);
+      throw new UncheckedIOException("cannot write the floor's log", e);
     }
   }
 

@@ -82,11 +82,11 @@ final class FloorQuorum implements FloorReplication {
     try {
       int count = follower.channel.read(acknowledgements.clear());
       if (count < 0) {
-        throw new IllegalStateException("a follower of the floor has ended");
+        throw new IllegalStateException("a floor follower exited");
       }
       follower.acknowledged += count;
     } catch (IOException e) {
-      throw new IllegalStateException("a follower of the floor cannot be read from", e);
+      throw new IllegalStateException("cannot read from a floor follower", e);
     }
   }
 

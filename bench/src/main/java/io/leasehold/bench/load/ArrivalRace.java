@@ -26,16 +26,16 @@ final class ArrivalRace {
   private final ResultTable table =
       new ResultTable(
           "arrivals",
-          "Arrivals at a fixed rate: an acquire, counted from when it was due, and its release",
+          "Open loop: acquire and release at a fixed rate, timed from the scheduled start",
           text("store", "store"),
-          number("callers", "callers at most", 0),
+          number("callers", "max callers", 0),
           number("arrivalsPerSecond", "arrivals/s", 0),
           number("cyclesPerSecond", "cycles/s", 0),
           number("acquireP50Millis", "acquire p50, ms", 2),
           number("acquireP99Millis", "p99", 2),
           number("acquireP999Millis", "p99.9", 2),
           number("acquireMaxMillis", "max", 2),
-          number("longestLine", "longest line", 0),
+          number("longestLine", "max queue", 0),
           number("cpuSecondsPer10000", "CPU s/10,000", 2),
           number("failed", "failed", 0));
 

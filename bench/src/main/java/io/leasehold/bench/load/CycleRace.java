@@ -84,9 +84,9 @@ final class CycleRace {
       if (target.isAsNamed()) {
         return Optional.of(cycles);
       }
-      Report.progress("the leader has moved; once more with " + count + " callers");
+      Report.progress("leader changed; repeating with " + count + " callers");
     }
-    Report.progress("no result with " + count + " callers: the leader does not stay");
+    Report.progress("no result with " + count + " callers: the leader keeps changing");
     return Optional.empty();
   }
 
@@ -94,13 +94,13 @@ final class CycleRace {
     ResultTable table =
         new ResultTable(
             "cycles",
-            "Cycles: an acquire and its release, each caller on a lease of its own",
+            "Cycles: acquire and release, one lease per caller",
             text("store", "store"),
             text("log", "log"),
             number("callers", "callers", 0),
             number("cyclesPerSecond", "cycles/s", 0),
-            number("leastPerSecond", "least", 0),
-            number("mostPerSecond", "most", 0),
+            number("leastPerSecond", "min", 0),
+            number("mostPerSecond", "max", 0),
             number("acquireP50Millis", "acquire p50, ms", 2),
             number("acquireP99Millis", "p99", 2),
             number("releaseP50Millis", "release p50, ms", 2),
@@ -139,7 +139,7 @@ final class CycleRace {
     ResultTable table =
         new ResultTable(
             "ratios",
-            "Ratios of the same run",
+            "Ratios within this run",
             text("store", "store"),
             text("to", "to"),
             number("callers", "callers", 0),

@@ -87,7 +87,7 @@ final class CyclingCaller {
 
   private static void requireGranted(boolean granted) {
     if (!granted) {
-      throw new IllegalStateException("a lease that nobody else wants is held by another");
+      throw new IllegalStateException("an uncontended lease is held by another owner");
     }
   }
 

@@ -28,7 +28,7 @@ final class HandOverRace {
     ResultTable table =
         new ResultTable(
             "hand-overs",
-            "Hand-overs: one lease, which all owners want, released as soon as acquired",
+            "Hand-overs: one contended lease, released immediately",
             text("store", "store"),
             text("log", "log"),
             number("waiters", "owners", 0),

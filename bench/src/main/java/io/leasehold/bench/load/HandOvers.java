@@ -111,7 +111,7 @@ record HandOvers(
               .toCompletableFuture()
               .get(WAIT_MAX.toSeconds() * 2, TimeUnit.SECONDS);
       if (!granted) {
-        throw new IllegalStateException(owner + " waited in vain for " + WAIT_MAX);
+        throw new IllegalStateException(owner + " timed out after " + WAIT_MAX);
       }
       grantedTo(owner, System.nanoTime() - start);
       contender.release().toCompletableFuture().get(WAIT_MAX.toSeconds(), TimeUnit.SECONDS);

@@ -37,13 +37,13 @@ final class HolderKills {
   private final ResultTable table =
       new ResultTable(
           "holder-killed",
-          "Holder killed: grant to the waiter, after the expiry was due (TTL 3 s)",
-          text("waiter", "the waiter is on the"),
+          "Holder killed: delay from expiry to the waiter's grant (TTL 3 s)",
+          text("waiter", "waiter's node"),
           number("kills", "kills", 0),
-          number("lateP50Millis", "granted late by p50, ms", 1),
+          number("lateP50Millis", "delay p50, ms", 1),
           number("lateP99Millis", "p99", 1),
           number("lateMaxMillis", "max", 1),
-          number("early", "too early", 0));
+          number("early", "early grants", 0));
 
   HolderKills(List<String> jvmOptions, int kills) {
     this.jvmOptions = List.copyOf(jvmOptions);
@@ -104,7 +104,7 @@ final class HolderKills {
     long looked = System.nanoTime();
     LeaseStatus status = find(node.inspector(), name).orElseThrow();
     if (status.owner().equals("waiter")) {
-      throw new IllegalStateException(name + " was granted before its expiry could be looked at");
+      throw new IllegalStateException(name + " was granted before its expiry time could be read");
     }
     long due = looked + status.remaining().toNanos();
     long late = granted.toCompletableFuture().join() - due;
@@ -120,7 +120,7 @@ final class HolderKills {
 
   private static long nowThatItIsGranted(boolean granted) {
     if (!granted) {
-      throw new IllegalStateException("the waiter has waited in vain for " + WAIT_MAX);
+      throw new IllegalStateException("the waiter timed out after " + WAIT_MAX);
     }
     return System.nanoTime();
   }

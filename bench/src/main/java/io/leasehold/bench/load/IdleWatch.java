@@ -26,15 +26,15 @@ final class IdleWatch {
           "holding",
           "Holding: three idle processes, leases with a TTL of 10 s",
           number("leases", "leases", 0),
-          number("holders", "nodes that hold them", 0),
+          number("holders", "holding nodes", 0),
           number("acquireSeconds", "acquired in, s", 2),
           number("cpuPercent", "CPU, % of a core", 2),
-          text("cpuPercentPerNode", "of each"),
+          text("cpuPercentPerNode", "per node"),
           number("entriesPerSecond", "log entries/s", 2),
           number("writtenKilobytesPerSecond", "disk KB/s", 1),
           text("heapMegabytesPerNode", "heap after GC, MB"),
           text("directMegabytesPerNode", "direct memory, MB"),
-          number("residentMegabytes", "RSS together, MB", 0),
+          number("residentMegabytes", "total RSS, MB", 0),
           text("threadsPerNode", "threads"));
 
   /**

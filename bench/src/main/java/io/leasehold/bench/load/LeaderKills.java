@@ -60,14 +60,14 @@ final class LeaderKills {
     ResultTable table =
         new ResultTable(
             "leader-killed",
-            "Leader killed: the longest time in which none of %d callers acquired"
+            "Leader killed: longest gap between the acquires of %s callers"
                 .formatted(CALLERS),
             number("kills", "kills", 0),
-            number("gapP50Millis", "without an acquire p50, ms", 0),
+            number("gapP50Millis", "gap p50, ms", 0),
             number("gapP99Millis", "p99", 0),
             number("gapMaxMillis", "max", 0),
-            number("held", "leases held meanwhile", 0),
-            number("lost", "of them lost", 0),
+            number("held", "leases held", 0),
+            number("lost", "leases lost", 0),
             number("failed", "calls failed", 0));
     table.add(
         kills,
@@ -104,7 +104,7 @@ final class LeaderKills {
     for (int i = 0; i < HELD_EACH; i++) {
       Lease lease = node.lease(LeaseSettings.of(prefix + i, "bench", TTL));
       if (!lease.acquire().toCompletableFuture().join()) {
-        throw new IllegalStateException(prefix + i + " is held by another");
+        throw new IllegalStateException(prefix + i + " is held by another owner");
       }
       leases.add(lease);
     }

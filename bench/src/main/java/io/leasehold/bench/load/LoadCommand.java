@@ -24,7 +24,7 @@ import picocli.CommandLine.TypeConversionException;
     sortOptions = false,
     usageHelpAutoWidth = true,
     description = {
-      "Puts a cluster of three nodes on loopback, with its log synced to disk, under load.",
+      "Run load against a three-node cluster on loopback, with the log synced to disk.",
       "Progress goes to standard error, results to standard output."
     })
 final class LoadCommand implements Callable<Integer> {
@@ -38,7 +38,7 @@ final class LoadCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "N",
       defaultValue = "1,8,64,256",
-      description = "numbers of concurrent callers, each on a lease of its own (${DEFAULT-VALUE})")
+      description = "concurrent caller counts, one lease per caller (${DEFAULT-VALUE})")
   private List<Integer> callers;
 
   @Option(
@@ -46,7 +46,7 @@ final class LoadCommand implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "10s",
       converter = DurationOption.class,
-      description = "how long each measurement takes (${DEFAULT-VALUE})")
+      description = "duration of each measurement (${DEFAULT-VALUE})")
   private Duration duration;
 
   @Option(
@@ -54,24 +54,24 @@ final class LoadCommand implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "5s",
       converter = DurationOption.class,
-      description = "load before each measurement, three times as long at first (${DEFAULT-VALUE})")
+      description = "warm-up per measurement, plus three times that on a new cluster (${DEFAULT-VALUE})")
   private Duration warmUp;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "1",
-      description = "how often all stores are measured in turn; the median counts (1)")
+      description = "number of rounds over all stores; the median is reported (1)")
   private int rounds;
 
   @Option(
       names = "--embedded",
-      description = "three nodes in this JVM; by default two of them are processes of their own")
+      description = "run all three nodes in this JVM")
   private boolean embedded;
 
   @Option(
       names = "--processes",
-      description = "three processes, the callers in one of the nodes: the default")
+      description = "run three processes, with the callers in one of them (default)")
   private boolean processes;
 
   @Option(
@@ -79,48 +79,48 @@ final class LoadCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "PLACE",
       defaultValue = "leader,follower",
-      description = "which node the callers are in: leader, follower or both (${DEFAULT-VALUE})")
+      description = "node that runs the callers: leader, follower or both (${DEFAULT-VALUE})")
   private List<String> places;
 
   @Option(
       names = "--style",
       paramLabel = "STYLE",
       defaultValue = "THREADS",
-      description = "callers that block, or that go on by stages: ${COMPLETION-CANDIDATES}")
+      description = "blocking or asynchronous callers: ${COMPLETION-CANDIDATES}")
   private CallerStyle style;
 
-  @Option(names = "--no-cycles", description = "leaves out the acquires and releases")
+  @Option(names = "--no-cycles", description = "skip the acquire and release cycles")
   private boolean noCycles;
 
-  @Option(names = "--no-floor", description = "leaves out the least replicated log there can be")
+  @Option(names = "--no-floor", description = "skip the floor, a minimal replicated log used as a baseline")
   private boolean noFloor;
 
   @Option(
       names = "--rates",
       split = ",",
       paramLabel = "N",
-      description = "also: N arrivals a second, whether or not the store keeps up (open loop)")
+      description = "measure an open loop of N arrivals per second")
   private List<Integer> rates = new ArrayList<>();
 
   @Option(
       names = "--arrival-callers",
       paramLabel = "N",
       defaultValue = "256",
-      description = "how many arrivals are served at once, the others in line (${DEFAULT-VALUE})")
+      description = "maximum concurrent arrivals; the rest queue (${DEFAULT-VALUE})")
   private int arrivalCallers;
 
   @Option(
       names = "--waiters",
       split = ",",
       paramLabel = "N",
-      description = "also: how fast one contended lease goes round among N owners")
+      description = "measure hand-overs of one lease among N owners")
   private List<Integer> waiters = new ArrayList<>();
 
   @Option(
       names = "--idle",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "leases held by three idle processes together; 0 leaves it out (1000)")
+      description = "measure three idle processes holding N leases in total; 0 skips (1000)")
   private int idle;
 
   @Option(
@@ -128,7 +128,7 @@ final class LoadCommand implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "20s",
       converter = DurationOption.class,
-      description = "how long idle processes are watched (${DEFAULT-VALUE})")
+      description = "duration of the idle measurement (${DEFAULT-VALUE})")
   private Duration idleDuration;
 
   @Option(
@@ -137,50 +137,49 @@ final class LoadCommand implements Callable<Integer> {
       defaultValue = "2m",
       converter = DurationOption.class,
       description =
-          "how long idle processes are left alone before they are watched, as the JVM compiles"
-              + " for minutes what runs only now and then (${DEFAULT-VALUE})")
+          "wait for JIT compilation before the idle measurement (${DEFAULT-VALUE})")
   private Duration settle;
 
   @Option(
       names = "--renewals",
       split = ",",
       paramLabel = "N",
-      description = "also: what it costs when one of the processes holds N leases")
+      description = "measure the idle cost when one process holds N leases")
   private List<Integer> renewals = new ArrayList<>();
 
   @Option(
       names = "--holder-kills",
       paramLabel = "N",
       defaultValue = "0",
-      description = "also: kills a holder's process N times, and sees when a waiter is granted")
+      description = "kill a holder N times and measure the delay of the waiter's grant")
   private int holderKills;
 
   @Option(
       names = "--leader-kills",
       paramLabel = "N",
       defaultValue = "0",
-      description = "also: kills the leader's process N times, and sees how long none acquires")
+      description = "kill the leader N times and measure the gap between acquires")
   private int leaderKills;
 
   @Option(
       names = "--starts",
       paramLabel = "N",
       defaultValue = "0",
-      description = "also: starts nodes N times, and sees how soon each has a lease")
+      description = "start nodes N times and measure the time to the first lease")
   private int starts;
 
   @Option(
       names = "--recoveries",
       split = ",",
       paramLabel = "N",
-      description = "also: how soon killed and wiped nodes serve again, with N leases held")
+      description = "measure the recovery of killed and wiped nodes with N leases held")
   private List<Integer> recoveries = new ArrayList<>();
 
   @Option(
       names = "--snapshots",
       split = ",",
       paramLabel = "N",
-      description = "also: what callers notice of snapshots, with N leases held")
+      description = "measure latency during snapshots with N leases held")
   private List<Integer> snapshots = new ArrayList<>();
 
   @Option(
@@ -188,14 +187,14 @@ final class LoadCommand implements Callable<Integer> {
       paramLabel = "TIME",
       converter = DurationOption.class,
       description =
-          "also: disk and heap under so long a load of ever new names, and after --settle")
+          "measure disk and heap under a load of unique names, and after --settle")
   private @Nullable Duration soak;
 
   @Option(
       names = "--peers",
       split = ",",
       paramLabel = "NAME",
-      description = "other stores to measure in the same run; needs the profile peers")
+      description = "other stores to measure in the same run; requires a build with -Ppeers")
   private List<String> peers = new ArrayList<>();
 
   @Option(
@@ -203,39 +202,39 @@ final class LoadCommand implements Callable<Integer> {
       split = " ",
       paramLabel = "OPTIONS",
       defaultValue = "-Xmx512m",
-      description = "JVM options of the processes it starts, in one argument (${DEFAULT-VALUE})")
+      description = "JVM options of child processes, as one argument (${DEFAULT-VALUE})")
   private List<String> nodeOptions;
 
   @Option(
       names = "--dir",
-      paramLabel = "FOLDER",
-      description = "whose disk is used; by default that of the temporary files")
+      paramLabel = "DIR",
+      description = "parent of the data directories (default: the temporary directory)")
   private @Nullable Path folder;
 
   @Option(
       names = "--in-memory",
-      description = "the logs in memory: on the file system in /dev/shm, where syncing is nothing")
+      description = "keep the logs in memory, on /dev/shm")
   private boolean inMemory;
 
-  @Option(names = "--chart", paramLabel = "FILE", description = "draws the cycles into a PNG, too")
+  @Option(names = "--chart", paramLabel = "FILE", description = "also write a PNG chart of the cycles")
   private @Nullable Path chart;
 
-  @Option(names = "--json", description = "prints each result as one JSON object on a line")
+  @Option(names = "--json", description = "print one JSON object per line")
   private boolean json;
 
   @Override
   public Integer call() {
     if (embedded && processes) {
-      throw wrong("--embedded and --processes exclude each other");
+      throw wrong("--embedded and --processes are mutually exclusive");
     }
     if (embedded && (holderKills > 0 || leaderKills > 0)) {
-      throw wrong("what is killed has to be a process: not with --embedded");
+      throw wrong("--holder-kills and --leader-kills need separate processes; omit --embedded");
     }
     if (inMemory && folder != null) {
-      throw wrong("--in-memory and --dir exclude each other");
+      throw wrong("--in-memory and --dir are mutually exclusive");
     }
     if (chart != null && !chart.toString().endsWith(".png")) {
-      throw wrong("--chart draws a .png: " + chart);
+      throw wrong("--chart must name a .png file: " + chart);
     }
     List<Competitor> competitors = competitors();
     Report report = new Report(spec.commandLine().getOut(), json);
@@ -314,8 +313,8 @@ final class LoadCommand implements Callable<Integer> {
 
   private static String unknownPeer(String name, List<Competitor> known) {
     return known.isEmpty()
-        ? "--peers needs the jar of the profile: mvn -Ppeers package, in bench/target/peers"
-        : "no such peer: " + name + "; there are " + known.stream().map(Competitor::name).toList();
+        ? "this jar has no --peers adapters; run mvn -Ppeers package and use" + " bench/target/peers/benchmarks.jar"
+        : "unknown peer " + name + "; expected one of " + known.stream().map(Competitor::name).toList();
   }
 
   private Place place(String text) {

@@ -159,7 +159,7 @@ final class OpenLoop {
   private void acquired(boolean granted, long dueNanos) {
     long waited = ticker.nanos() - dueNanos;
     if (!granted) {
-      throw new IllegalStateException("a lease that nobody else wants is held by another");
+      throw new IllegalStateException("an uncontended lease is held by another owner");
     }
     synchronized (lock) {
       if (span.counts(dueNanos)) {

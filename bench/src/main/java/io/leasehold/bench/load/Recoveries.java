@@ -26,12 +26,12 @@ final class Recoveries {
   private final ResultTable table =
       new ResultTable(
           "recoveries",
-          "Recovery: from the call that starts a node, in a new JVM, to its first lease",
+          "Recovery: time from the start call in a new JVM to the first lease",
           text("after", "after"),
           number("leases", "leases held", 0),
           number("startMillis", "first lease, ms", 0),
-          number("heapMegabytes", "heap of a node, MB", 0),
-          number("tableMegabytes", "its table", 0));
+          number("heapMegabytes", "node heap, MB", 0),
+          number("tableMegabytes", "table, MB", 0));
 
   Recoveries(List<String> jvmOptions, int leases) {
     this.jvmOptions = List.copyOf(jvmOptions);

@@ -27,9 +27,9 @@ record SnapshotPause(List<String> jvmOptions, int leases, Duration warmUp, Durat
     ResultTable table =
         new ResultTable(
             "snapshots",
-            "Snapshots: what %d callers on the leader notice of them".formatted(CALLERS),
+            "Snapshots: effect on %s callers on the leader".formatted(CALLERS),
             number("leases", "leases held", 0),
-            number("snapshots", "snapshots asked of each node", 0),
+            number("snapshots", "snapshots per node", 0),
             number("cyclesPerSecond", "cycles/s", 0),
             number("acquireP50Millis", "acquire p50, ms", 2),
             number("acquireP99Millis", "p99", 2),

@@ -26,7 +26,7 @@ final class Soak {
   private final ResultTable table =
       new ResultTable(
           "soak",
-          "Soak: what a follower takes while %d callers use ever new names".formatted(CALLERS),
+          "Soak: a follower's disk and memory while %s callers use unique names".formatted(CALLERS),
           text("after", "after"),
           number("seconds", "s", 0),
           number("names", "names so far", 0),

@@ -39,8 +39,8 @@ final class StartTimes {
     ResultTable table =
         new ResultTable(
             "starts",
-            "Start: from the call that starts a node, in a new JVM, to its first lease",
-            text("what", "what starts"),
+            "Startup: time from the start call in a new JVM to the first lease",
+            text("what", "scenario"),
             number("starts", "starts", 0),
             number("startP50Millis", "p50, ms", 0),
             number("startMaxMillis", "max", 0));

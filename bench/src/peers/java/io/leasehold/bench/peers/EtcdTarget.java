@@ -46,7 +46,7 @@ final class EtcdTarget implements LoadTarget {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while etcd started", e);
     } catch (ExecutionException | TimeoutException e) {
-      throw new IllegalStateException("etcd does not answer", e);
+      throw new IllegalStateException("etcd is not responding", e);
     }
   }
 

@@ -62,7 +62,7 @@ final class HazelcastMember {
           .getCPSubsystem()
           .getCPSubsystemManagementService()
           .awaitUntilDiscoveryCompleted(START_SECONDS_MAX, TimeUnit.SECONDS)) {
-        throw new IllegalStateException("Hazelcast's members do not find each other");
+        throw new IllegalStateException("Hazelcast's members did not form a cluster");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

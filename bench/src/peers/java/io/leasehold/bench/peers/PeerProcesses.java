@@ -35,7 +35,7 @@ final class PeerProcesses implements AutoCloseable {
               .start());
     } catch (IOException e) {
       throw new UncheckedIOException(
-          "cannot start " + command.get(0) + "; is it installed? See bench/README.md", e);
+          "cannot start " + command.get(0) + "; is it installed? See docs/benchmarks.md", e);
     }
   }
 

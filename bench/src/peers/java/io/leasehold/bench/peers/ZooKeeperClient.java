@@ -27,7 +27,7 @@ final class ZooKeeperClient {
     client.start();
     try {
       if (!client.blockUntilConnected(START_SECONDS_MAX, TimeUnit.SECONDS)) {
-        throw new IllegalStateException("ZooKeeper does not answer");
+        throw new IllegalStateException("ZooKeeper is not responding");
       }
       client.create().orSetData().creatingParentsIfNeeded().forPath(ZooKeeperContender.FOLDER);
       return client;
@@ -40,7 +40,7 @@ final class ZooKeeperClient {
       throw new IllegalStateException("interrupted while ZooKeeper started", e);
     } catch (Exception e) {
       client.close();
-      throw new IllegalStateException("ZooKeeper refuses", e);
+      throw new IllegalStateException("ZooKeeper request failed", e);
     }
   }
 }

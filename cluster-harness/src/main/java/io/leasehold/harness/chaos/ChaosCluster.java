@@ -118,7 +118,7 @@ final class ChaosCluster implements AutoCloseable {
           ProgramCommand.relay(),
           settings.folder().resolve("relays.log"));
     } catch (IOException e) {
-      return LoopbackNetwork.open(ids, "no network namespaces here (" + e.getMessage() + ")");
+      return LoopbackNetwork.open(ids, "network namespaces unavailable (" + e.getMessage() + ")");
     }
   }
 

@@ -27,20 +27,15 @@ import picocli.CommandLine.Spec;
     name = "chaos",
     mixinStandardHelpOptions = true,
     description = {
-      "Do harm to a cluster of real processes under load, and judge what they did.",
-      "Clients on every node acquire, hold and release leases, and a singleton's task runs on one of"
-          + " them at a time; half of the kills, pauses, partitions and restarts meet that one.",
-      "Kills, pauses and cuts off nodes, fills their disks, shifts their clocks, as the seed decides;"
-          + " records every call and answer, and judges the record by what Leasehold promises. How"
-          + " harm is done depends on the machine: partitions by lost packets, own disks and power"
-          + " losses need root; wall clocks and failing syncs a C compiler; drifting clocks"
-          + " libfaketime. A fault that cannot be injected here is told as such."
+      "Inject faults into a local cluster under load and check the recorded history.",
+      "Clients on every node acquire, hold and release leases while a singleton" + " task runs on one node. Half of the kills, pauses, partitions and restarts" + " target that node.",
+      "The seed determines the fault schedule. Packet loss, full disks and power" + " loss need root; wall-clock jumps and fsync faults need a C compiler; clock" + " drift needs libfaketime. Faults that cannot be injected are reported."
     },
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
-      "0:Every promise held.",
-      "1:At least one was broken; the operations are shown.",
-      "2:The run could not be made."
+      "0:All checks passed.",
+      "1:A rule was violated; the operations involved are printed.",
+      "2:The run could not be completed."
     })
 @SuppressWarnings("NullAway.Init") // picocli fills the annotated fields before it calls.
 public final class ChaosCommand implements Callable<Integer> {
@@ -54,14 +49,14 @@ public final class ChaosCommand implements Callable<Integer> {
       names = "--duration",
       defaultValue = "60s",
       paramLabel = "DURATION",
-      description = "How long, such as 60s or 30m (default: ${DEFAULT-VALUE}).")
+      description = "Run length, such as 60s or 30m (default: ${DEFAULT-VALUE}).")
   private String duration;
 
   @Option(
       names = "--seed",
       defaultValue = "1",
       paramLabel = "NUMBER",
-      description = "What all choices come from (default: ${DEFAULT-VALUE}).")
+      description = "Random seed (default: ${DEFAULT-VALUE}).")
   private long seed;
 
   @Option(
@@ -70,16 +65,14 @@ public final class ChaosCommand implements Callable<Integer> {
       defaultValue = "all",
       paramLabel = "KIND",
       description =
-          "Which, separated by commas: kill, pause, partition, holder, leader, slow, delay, lossy,"
-              + " transfer, wall, drift, fsync, disk, restart, restart-all, power, wipe, heap,"
-              + " large-session; or all, or none (default: ${DEFAULT-VALUE}).")
+          "Comma-separated faults: kill, pause, partition, holder, leader, slow," + " delay, lossy, transfer, wall, drift, fsync, disk, restart, restart-all," + " power, wipe, heap, large-session; or all, or none (default: ${DEFAULT-VALUE}).")
   private List<String> faults;
 
   @Option(
       names = "--nodes",
       defaultValue = "3",
       paramLabel = "COUNT",
-      description = "How many nodes (default: ${DEFAULT-VALUE}).")
+      description = "Number of nodes (default: ${DEFAULT-VALUE}).")
   private int nodes;
 
   @Option(
@@ -87,21 +80,21 @@ public final class ChaosCommand implements Callable<Integer> {
       defaultValue = "20",
       paramLabel = "COUNT",
       description =
-          "How many leases; three owners on every node want each (default: ${DEFAULT-VALUE}).")
+          "Number of leases, each contended by three owners per node (default:" + " ${DEFAULT-VALUE}).")
   private int leases;
 
   @Option(
       names = "--ttl",
       defaultValue = "2s",
       paramLabel = "DURATION",
-      description = "The time to live of every lease (default: ${DEFAULT-VALUE}).")
+      description = "TTL of every lease (default: ${DEFAULT-VALUE}).")
   private String ttl;
 
   @Option(
       names = "--report",
       paramLabel = "DIR",
       description =
-          "Where the report, the history and the nodes' logs go; the default is a new folder.")
+          "Directory for the report, history and node logs (default: a new temporary" + " directory).")
   private @Nullable Path folder;
 
   @Override
@@ -121,7 +114,7 @@ public final class ChaosCommand implements Callable<Integer> {
       judgement.print(out);
       out.println("report   " + report);
       out.println("history  " + history);
-      out.println("again    " + settings.command());
+      out.println("rerun    " + settings.command());
       out.flush();
       return judgement.verdict().holds() ? CheckCommand.HELD : CheckCommand.BROKEN;
     } catch (IOException | UnreadableHistoryException e) {
@@ -141,7 +134,7 @@ public final class ChaosCommand implements Callable<Integer> {
         return Optional.of(history);
       }
       out.println();
-      out.println("broken off: check can judge what was recorded until then");
+      out.println("interrupted: run check on the partial history");
       out.println("history  " + history);
       out.println("logs     " + settings.folder());
       out.flush();
@@ -195,14 +188,14 @@ public final class ChaosCommand implements Callable<Integer> {
                 .orElseThrow(
                     () ->
                         new IllegalArgumentException(
-                            "--faults: there is no " + word + "; there are " + FaultKind.words())));
+                            "--faults: unknown fault " + word + "; expected one of " + FaultKind.words())));
       }
     }
     return kinds;
   }
 
   private String again() {
-    return "java -jar cluster-harness/target/cluster-harness.jar chaos --duration %s --seed %d --faults %s --nodes %d --leases %d --ttl %s"
+    return "java -jar cluster-harness/target/cluster-harness.jar chaos --duration %s --seed %s --faults %s --nodes %s --leases %s --ttl %s"
         .formatted(duration, seed, String.join(",", faults), nodes, leases, ttl);
   }
 }

@@ -224,7 +224,7 @@ final class ChaosNode {
         long ours = clock.toOurs(theirs);
         if (ours < before || ours > after) {
           throw new IOException(
-              "the clock of %s is %d ns off where it should be exact"
+              "the clock of %s differs from its expected value by %s ns"
                   .formatted(id, ours < before ? ours - before : ours - after));
         }
       } else {

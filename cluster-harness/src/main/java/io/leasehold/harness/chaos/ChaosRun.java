@@ -119,7 +119,7 @@ final class ChaosRun implements AutoCloseable {
   private void breakOff() {
     stopped.countDown();
     if (closed.getCount() > 0) {
-      out.println("breaking off");
+      out.println("stopping");
       out.flush();
     }
     cluster.close();
@@ -147,13 +147,13 @@ final class ChaosRun implements AutoCloseable {
         throw new IOException("the cluster did not start within " + START_LIMIT.toSeconds() + " s");
       }
     }
-    log.say("%d nodes are ready", cluster.nodes().size());
+    log.say("%s nodes are ready", cluster.nodes().size());
     while (leader().isEmpty()) {
       if (log.now() > limit || passes(STEP)) {
         throw new IOException("no leader within " + START_LIMIT.toSeconds() + " s");
       }
     }
-    log.say("%s leads", leader().orElse("nobody"));
+    log.say("leader: %s", leader().orElse("none"));
   }
 
   private Optional<String> leader() {
@@ -184,7 +184,7 @@ final class ChaosRun implements AutoCloseable {
     faults.endAll();
     awaitRecovery(log, begin);
     log.mark(Mark.What.FAULTS_OVER);
-    log.say("no more faults");
+    log.say("fault injection finished");
     Duration calm = FaultPlan.calmAtTheEnd(settings.duration());
     workUntil(log, begin, Duration.ofNanos(log.now() - begin).plus(calm));
   }
@@ -210,7 +210,7 @@ final class ChaosRun implements AutoCloseable {
     while (!cluster.nodes().stream().allMatch(ChaosNode::isReady)) {
       workUntil(log, begin, Duration.ofNanos(log.now() - begin).plus(STEP));
       if (log.now() > limit) {
-        log.say("not every node came back; the judge will say so");
+        log.say("not every node recovered; see the results below");
         return;
       }
     }
@@ -230,7 +230,7 @@ final class ChaosRun implements AutoCloseable {
       }
       for (ChaosNode node : cluster.nodes()) {
         if (node.look()) {
-          log.say("%s has ended by itself; it is started again", node.id());
+          log.say("%s exited unexpectedly; restarting it", node.id());
           due.add(new Due(now.plus(RESTART_PAUSE), node::start));
         }
         if (node.isToBeAdded()) {
@@ -279,7 +279,7 @@ final class ChaosRun implements AutoCloseable {
     }
     for (ChaosNode node : cluster.nodes()) {
       if (!node.endsWithin(Duration.ofSeconds(10))) {
-        log.say("%s did not end within 10 s", node.id());
+        log.say("%s did not exit within 10 s", node.id());
       }
     }
   }

@@ -53,7 +53,7 @@ final class FaultRunner {
     List<String> targets = victims.stream().map(ChaosNode::id).toList();
     try {
       if (victims.isEmpty()) {
-        throw new FaultNotPossibleException("nobody was fit for it at that moment");
+        throw new FaultNotPossibleException("no eligible node at that time");
       }
       boolean disturbs = disturbs(fault);
       if (fault.kind() == FaultKind.POWER) {
@@ -97,7 +97,7 @@ final class FaultRunner {
     FaultKind kind = FaultKind.LARGE_SESSION;
     int id = nextId();
     if (nodes.size() < 2) {
-      log.notInjected(id, kind, List.of(), Map.of(), "it needs two nodes");
+      log.notInjected(id, kind, List.of(), Map.of(), "at least two nodes are required");
       return Optional.empty();
     }
     int place = leads(nodes.get(0)) ? 1 : 0;
@@ -288,7 +288,7 @@ final class FaultRunner {
       outcome = String.valueOf(e.getMessage());
     }
     if (!outcome.equals("true")) {
-      throw new FaultNotPossibleException("it was not handed over: " + outcome);
+      throw new FaultNotPossibleException("leadership transfer failed: " + outcome);
     }
     return () -> {};
   }
@@ -321,13 +321,13 @@ final class FaultRunner {
     return switch (kind) {
       case PARTITION, HOLDER, LEADER, SLOW, DELAY, LOSSY -> network.means();
       case HEAP -> "arrays allocated until OutOfMemoryError";
-      case TRANSFER, LARGE_SESSION -> "the node's own interface";
+      case TRANSFER, LARGE_SESSION -> "the node's API";
       case WALL, FSYNC -> "a preloaded library";
       case DISK -> "a small ext4, filled";
       case DRIFT -> "libfaketime";
       case KILL, PAUSE, RESTART, RESTART_ALL -> "signals";
-      case WIPE -> "a signal, and a folder deleted";
-      case POWER -> "a copy of the image below a stopped node's file system";
+      case WIPE -> "a signal, then deletion of the data directory";
+      case POWER -> "a copy of the paused node's disk image";
     };
   }
 }

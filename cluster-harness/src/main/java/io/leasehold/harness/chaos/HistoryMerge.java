@@ -156,7 +156,7 @@ final class HistoryMerge {
           task.token(),
           task.moment());
     }
-    throw new IllegalStateException("an event of an unknown kind: " + event);
+    throw new IllegalStateException("unknown event type: " + event);
   }
 
   private long early(NodeClock clock, long stamp) {

@@ -90,7 +90,7 @@ final class NamespaceNetwork implements Network {
         if (!from.equals(to)) {
           Link link = new Link(from, to);
           links.add(link);
-          command.add("%s %d %s %d".formatted(HUB, relayPort(link), address(to), PORT));
+          command.add("%s %s %s %s".formatted(HUB, relayPort(link), address(to), PORT));
         }
       }
     }
@@ -171,7 +171,7 @@ final class NamespaceNetwork implements Network {
     List<Link> touched = links.stream().filter(link -> link.touches(node)).toList();
     List<List<String>> rules = new ArrayList<>();
     for (Link link : touched) {
-      started.tell("%d impose %s %s".formatted(links.indexOf(link), key, how));
+      started.tell("%s impose %s %s".formatted(links.indexOf(link), key, how));
       rules.add(led(link, "nat", "DNAT", "--to-destination", HUB + ":" + relayPort(link)));
       // Connections that were there before are not led anywhere: they have to be made anew.
       rules.add(led(link, "filter", "REJECT", "--reject-with", "tcp-reset"));
@@ -180,8 +180,8 @@ final class NamespaceNetwork implements Network {
     return () -> {
       direct.undo();
       for (Link link : touched) {
-        started.tell("%d lift %s".formatted(links.indexOf(link), key));
-        started.tell("%d half-close".formatted(links.indexOf(link)));
+        started.tell("%s lift %s".formatted(links.indexOf(link), key));
+        started.tell("%s half-close".formatted(links.indexOf(link)));
       }
     };
   }

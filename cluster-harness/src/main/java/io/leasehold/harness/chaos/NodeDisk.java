@@ -35,7 +35,7 @@ final class NodeDisk implements AutoCloseable {
   /** A plain folder. */
   static NodeDisk folder(Path folder) throws IOException {
     Files.createDirectories(folder);
-    return new NodeDisk(folder, folder, false, "the nodes' state is in plain folders");
+    return new NodeDisk(folder, folder, false, "plain data directories");
   }
 
   /**
@@ -53,7 +53,7 @@ final class NodeDisk implements AutoCloseable {
       return disk;
     } catch (IOException e) {
       return new NodeDisk(
-          folder, images, false, "no file systems of the nodes' own here (" + e.getMessage() + ")");
+          folder, images, false, "per-node file systems unavailable (" + e.getMessage() + ")");
     }
   }
 
@@ -71,7 +71,7 @@ final class NodeDisk implements AutoCloseable {
 
   /** One sentence for the report on what this disk is. */
   String means() {
-    return mounted ? "a small ext4 of each node's own" : whyNot;
+    return mounted ? "a small ext4 file system per node" : whyNot;
   }
 
   /** Leaves no room; undone by making room again. */

@@ -68,7 +68,7 @@ final class RunLog implements AutoCloseable {
 
   void ends(int id, FaultKind kind, List<String> targets) {
     writer.append(new Fault(now(), id, false, kind.word(), targets, Map.of(), false, true, ""));
-    say("%s %s over", kind.word(), String.join(",", targets));
+    say("%s %s ended", kind.word(), String.join(",", targets));
   }
 
   /** A fault that could not be done is written down like one that was. */

@@ -24,7 +24,7 @@ final class Shell {
     try {
       if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly();
-        throw new IOException(String.join(" ", command) + ": no answer");
+        throw new IOException(String.join(" ", command) + ": timed out");
       }
     } catch (InterruptedException e) {
       process.destroyForcibly();

@@ -29,7 +29,7 @@ final class TimeSpace {
     for (List<String> way : WAYS) {
       try {
         Shell.run(command(way, "1000", "--fork", "true"));
-        return new TimeSpace(way, "time namespaces: every start of a node has another origin");
+        return new TimeSpace(way, "time namespaces: a different clock origin on every node start");
       } catch (IOException e) {
         why = String.valueOf(e.getMessage());
       }

@@ -141,7 +141,7 @@ final class Worker {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while waiting for " + word, e);
     } catch (ExecutionException | TimeoutException e) {
-      throw new IOException("no answer to " + word + " within " + limit.toMillis() + " ms", e);
+      throw new IOException("no response to " + word + " within " + limit.toMillis() + " ms", e);
     }
   }
 

@@ -47,7 +47,7 @@ final class CallText {
               ? "granted token " + (call.token() == 0 ? "unknown" : call.token())
               : "refused";
       case RELEASE -> "released";
-      case REVOKE -> call.end() != null && call.end().yes() ? "revoked" : "not there";
+      case REVOKE -> call.end() != null && call.end().yes() ? "revoked" : "not found";
     };
   }
 

@@ -17,13 +17,13 @@ import picocli.CommandLine.Spec;
     name = "check",
     mixinStandardHelpOptions = true,
     description = {
-      "Judge a recorded history: which promises it keeps, and what breaks one.",
-      "Needs nothing but the file; what is judged, and how much of it, is told rule by rule."
+      "Check a recorded history against the safety and liveness rules.",
+      "Needs only the history file. Prints the number of checks and the result for" + " each rule."
     },
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
-      "0:Every promise held.",
-      "1:At least one was broken; the operations are shown.",
+      "0:All checks passed.",
+      "1:A rule was violated; the operations involved are printed.",
       "2:The history cannot be read."
     })
 @SuppressWarnings("NullAway.Init") // picocli fills the annotated fields before it calls.
@@ -40,13 +40,13 @@ public final class CheckCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "HISTORY", description = "JSON lines, as the command chaos writes them.")
+  @Parameters(paramLabel = "HISTORY", description = "A history.jsonl written by chaos.")
   private Path history;
 
   @Option(
       names = "--report",
       paramLabel = "FILE",
-      description = "Write the report, too, as one HTML file.")
+      description = "Also write a self-contained HTML report.")
   private @Nullable Path report;
 
   @Override
@@ -61,7 +61,7 @@ public final class CheckCommand implements Callable<Integer> {
     } catch (UnreadableHistoryException e) {
       return refuse(e.getMessage());
     } catch (NoSuchFileException e) {
-      return refuse("cannot write " + report + ": there is no such folder");
+      return refuse("cannot write " + report + ": the directory does not exist");
     } catch (IOException e) {
       return refuse("cannot write " + report + ": " + e.getMessage());
     }

@@ -38,7 +38,7 @@ final class Durability implements Check {
             Rule.S14,
             greatest.handle().lease(),
             digest.at(),
-            "token %d was acknowledged and %s has none that great"
+            "token %s was acknowledged, but the last token of %s is smaller"
                 .formatted(greatest.token(), digest.node()),
             List.of(Evidence.grantOf("hold", greatest), ReplicaDigests.evidence(digest)));
       }

@@ -32,7 +32,7 @@ final class EarlyTakeover implements Check {
               Rule.S5,
               lease.name(),
               taken,
-              "token %d was followed by token %d by %s, %s before it could have expired"
+              "token %s was followed by token %s by %s, %s before it could have expired"
                   .formatted(
                       hold.token(),
                       successor.token(),

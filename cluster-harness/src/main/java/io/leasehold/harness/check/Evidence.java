@@ -29,14 +29,14 @@ public record Evidence(String role, String node, String text, long from, long to
 
   static Evidence of(String role, Lost lost) {
     String text =
-        "%s onLost(token %d, %s) at %s"
+        "%s onLost(token %s, %s) at %s"
             .formatted(lost.handle(), lost.token(), lost.reason(), CallText.seconds(lost.at()));
     return new Evidence(role, lost.handle().node(), text, lost.from(), lost.at());
   }
 
   static Evidence of(String role, Task task) {
     String text =
-        "%s task %d, token %d: %s %s"
+        "%s task %s, token %s: %s %s"
             .formatted(
                 task.handle(),
                 task.task(),
@@ -51,7 +51,7 @@ public record Evidence(String role, String node, String text, long from, long to
       case START -> "begins";
       case ALIVE -> "checkAlive() = true";
       case NOT_ALIVE -> "checkAlive() = false";
-      case CANCEL -> "is told to end";
+      case CANCEL -> "is cancelled";
       case END -> "ends";
     };
   }

@@ -30,7 +30,7 @@ final class Exclusion implements Check {
           Rule.S1,
           lease.name(),
           hold.lastAliveAt(),
-          "two holders: token %d was still alive at %s, but token %d had been granted by %s"
+          "two holders: token %s was still alive at %s, but token %s had been granted by %s"
               .formatted(
                   hold.token(),
                   CallText.seconds(hold.lastAliveAt()),
@@ -47,7 +47,7 @@ final class Exclusion implements Check {
             Rule.S1,
             lease.name(),
             confirm.invokedAt(),
-            "two holders: token %d was confirmed after token %d had been granted"
+            "two holders: token %s was confirmed after token %s had been granted"
                 .formatted(hold.token(), successor.token()),
             List.of(
                 Evidence.grantOf("older hold", hold),

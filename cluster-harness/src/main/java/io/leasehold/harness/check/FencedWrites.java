@@ -30,7 +30,7 @@ final class FencedWrites implements Check {
     Guarded before = null;
     for (Guarded write : writes) {
       if (before != null && write.value() == before.value()) {
-        violated(findings, "two writes made the same count " + write.value(), before, write);
+        violated(findings, "two writes produced the same count " + write.value(), before, write);
       } else if (before != null && write.token() < before.token()) {
         violated(findings, "an older token was accepted after a newer one", before, write);
       }
@@ -44,7 +44,7 @@ final class FencedWrites implements Check {
 
   private static Evidence evidence(Guarded write) {
     String text =
-        "%s wrote %s with token %d: count %d %s"
+        "%s wrote %s with token %s: count %s %s"
             .formatted(
                 write.node(),
                 write.resource(),

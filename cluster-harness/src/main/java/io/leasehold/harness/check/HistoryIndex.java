@@ -73,7 +73,7 @@ final class HistoryIndex {
     } else if (event instanceof Invoke invoke) {
       Invoke earlier = invocations.putIfAbsent(invoke.call(), invoke);
       if (earlier != null) {
-        malformed.add(new Malformed(new Call(invoke, null), "its number was used before"));
+        malformed.add(new Malformed(new Call(invoke, null), "its ID was used before"));
       }
     } else if (event instanceof Return end) {
       Return earlier = returns.putIfAbsent(end.call(), end);
@@ -100,7 +100,7 @@ final class HistoryIndex {
         faultsOverAt = mark.at();
       }
     } else {
-      throw new IllegalStateException("an event of an unknown kind: " + event);
+      throw new IllegalStateException("unknown event type: " + event);
     }
   }
 

@@ -40,13 +40,13 @@ final class HonestRefusals implements Check {
     }
     List<Evidence> evidence = new ArrayList<>();
     Rule rule = Rule.S8;
-    String what = "refused though nobody else can have held the lease";
+    String what = "rejected although no other owner could have held the lease";
     if (last != null) {
       evidence.add(last.why().get());
       if (last.releasedBy() != null) {
         rule = Rule.S9;
         what =
-            "refused though token %d had been released by %s"
+            "rejected although token %s had been released by %s"
                 .formatted(last.token(), CallText.seconds(last.to()));
         evidence.add(Evidence.of("released", last.releasedBy()));
       }

@@ -35,7 +35,7 @@ final class HtmlReport {
   private static String resource(String name) throws IOException {
     try (InputStream in = HtmlReport.class.getResourceAsStream(name)) {
       if (in == null) {
-        throw new IOException("the program is incomplete: " + name + " is missing");
+        throw new IOException("resource " + name + " is missing; rebuild the jar");
       }
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }

@@ -27,11 +27,11 @@ final class Latch implements Check {
           Rule.S6,
           lease,
           second.at(),
-          "the loss of token %d was told %d times".formatted(hold.token(), hold.losses().size()),
+          "the loss of token %s was reported %s times".formatted(hold.token(), hold.losses().size()),
           List.of(
               Evidence.grantOf("hold", hold),
-              Evidence.of("told", hold.losses().get(0)),
-              Evidence.of("told again", second)));
+              Evidence.of("reported", hold.losses().get(0)),
+              Evidence.of("reported again", second)));
     }
     if (hold.lastTrue() == null) {
       return;
@@ -41,7 +41,7 @@ final class Latch implements Check {
           Rule.S6,
           lease,
           hold.lastAliveAt(),
-          "token %d was alive again after it had not been".formatted(hold.token()),
+          "token %s was alive again after checkAlive() had returned false".formatted(hold.token()),
           List.of(
               Evidence.grantOf("hold", hold),
               Evidence.first("not alive", hold.firstFalse()),
@@ -52,10 +52,10 @@ final class Latch implements Check {
           Rule.S6,
           lease,
           hold.lastAliveAt(),
-          "token %d was alive after its loss had been told".formatted(hold.token()),
+          "token %s was alive after its loss had been reported".formatted(hold.token()),
           List.of(
               Evidence.grantOf("hold", hold),
-              Evidence.of("told", hold.losses().get(0)),
+              Evidence.of("reported", hold.losses().get(0)),
               Evidence.last("alive", hold.lastTrue())));
     }
   }

@@ -30,7 +30,7 @@ final class LeaseTime implements Check {
             Rule.S12,
             "",
             digest.at(),
-            "lease time falls between index %d and %d".formatted(before.index(), digest.index()),
+            "lease time decreases between index %s and %s".formatted(before.index(), digest.index()),
             List.of(ReplicaDigests.evidence(before), ReplicaDigests.evidence(digest)));
       }
       if (digest.leaseTimeNanos() > digest.at() * rate) {
@@ -38,7 +38,7 @@ final class LeaseTime implements Check {
             Rule.S12,
             "",
             digest.at(),
-            "more lease time has passed by index %d than a clock may make of the whole run"
+            "lease time at index %s exceeds the run's length plus the allowed drift"
                 .formatted(digest.index()),
             List.of(ReplicaDigests.evidence(digest)));
       }

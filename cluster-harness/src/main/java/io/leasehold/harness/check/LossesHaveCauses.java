@@ -27,8 +27,8 @@ final class LossesHaveCauses implements Check {
                 Rule.L2,
                 lease.name(),
                 lost.at(),
-                "token %d was lost (%s) without a cause".formatted(hold.token(), lost.reason()),
-                List.of(Evidence.grantOf("hold", hold), Evidence.of("told", lost)));
+                "token %s was lost (%s) without a cause".formatted(hold.token(), lost.reason()),
+                List.of(Evidence.grantOf("hold", hold), Evidence.of("reported", lost)));
           }
         }
       }

@@ -61,7 +61,7 @@ final class LossesTold implements Check {
         Rule.S13,
         lease.name(),
         proof.at(),
-        "the loss of token %d was never told".formatted(hold.token()),
+        "the loss of token %s was never reported".formatted(hold.token()),
         evidence);
   }
 
@@ -91,8 +91,8 @@ final class LossesTold implements Check {
           Rule.S13,
           hold.handle().lease(),
           lost.at(),
-          "the loss of token %d was told to a holder that never had it".formatted(hold.token()),
-          List.of(Evidence.of("told", lost)));
+          "the loss of token %s was reported to an owner that never held it".formatted(hold.token()),
+          List.of(Evidence.of("reported", lost)));
     }
     Sample no = hold.firstFalse();
     if (no != null && no.before() < hold.releaseInvokedAt()) {
@@ -123,11 +123,11 @@ final class LossesTold implements Check {
           Rule.S13,
           hold.handle().lease(),
           lost.at(),
-          "the loss of token %d was told late".formatted(hold.token()),
+          "the loss of token %s was reported late".formatted(hold.token()),
           List.of(
               Evidence.grantOf("hold", hold),
               Evidence.first("not alive", no),
-              Evidence.of("told", lost)));
+              Evidence.of("reported", lost)));
     }
   }
 
@@ -142,11 +142,11 @@ final class LossesTold implements Check {
           Rule.S13,
           hold.handle().lease(),
           lost.at(),
-          "a loss of token %d was told after it had been released".formatted(hold.token()),
+          "a loss of token %s was reported after it had been released".formatted(hold.token()),
           List.of(
               Evidence.grantOf("hold", hold),
               Evidence.of("release", release),
-              Evidence.of("told", lost)));
+              Evidence.of("reported", lost)));
     }
   }
 }

@@ -35,9 +35,9 @@ final class ObservedOrder implements Check {
             Rule.S13,
             event.lease(),
             event.at(),
-            "an observer on %s was told of token %d after token %d"
+            "an observer on %s saw token %s after token %s"
                 .formatted(event.node(), event.token(), before.token()),
-            List.of(evidence("told", before), evidence("told then", event)));
+            List.of(evidence("reported", before), evidence("reported next", event)));
       }
     }
   }
@@ -63,15 +63,15 @@ final class ObservedOrder implements Check {
           Rule.S13,
           event.lease(),
           event.at(),
-          "an observer on %s was told of token %d under another holder"
+          "an observer on %s saw token %s with a different holder"
               .formatted(event.node(), event.token()),
-          List.of(Evidence.grantOf("hold", hold), evidence("told", event)));
+          List.of(Evidence.grantOf("hold", hold), evidence("reported", event)));
     }
   }
 
   static Evidence evidence(String role, Watched event) {
     String text =
-        "observer on %s: %s %s/%s token %d at %s"
+        "observer on %s: %s %s/%s token %s at %s"
             .formatted(
                 event.node(),
                 event.kind(),

@@ -266,17 +266,17 @@ final class OrderSearch {
         .sorted()
         .map(holds::get)
         .forEach(hold -> evidence.add(Evidence.grantOf("may have held it", hold)));
-    evidence.add(Evidence.of("cannot be placed", step.call()));
+    evidence.add(Evidence.of("cannot be ordered", step.call()));
     for (Call call : slots) {
       if (call != null) {
-        evidence.add(Evidence.of("under way", call));
+        evidence.add(Evidence.of("in flight", call));
       }
     }
     findings.violated(
         Rule.LIN,
         lease.name(),
         step.at(),
-        "there is no order of the calls in which every answer is right",
+        "no linearization of the calls matches their results",
         evidence);
   }
 }

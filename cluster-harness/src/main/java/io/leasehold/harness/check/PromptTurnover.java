@@ -157,7 +157,7 @@ final class PromptTurnover implements Check {
       Rule rule = rule(last);
       findings.judged(rule, 1);
       if (history.calm().after(last.to(), answerNanos) < since) {
-        violated(rule, last, "still refused", refusal);
+        violated(rule, last, "still rejected", refusal);
       }
     }
 

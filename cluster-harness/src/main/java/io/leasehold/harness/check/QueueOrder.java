@@ -84,7 +84,7 @@ final class QueueOrder implements Check {
           Rule.FIFO,
           lease.name(),
           later.returnedAt(),
-          "token %d overtook a waiter that had come first".formatted(later.token()),
+          "token %s overtook an earlier waiter".formatted(later.token()),
           List.of(Evidence.of("waiter", waiter), Evidence.of("overtook it", later)));
     }
   }

@@ -27,7 +27,7 @@ final class ReplicaDigests implements Check {
             Rule.S11,
             "",
             digest.at(),
-            "%s and %s differ at index %d".formatted(other.node(), digest.node(), digest.index()),
+            "%s and %s differ at index %s".formatted(other.node(), digest.node(), digest.index()),
             List.of(evidence(other), evidence(digest)));
       }
     }
@@ -35,7 +35,7 @@ final class ReplicaDigests implements Check {
 
   static Evidence evidence(Digest digest) {
     String text =
-        "%s has at index %d lease time %s, last token %d, digest %s"
+        "%s at index %s: lease time %s, last token %s, digest %s"
             .formatted(
                 digest.node(),
                 digest.index(),

@@ -120,11 +120,11 @@ record ReportData(
     String end = "released";
     if (hold.lastTrue() != null && hold.lastTrue().lastAfter() + UNSEEN_NANOS < to) {
       to = Math.max(from, hold.lastTrue().lastAfter());
-      end = "not alive any more";
+      end = "no longer alive";
     } else if (to == Call.NEVER) {
       end = "held to the end";
     } else if (to == died) {
-      end = "its node ended";
+      end = "its node stopped";
     } else if (to == hold.toldAt()) {
       end = "lost";
     }

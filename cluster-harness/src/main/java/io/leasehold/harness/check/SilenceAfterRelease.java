@@ -24,7 +24,7 @@ final class SilenceAfterRelease implements Check {
               Rule.S7,
               lease.name(),
               hold.lastAliveAt(),
-              "token %d was alive %s after its release"
+              "token %s was alive %s after its release"
                   .formatted(hold.token(), CallText.duration(hold.lastAliveAt() - silentFrom)),
               List.of(
                   Evidence.grantOf("hold", hold),

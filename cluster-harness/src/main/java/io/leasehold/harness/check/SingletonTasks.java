@@ -43,8 +43,8 @@ final class SingletonTasks implements Check {
           findings,
           run,
           run.aliveUntil(),
-          "the task with token %d was alive again".formatted(run.token()),
-          Evidence.of("not any more", run.over()),
+          "the task with token %s was alive again".formatted(run.token()),
+          Evidence.of("no longer alive", run.over()),
           Evidence.of("alive", requireNonNull(run.lastAlive())));
     }
   }
@@ -77,8 +77,8 @@ final class SingletonTasks implements Check {
         run,
         run.aliveUntil(),
         (atOnce
-                ? "two tasks were alive at once, with tokens %d and %d"
-                : "the task with token %d was alive after the one with token %d")
+                ? "two tasks were alive at once, with tokens %s and %s"
+                : "the task with token %s was alive after the one with token %s")
             .formatted(run.token(), next.token()),
         Evidence.of("earlier token", requireNonNull(run.firstAlive())),
         Evidence.of("later token", requireNonNull(next.firstAlive())),
@@ -95,7 +95,7 @@ final class SingletonTasks implements Check {
             findings,
             run,
             longest.seenUntil(),
-            "two tasks ran at once in one process, with tokens %d and %d"
+            "two tasks ran at once in one process, with tokens %s and %s"
                 .formatted(longest.token(), run.token()),
             Evidence.of("one task", longest.first()),
             Evidence.of("other task", run.first()),
@@ -112,7 +112,7 @@ final class SingletonTasks implements Check {
             findings,
             run,
             run.seenUntil(),
-            "the lease was released while the task with token %d ran".formatted(run.token()),
+            "the lease was released while the task with token %s ran".formatted(run.token()),
             Evidence.of("task", run.first()),
             Evidence.of("release", release),
             Evidence.of("task, still", run.last()));

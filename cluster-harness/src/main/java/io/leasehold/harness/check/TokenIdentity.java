@@ -40,7 +40,7 @@ final class TokenIdentity implements Check {
     if (other != null) {
       violated(
           findings,
-          "acquisition %s got tokens %d and %d"
+          "acquisition %s got tokens %s and %s"
               .formatted(acquire.end().acquisition(), other.token(), hold.token()),
           other,
           hold);
@@ -56,14 +56,14 @@ final class TokenIdentity implements Check {
             Rule.S3,
             hold.handle().lease(),
             confirm.invokedAt(),
-            "token %d was given again after it had been %s"
+            "token %s was granted again after it had been %s"
                 .formatted(hold.token(), released ? "released" : "lost"),
             List.of(
                 Evidence.grantOf("first grant", hold),
                 released
                     ? Evidence.of("released", requireNonNull(hold.release()))
                     : Evidence.of("lost", hold.losses().get(0)),
-                Evidence.of("given again", confirm)));
+                Evidence.of("granted again", confirm)));
       }
     }
   }
@@ -84,7 +84,7 @@ final class TokenIdentity implements Check {
           Rule.S3,
           hold.handle().lease(),
           seen.before(),
-          "token %d was alive though no acquire had got it".formatted(hold.token()),
+          "token %s was alive although no acquire had returned it".formatted(hold.token()),
           List.of(Evidence.first("alive", seen)));
     }
   }

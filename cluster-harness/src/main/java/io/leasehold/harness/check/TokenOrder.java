@@ -46,7 +46,7 @@ final class TokenOrder implements Check {
             restarted ? Rule.S4 : Rule.S2,
             hold.handle().lease(),
             invoked,
-            "token %d was granted to an acquire invoked after token %d had been granted"
+            "token %s was granted to an acquire invoked after token %s had been granted"
                 .formatted(hold.token(), greatest.token()),
             List.of(
                 Evidence.grantOf("earlier, greater token", greatest),

@@ -48,7 +48,7 @@ final class TracelessFailures implements Check {
           Rule.S10,
           event.lease(),
           event.at(),
-          "token %d was granted to %s/%s, none of whose calls can have asked for it"
+          "token %s was granted to %s/%s without a matching acquire"
               .formatted(event.token(), event.holder(), event.owner()),
           List.of(ObservedOrder.evidence("observed", event)));
     }

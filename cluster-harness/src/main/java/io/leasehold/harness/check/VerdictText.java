@@ -19,7 +19,7 @@ final class VerdictText {
   private static final long AROUND_NANOS = 100_000_000L;
 
   private static final String NO_RULE_16 =
-      "S16  that the wall clock does not matter is not judged by itself: its steps excuse nothing above";
+      "S16  wall-clock independence has no separate check: all rules above apply" + " across clock jumps";
 
   private final History history;
   private final Verdict verdict;
@@ -45,8 +45,8 @@ final class VerdictText {
     out.println();
     out.println(
         verdict.holds()
-            ? "every promise held: " + summary()
-            : "BROKEN: "
+            ? "all checks passed: " + summary()
+            : "FAILED: "
                 + verdict.violations().stream()
                     .map(violation -> violation.rule().name())
                     .distinct()
@@ -60,7 +60,7 @@ final class VerdictText {
     Totals totals = verdict.totals();
     return String.format(
         Locale.ROOT,
-        "%,d operations judged under %,d faults of %d kinds%s",
+        "%,d operations checked under %,d faults of %d kinds%s",
         totals.calls(),
         totals.injectedFaults(),
         totals.byKind().size(),
@@ -101,20 +101,20 @@ final class VerdictText {
         totals.byKind().size(),
         totals.stalls() == 0
             ? ""
-            : "; " + totals.stalls() + " stalls of the machine itself, which excuse delays");
+            : "; " + totals.stalls() + " host stalls, during which delays are tolerated");
     totals
         .missed()
         .forEach((what, times) -> out.printf(Locale.ROOT, "NOT INJECTED %,dx %s%n", times, what));
     if (totals.taskRuns() > 0) {
       out.printf(
           Locale.ROOT,
-          "%,d runs of the singleton's task; faults on its node while it ran: %s%n",
+          "%,d singleton task runs; faults on the task's node: %s%n",
           totals.taskRuns(),
           totals.struckTasks().isEmpty() ? "none" : numbers(totals.struckTasks()));
     }
     out.printf(
         Locale.ROOT,
-        "longest time without any answer: %s from %s%n%n",
+        "longest outage: %s from %s%n%n",
         CallText.duration(totals.outageNanos()),
         CallText.seconds(totals.outageFrom()));
   }
@@ -126,8 +126,8 @@ final class VerdictText {
   private static String line(Rule rule, Score score) {
     String result =
         score.broken() > 0
-            ? String.format(Locale.ROOT, "BROKEN %,d times", score.broken())
-            : score.judged() == 0 ? "nothing to judge" : "held";
+            ? String.format(Locale.ROOT, "FAILED %,d times", score.broken())
+            : score.judged() == 0 ? "not exercised" : "passed";
     return String.format(
         Locale.ROOT, "%-4s %-80s %,10d  %s", rule, rule.promise(), score.judged(), result);
   }
@@ -148,7 +148,7 @@ final class VerdictText {
     }
     around(violation).stream()
         .filter(call -> !shown.contains(call.toString()))
-        .forEach(call -> out.printf("  %-18s %s%n", "around it", call));
+        .forEach(call -> out.printf("  %-18s %s%n", "context", call));
   }
 
   private List<Call> around(Violation violation) {

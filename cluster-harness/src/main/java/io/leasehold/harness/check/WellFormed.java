@@ -15,7 +15,7 @@ final class WellFormed implements Check {
           Rule.H1,
           call.lease(),
           call.invokedAt(),
-          "call " + call.id() + " makes no sense: " + malformed.why(),
+          "call " + call.id() + " is malformed: " + malformed.why(),
           List.of(Evidence.of("call", call)));
     }
   }

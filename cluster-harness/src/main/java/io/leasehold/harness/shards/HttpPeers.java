@@ -52,7 +52,7 @@ final class HttpPeers implements Peers {
   HostPort address(String node) {
     HostPort address = addresses.get(node);
     if (address == null) {
-      throw new IllegalArgumentException("there is no node " + node);
+      throw new IllegalArgumentException("unknown node " + node);
     }
     return address;
   }

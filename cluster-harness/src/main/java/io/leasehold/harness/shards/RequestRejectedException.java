@@ -17,6 +17,6 @@ final class RequestRejectedException extends RuntimeException {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof RequestRejectedException
         ? String.valueOf(cause.getMessage())
-        : "no answer; ask again";
+        : "no response; retry";
   }
 }

@@ -74,7 +74,7 @@ final class ShardCoordinator {
     tenure = held;
     log.begun(held.fencingToken());
     survey.begin(held.fencingToken(), new RegionsKnown());
-    held.onCancel(() -> strand.execute(() -> stop("its lease is lost, or to be given back")));
+    held.onCancel(() -> strand.execute(() -> stop("its lease was lost or is being released")));
     return ended;
   }
 
@@ -94,7 +94,7 @@ final class ShardCoordinator {
       return;
     }
     state = State.STOPPED;
-    farewell = "this coordinator has stopped, for %s; ask the new one".formatted(why);
+    farewell = "this coordinator stopped because %s; retry on the new one".formatted(why);
     survey.end();
     buffer.forEach(request -> request.reject(farewell));
     buffer.clear();
@@ -138,7 +138,7 @@ final class ShardCoordinator {
 
     @Override
     public void superseded() {
-      stop("a region has heard of a newer one");
+      stop("a region has seen a newer coordinator");
     }
   }
 
@@ -151,7 +151,7 @@ final class ShardCoordinator {
         if (buffer.size() < PENDING_MAX) {
           buffer.add(request);
         } else {
-          request.reject("this coordinator still acquires its lease, and its buffer is full");
+          request.reject("this coordinator is still acquiring its lease, and its buffer is full");
         }
       }
       case SERVING -> serve(request, requireNonNull(tenure));
@@ -162,7 +162,7 @@ final class ShardCoordinator {
   private void serve(ShardRequest request, SingletonContext held) {
     long at = log.now();
     if (!held.checkAlive()) {
-      stop("its lease is not provably held any more");
+      stop("its lease may have expired");
       request.reject(farewell);
       return;
     }
@@ -171,11 +171,11 @@ final class ShardCoordinator {
             .find(request.shard())
             .or(() -> placements.place(request.shard(), held.fencingToken()));
     if (found.isEmpty()) {
-      request.reject("no region answers at present; ask again");
+      request.reject("no region is responding; retry");
     } else if (found.get().isConfirmed()) {
       request.grant(found.get().allocation());
     } else if (pending() == PENDING_MAX) {
-      request.reject("too many requests wait for the regions; ask again");
+      request.reject("too many requests are waiting for the regions; retry");
     } else {
       found.get().await(request);
       send(found.get(), at);
@@ -201,7 +201,7 @@ final class ShardCoordinator {
       return;
     }
     if (verdict == Verdict.STALE) {
-      stop("a region has heard of a newer one");
+      stop("a region has seen a newer coordinator");
       return;
     }
     underWay.remove(placement);
@@ -209,12 +209,12 @@ final class ShardCoordinator {
     if (verdict != Verdict.ACCEPTED) {
       // The shard stays there: the message may have arrived, and only a free lease undoes that.
       placements.silent(node);
-      placement.rejectWaiting("the region on " + node + " does not answer; ask again");
+      placement.rejectWaiting("the region on " + node + " is not responding; retry");
     } else if (placements.isCurrent(placement)) {
       placement.confirm();
       placement.grantWaiting();
     } else {
-      placement.rejectWaiting("the region on " + node + " has died; ask again");
+      placement.rejectWaiting("the region on " + node + " has died; retry");
     }
   }
 }

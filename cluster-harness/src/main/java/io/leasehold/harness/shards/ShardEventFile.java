@@ -27,7 +27,7 @@ final class ShardEventFile implements Consumer<ShardEvent> {
     try {
       out.write((Wire.text(event) + "\n").getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot write down what was done", e);
+      throw new UncheckedIOException("cannot write the event file", e);
     }
   }
 }

@@ -42,13 +42,13 @@ public final class ShardMain implements Callable<Integer> {
   @Option(names = "--http", required = true, description = "n1=host:port,… of this example")
   private String http;
 
-  @Option(names = "--dir", required = true, description = "its data folder")
+  @Option(names = "--dir", required = true, description = "data directory")
   private Path folder;
 
-  @Option(names = "--events", required = true, description = "the file to write events into")
+  @Option(names = "--events", required = true, description = "event log file")
   private Path events;
 
-  @Option(names = "--ttl", required = true, description = "of all leases")
+  @Option(names = "--ttl", required = true, description = "TTL of all leases")
   private String ttl;
 
   /** Runs one node until its standard input ends. */

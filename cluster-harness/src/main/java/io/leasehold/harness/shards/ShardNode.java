@@ -128,7 +128,7 @@ final class ShardNode implements AutoCloseable {
               if (allocation != null) {
                 request.grant(allocation);
               } else {
-                request.reject(to + " says: " + RequestRejectedException.reason(failure));
+                request.reject(to + " rejected the request: " + RequestRejectedException.reason(failure));
               }
             });
   }
@@ -142,7 +142,7 @@ final class ShardNode implements AutoCloseable {
   }
 
   private static void reject(ShardRequest request, String coordinator) {
-    request.reject(coordinator + " coordinates; ask again");
+    request.reject(coordinator + " is the coordinator; retry");
   }
 
   /** Tells a coordinator what the region of this node has. */

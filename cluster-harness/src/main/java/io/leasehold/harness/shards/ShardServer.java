@@ -77,7 +77,7 @@ final class ShardServer implements AutoCloseable {
       case "/take-over" -> node.takeOver(Long.parseLong(body));
       case "/allocate" -> node.accept(Wire.read(body, Allocation.class));
       case "/leader" -> node.leader().thenApply(leader -> leader.orElse(""));
-      default -> throw new IllegalArgumentException("there is no " + path);
+      default -> throw new IllegalArgumentException("unknown path " + path);
     };
   }
 

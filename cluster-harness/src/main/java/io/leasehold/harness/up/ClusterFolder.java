@@ -57,7 +57,7 @@ final class ClusterFolder {
       return new ClusterFolder(path, false, ports, claim);
     } catch (IOException e) {
       throw new IllegalArgumentException(
-          "--dir " + path + " is no folder that can be written to: give another one", e);
+          "--dir " + path + " is not a writable directory; choose another one", e);
     }
   }
 
@@ -69,7 +69,7 @@ final class ClusterFolder {
     if (claim == null) {
       channel.close();
       throw new IllegalArgumentException(
-          "--dir " + path + " is in use by another `up`: end that one, or give another folder");
+          "--dir " + path + " is in use by another `up`; stop it, or choose another directory");
     }
     return claim;
   }
@@ -80,11 +80,11 @@ final class ClusterFolder {
       ports = Wire.read(Files.readString(file), Ports.class);
     } catch (UncheckedIOException e) {
       throw new IllegalArgumentException(
-          file + " is damaged: delete " + path + ", or give another --dir", e);
+          file + " is corrupt; delete " + path + ", or choose another --dir", e);
     }
     if (nodes.isPresent() && nodes.getAsInt() != ports.nodes()) {
       throw new IllegalArgumentException(
-          "--dir %s has a cluster of %d nodes: say --nodes %2$d, or give another folder"
+          "--dir %s has a cluster of %s nodes; pass --nodes %2$s, or choose another directory"
               .formatted(path, ports.nodes()));
     }
     return ports;

@@ -49,7 +49,7 @@ final class History {
 
   private boolean leader(String teller, EventView event) {
     if (event.leader() == null) {
-      add("no-leader", teller + " knows of no leader");
+      add("no-leader", teller + " has no leader");
       return true;
     }
     boolean isNew =

@@ -8,10 +8,10 @@ import java.util.Optional;
 enum NodeAction {
   KILL("was killed"),
   START("was started"),
-  PAUSE("stands still"),
-  RESUME("goes on"),
-  CUT("is cut off from the others"),
-  HEAL("is connected again");
+  PAUSE("was paused"),
+  RESUME("was resumed"),
+  CUT("was partitioned from the other nodes"),
+  HEAL("was reconnected");
 
   private final String done;
 

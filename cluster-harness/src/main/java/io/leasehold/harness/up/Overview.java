@@ -128,7 +128,7 @@ final class Overview {
     leasesWanted = false;
     Optional<String> node = serving();
     if (node.isEmpty()) {
-      leasesNote = "No node serves now, so who holds what is as it was last seen.";
+      leasesNote = "No node is serving. Showing the last known holders.";
       onChange.run();
       return;
     }
@@ -145,7 +145,7 @@ final class Overview {
       leasesAtNanos = System.nanoTime();
       leasesNote = null;
     } else {
-      leasesNote = "Who holds what is as it was last seen: " + message(failure);
+      leasesNote = "Showing the last known holders: " + message(failure);
     }
     onChange.run();
     var unused = timer.schedule(BETWEEN_LEASES, this::askLeasesAgain);
@@ -160,7 +160,7 @@ final class Overview {
 
   private static String message(@Nullable Throwable failure) {
     if (failure instanceof NodeCallException call && call.status() == 0) {
-      return "the node that was asked does not answer.";
+      return "the queried node is not responding.";
     }
     return failure == null ? "unknown" : String.valueOf(failure.getMessage());
   }

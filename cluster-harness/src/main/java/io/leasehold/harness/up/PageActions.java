@@ -67,7 +67,7 @@ final class PageActions {
             .orElseThrow(
                 () ->
                     Refusal.invalid(
-                        404, "action", "there is no such action: " + Quoted.text(word)));
+                        404, "action", "unknown action: " + Quoted.text(word)));
     CompletableFuture<Void> done =
         CompletableFuture.runAsync(() -> playground.act(id, action), control);
     exchange.then(
@@ -92,7 +92,7 @@ final class PageActions {
       throw Refusal.invalid("wait", "wait must be at most 1h: " + DurationNotation.of(wait));
     }
     if (waits.isFull()) {
-      throw Refusal.unavailable(Waits.MAX + " acquires wait already");
+      throw Refusal.unavailable(Waits.MAX + " acquires are already waiting");
     }
     CompletableFuture<AcquireAnswer> answer =
         playground.client(id).acquire(claim.name(), claim.owner(), fields.duration("ttl"), wait);
@@ -107,7 +107,7 @@ final class PageActions {
   private static void tellWaiting(
       Exchange exchange, Claim claim, Once told, CompletableFuture<AcquireAnswer> answer) {
     if (!answer.isDone() && told.now()) {
-      exchange.answer(new Done(who(claim) + " waits for " + Quoted.text(claim.name()) + "."));
+      exchange.answer(new Done(who(claim) + " is waiting for " + Quoted.text(claim.name()) + "."));
     }
   }
 
@@ -129,9 +129,7 @@ final class PageActions {
             .add(
                 "failed",
                 who(claim)
-                    + " has not got "
-                    + Quoted.text(claim.name())
-                    + ": "
+                    + " did not acquire " + Quoted.text(claim.name()) + ": "
                     + refusal.getMessage());
       }
       return;
@@ -149,7 +147,7 @@ final class PageActions {
     if (got.acquired()) {
       return " holds " + lease + ", token " + got.fencingToken();
     }
-    return " has not got "
+    return " did not acquire "
         + lease
         + (got.holder() == null
             ? ""
@@ -169,7 +167,7 @@ final class PageActions {
         playground.client(id).release(claim.name(), claim.owner()),
         answer ->
             who(claim)
-                + (answer.released() ? " has released " : " did not hold ")
+                + (answer.released() ? " released " : " did not hold ")
                 + Quoted.text(claim.name())
                 + ".");
   }
@@ -187,8 +185,8 @@ final class PageActions {
         answer ->
             Quoted.text(name)
                 + (answer.revoked()
-                    ? " is revoked: its holder is told."
-                    : " had no such hold any more."));
+                    ? " was revoked; its holder is being notified."
+                    : " is no longer held with that token."));
   }
 
   void transfer(Exchange exchange) {
@@ -198,11 +196,11 @@ final class PageActions {
         serving().transfer(to),
         answer ->
             answer.transferred()
-                ? to + " leads now."
+                ? to + " is now the leader."
                 : to
-                    + " has not taken the leadership over in time, "
-                    + (answer.leader() == null ? "nobody" : answer.leader())
-                    + " leads.");
+                    + " did not become leader in time; "
+                    + (answer.leader() == null ? "no node" : answer.leader())
+                    + " is the leader.");
   }
 
   void load(Exchange exchange) {
@@ -213,7 +211,7 @@ final class PageActions {
       load.stop();
     }
     overview.setLoaded(isOn);
-    exchange.answer(new Done(isOn ? "The load runs." : "The load has stopped."));
+    exchange.answer(new Done(isOn ? "Load started." : "Load stopped."));
   }
 
   private <T> void answer(Exchange exchange, CompletionStage<T> stage, Function<T, String> words) {
@@ -233,14 +231,14 @@ final class PageActions {
     return playground.client(
         overview
             .serving()
-            .orElseThrow(() -> Refusal.unavailable("no node serves now: start or heal some")));
+            .orElseThrow(() -> Refusal.unavailable("no node is serving; start or heal a majority of the nodes")));
   }
 
   /** A node that cannot answer is not asked: the page would only wait. */
   private String running(String id) {
     switch (playground.state(checkedNode(id))) {
-      case DOWN -> throw Refusal.unavailable(id + " does not run: start it first");
-      case PAUSED -> throw Refusal.unavailable(id + " stands still: resume it first");
+      case DOWN -> throw Refusal.unavailable(id + " is not running; start it first");
+      case PAUSED -> throw Refusal.unavailable(id + " is paused; resume it first");
       case RUNNING -> {}
     }
     return id;
@@ -248,7 +246,7 @@ final class PageActions {
 
   private String checkedNode(String id) {
     if (!playground.ids().contains(id)) {
-      throw Refusal.invalid(404, "node", "there is no such node: " + Quoted.text(id));
+      throw Refusal.invalid(404, "node", "unknown node: " + Quoted.text(id));
     }
     return id;
   }
@@ -264,10 +262,10 @@ final class PageActions {
             : failure;
     String message =
         cause == null || cause.getMessage() == null
-            ? "it failed for an unknown reason"
+            ? "the request failed for an unknown reason"
             : cause.getMessage();
     if (cause instanceof NodeCallException call && call.status() == 0) {
-      return Refusal.indeterminate("the node does not answer"); // its advice is for command lines
+      return Refusal.indeterminate("the node is not responding"); // its advice is for command lines
     }
     if (cause instanceof NodeCallException call && call.error().equals("invalid")) {
       return Refusal.invalid("request", message);

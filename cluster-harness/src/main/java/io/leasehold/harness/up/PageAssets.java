@@ -41,11 +41,11 @@ final class PageAssets {
   private static String read(String name) {
     try (InputStream in = PageAssets.class.getResourceAsStream(name)) {
       if (in == null) {
-        throw new IllegalStateException("the program is incomplete: " + name + " is missing");
+        throw new IllegalStateException("resource " + name + " is missing; rebuild the jar");
       }
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
-      throw new UncheckedIOException("the program is damaged: " + name + " cannot be read", e);
+      throw new UncheckedIOException("cannot read resource " + name + "; rebuild the jar", e);
     }
   }
 }

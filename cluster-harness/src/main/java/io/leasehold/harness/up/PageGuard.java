@@ -41,20 +41,20 @@ final class PageGuard {
       @Nullable String site,
       @Nullable String contentType) {
     if (host == null || !hosts.contains(host.toLowerCase(Locale.ROOT))) {
-      return Optional.of("this page is only there as 127.0.0.1 or localhost");
+      return Optional.of("this page is served only as 127.0.0.1 or localhost");
     }
     if (origin != null && !origin.equalsIgnoreCase("http://" + host)) {
-      return Optional.of("this request comes from another page");
+      return Optional.of("cross-origin requests are not allowed");
     }
     if (!isChange) {
       return Optional.empty();
     }
     if (origin == null || (site != null && !site.equals("same-origin"))) {
       return Optional.of(
-          "only the page itself may change something; for programs each node has HTTP");
+          "only the page itself may make changes; use a node's HTTP API instead");
     }
     if (contentType == null || !contentType.startsWith("application/json")) {
-      return Optional.of("a change is asked for in JSON");
+      return Optional.of("Content-Type must be application/json");
     }
     return Optional.empty();
   }

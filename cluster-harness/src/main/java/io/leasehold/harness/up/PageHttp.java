@@ -132,7 +132,7 @@ final class PageHttp implements HttpPort.Service, AutoCloseable {
           Optional.of(path)
               .filter(names -> names.size() == 1)
               .flatMap(names -> assets.find(first))
-              .orElseThrow(() -> Refusal.invalid(404, "path", "there is no such page"));
+              .orElseThrow(() -> Refusal.invalid(404, "path", "page not found"));
       exchange.answer(200, asset.type(), asset.text());
     }
   }
@@ -142,7 +142,7 @@ final class PageHttp implements HttpPort.Service, AutoCloseable {
         CompletableFuture.supplyAsync(() -> reports.file(name), control),
         (file, failure) -> {
           if (file == null || file.isEmpty()) {
-            throw Refusal.invalid(404, "report", "there is no such report");
+            throw Refusal.invalid(404, "report", "report not found");
           }
           exchange.response().putHeader("Content-Security-Policy", POLICY_OF_REPORTS);
           exchange.answer(file.get(), "text/html; charset=utf-8", () -> {});
@@ -157,7 +157,7 @@ final class PageHttp implements HttpPort.Service, AutoCloseable {
     }
     PageActions.Action action = path.size() == 1 ? actions.all().get(path.get(0)) : null;
     if (action == null) {
-      throw Refusal.invalid(404, "path", "there is nothing of that name to do");
+      throw Refusal.invalid(404, "path", "unknown action");
     }
     action.serve(exchange);
   }

@@ -47,7 +47,7 @@ final class PageStreams {
   void open(Exchange exchange, Overview overview) {
     exchange.query();
     if (pages.size() >= PAGES_MAX) {
-      throw Refusal.unavailable("there are " + PAGES_MAX + " open pages: close one");
+      throw Refusal.unavailable("the limit of " + PAGES_MAX + " open pages is reached; close one");
     }
     HttpServerResponse response = exchange.response();
     response

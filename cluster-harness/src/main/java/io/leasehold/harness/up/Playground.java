@@ -109,12 +109,12 @@ final class Playground implements AutoCloseable {
   String whyDown(String id) {
     synchronized (lock) {
       if (killed.contains(id)) {
-        return "It was killed.";
+        return "The process was killed.";
       }
     }
     String said = cluster.process(id).errorText();
     String last = said.substring(said.lastIndexOf('\n') + 1);
-    return "It has ended by itself%s Its log is %s"
+    return "The process exited unexpectedly%s See %s"
         .formatted(last.isBlank() ? "." : ": " + last, cluster.process(id).log());
   }
 
@@ -126,7 +126,7 @@ final class Playground implements AutoCloseable {
   void act(String id, NodeAction action) {
     synchronized (lock) {
       if (isClosed) {
-        throw new IllegalStateException("the cluster is being ended");
+        throw new IllegalStateException("the cluster is shutting down");
       }
       switch (action) {
         case KILL -> kill(id);
@@ -152,7 +152,7 @@ final class Playground implements AutoCloseable {
   private NodeProcess running(String id) {
     NodeProcess process = cluster.process(id);
     if (!process.isAlive()) {
-      throw new IllegalStateException("node " + id + " does not run: start it first");
+      throw new IllegalStateException("node " + id + " is not running; start it first");
     }
     return process;
   }

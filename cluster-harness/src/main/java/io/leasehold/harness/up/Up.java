@@ -50,10 +50,10 @@ public final class Up {
             .map(id -> id + " (pid " + playground.process(id).pid() + ")")
             .collect(Collectors.joining(", ")));
     out.printf(
-        "Their data is in %s%s.%n",
-        data.path(), data.isTemporary() ? ", which is removed in the end" : " and stays there");
+        "Data directory: %s%s.%n",
+        data.path(), data.isTemporary() ? " (deleted on exit)" : " (kept on exit)");
     out.printf(
-        "The page: %s (Ctrl-C ends everything)%n",
+        "Web page: %s (Ctrl-C stops the cluster)%n",
         new HostPort(http.host(), page.port()).uri() + "/");
     out.flush();
     awaitForEver();

@@ -31,22 +31,22 @@
   byId("subtitle").textContent =
     `${data.nodes.length} nodes, ${totals.leases} leases, ${seconds(data.endedAt, 1)}${data.started ? ", started " + data.started : ""}`;
   const brokenRules = data.rules.filter((rule) => rule.broken > 0);
-  byId("badge").textContent = data.holds ? "every promise held" : `broken: ${brokenRules.map((rule) => rule.rule).join(", ")}`;
+  byId("badge").textContent = data.holds ? "all checks passed" : `failed: ${brokenRules.map((rule) => rule.rule).join(", ")}`;
   byId("badge").classList.add(data.holds ? "good" : "bad");
 
   const violated = brokenRules.reduce((sum, rule) => sum + rule.broken, 0);
   const missed = Object.values(totals.missed).reduce((sum, times) => sum + times, 0);
   for (const [value, label, className] of [
-    [count(totals.calls), "calls judged"],
+    [count(totals.calls), "calls checked"],
     [count(totals.samples), "samples of checkAlive"],
     [count(totals.holds), `holds of ${totals.leases} leases`],
-    [count(totals.losses), "losses told"],
+    [count(totals.losses), "losses reported"],
     [`${totals.injectedFaults}`, `faults of ${Object.keys(totals.byKind).length} kinds`],
-    [seconds(totals.outageNanos, 1), `longest time without any answer, from ${seconds(totals.outageFrom, 1)}`],
+    [seconds(totals.outageNanos, 1), `longest outage, from ${seconds(totals.outageFrom, 1)}`],
     [count(totals.unknown), "calls with an unknown outcome"],
     [count(violated), "violations", violated ? "bad" : ""],
-    ...(totals.taskRuns ? [[count(totals.taskRuns), "runs of the singleton's task"]] : []),
-    ...(totals.stalls ? [[count(totals.stalls), "stalls of the machine itself", "warn"]] : []),
+    ...(totals.taskRuns ? [[count(totals.taskRuns), "singleton task runs"]] : []),
+    ...(totals.stalls ? [[count(totals.stalls), "host stalls", "warn"]] : []),
     ...(missed ? [[count(missed), "faults that could not be injected", "warn"]] : []),
   ]) {
     const tile = element("div", undefined, "tile " + (className || ""));
@@ -61,7 +61,7 @@
   /* ---- tables ---- */
 
   for (const rule of data.rules) {
-    const verdict = rule.broken ? [`broken ${count(rule.broken)}×`, "bad"] : rule.judged ? ["held", "good"] : ["nothing to judge", "none"];
+    const verdict = rule.broken ? [`failed ${count(rule.broken)}×`, "bad"] : rule.judged ? ["passed", "good"] : ["not exercised", "none"];
     row("rules", [[rule.rule, "rule"], [rule.promise], [count(rule.judged), "number"], verdict]);
   }
   for (const fault of data.faults) {
@@ -142,7 +142,7 @@
         const line = table.insertRow();
         line.append(element("td", evidence.role), element("td", evidence.text));
       }
-      const show = element("button", "show on the time line");
+      const show = element("button", "show on the timeline");
       show.onclick = () => {
         look(violation.at - 1e9, violation.at + 1e9);
         byId("timeline").scrollIntoView({ behavior: "smooth", block: "center" });
@@ -302,7 +302,7 @@
       pen.lineTo(x(data.faultsOverAt), bottom);
       pen.stroke();
       pen.setLineDash([]);
-      hit(x(data.faultsOverAt) - 2, 12, 5, bottom, "from here on no more faults");
+      hit(x(data.faultsOverAt) - 2, 12, 5, bottom, "end of fault injection");
     }
   }
 
@@ -448,7 +448,7 @@
         pen.lineWidth = 1;
       }
     }, (value) => (Number.isInteger(value) ? micros(Math.pow(10, value + low)).replace(".0", "").replace(".00", "") : ""));
-    legend("latency-legend", [["median", color("--n1")], ["99 % (tries and releases, logarithmic)", color("--n2")]]);
+    legend("latency-legend", [["median", color("--n1")], ["p99 (non-waiting acquires and releases, log scale)", color("--n2")]]);
   }
 
   function drawAll() {
@@ -458,7 +458,7 @@
     legend("legend", [
       ...data.nodes.map((node, index) => ["held by " + node, nodeColor(index)]),
       ["lost", color("--bad")], ["fault", color("--fault-bar")], ["paused", color("--paused")], ["down", color("--down")],
-      ["starting", color("--unknown")], ["stalled by the machine", color("--refused")],
+      ["starting", color("--unknown")], ["host stall", color("--refused")],
     ]);
   }
 

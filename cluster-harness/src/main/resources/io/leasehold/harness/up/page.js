@@ -69,7 +69,7 @@
       const answer = await response.json();
       tell(answer.message || "Done.", !response.ok);
     } catch (failure) {
-      tell("There is no answer: has `up` ended?", true);
+      tell("No response. Is `up` still running?", true);
     } finally {
       button.removeAttribute("aria-busy");
     }
@@ -95,7 +95,7 @@
     const pill = make("span", { class: "pill" });
     const term = figure("Term");
     const applied = figure("Applied");
-    const answers = figure("Answers in");
+    const answers = figure("Latency");
     const pid = make("span");
     const address = make("a", { class: "address", target: "_blank", rel: "noopener" });
     const why = make("p", { class: "why" });
@@ -112,7 +112,7 @@
       make("dl", {}, term.whole, applied.whole, answers.whole),
       make("p", { class: "place" }, pid, address),
       why,
-      make("div", { class: "buttons", role: "group", "aria-label": "What to do to " + id }, card.life, card.pause, card.cut, card.lead));
+      make("div", { class: "buttons", role: "group", "aria-label": "Actions for " + id }, card.life, card.pause, card.cut, card.lead));
     card.whole.style.setProperty("--own", color(id));
     byId("nodes").append(card.whole);
     nodes.set(id, card);
@@ -132,9 +132,9 @@
   function condition(node) {
     if (node.process === "down") return ["down", "bad"];
     if (node.process === "paused") return ["paused", "warn"];
-    if (node.isCutOff) return ["cut off", "warn"];
+    if (node.isCutOff) return ["partitioned", "warn"];
     if (node.isHealthy === null) return ["starting", "wait"];
-    return node.isHealthy ? ["serves", "good"] : ["does not serve", "bad"];
+    return node.isHealthy ? ["serving", "good"] : ["unavailable", "bad"];
   }
 
   const ROLES = { LEADER: "Leader", FOLLOWER: "Follower", CANDIDATE: "Candidate", LISTENER: "Listener" };
@@ -158,12 +158,12 @@
     say(card.pid, node.pid === null ? "no process, " : `process ${node.pid}, `);
     say(card.address, node.http);
     card.address.href = `http://${node.http}/status`;
-    say(card.why, node.note || (card.isPaused ? "It stands still, as in a long garbage collection." : ""));
+    say(card.why, node.note || (card.isPaused ? "The process is paused, as in a long garbage collection." : ""));
     card.why.title = node.note || "";
     label(card.life, card.isDown ? "Start" : "Kill", node.id);
     card.life.classList.toggle("danger", !card.isDown);
     label(card.pause, card.isPaused ? "Resume" : "Pause", node.id);
-    label(card.cut, card.isCutOff ? "Heal" : "Cut off", node.id);
+    label(card.cut, card.isCutOff ? "Heal" : "Partition", node.id);
     label(card.lead, "Make leader", node.id);
     enable(card.life, true);
     enable(card.pause, !card.isDown);
@@ -250,9 +250,9 @@
     byId("no-leases").hidden = rows.size > 0 || !state.leases;
     byId("leases").parentElement.hidden = rows.size === 0;
     byId("more-leases").hidden = held === leases.length;
-    say(byId("more-leases"), `These are the ${leases.length} granted last, of ${held}. The command "leases" lists all.`);
+    say(byId("more-leases"), `Showing the ${leases.length} newest of ${held} leases. The "leases" command lists all.`);
     byId("leases-note").hidden = !state.leasesNote;
-    say(byId("leases-note"), state.leases ? state.leasesNote || "" : "Who holds what is not known now.");
+    say(byId("leases-note"), state.leases ? state.leasesNote || "" : "The current holders are unknown.");
     countDown();
   }
 
@@ -263,7 +263,7 @@
     const age = state.leasesAgeMillis + performance.now() - stateAt;
     for (const row of rows.values()) {
       const left = Math.max(0, row.lease.remainingMillis - age);
-      say(row.seconds, isCurrent() ? `${(left / 1000).toFixed(1)} s of ${duration(row.lease.ttlMillis)}` : "not known");
+      say(row.seconds, isCurrent() ? `${(left / 1000).toFixed(1)} s of ${duration(row.lease.ttlMillis)}` : "unknown");
       row.bar.style.transform = `scaleX(${Math.min(1, left / row.lease.ttlMillis).toFixed(3)})`;
       mark(row.whole, "short", String(left < row.lease.ttlMillis / 2));
     }
@@ -281,7 +281,7 @@
     "taken-over": ["taken over", "warn"], revoked: ["revoked", "bad"], lost: ["lost", "bad"],
     leader: ["leader", "lead"], "no-leader": ["no leader", "warn"], kill: ["killed", "bad"],
     start: ["started", "good"], pause: ["paused", "warn"], resume: ["resumed", "good"],
-    cut: ["cut off", "warn"], heal: ["healed", "good"], refused: ["not granted", "warn"], failed: ["failed", "bad"],
+    cut: ["partitioned", "warn"], heal: ["healed", "good"], refused: ["not granted", "warn"], failed: ["failed", "bad"],
   };
 
   function isOfLoad(event) {
@@ -324,13 +324,13 @@
 
   const count = (value) => (value >= 100 || Number.isInteger(value) ? String(Math.round(value)) : value.toFixed(1));
   const rate = Charts.chart(byId("rate"), "Rate", 5, count);
-  const latency = Charts.chart(byId("latency"), "Time until a majority answers", 5, millis);
+  const latency = Charts.chart(byId("latency"), "Quorum latency", 5, millis);
   const DASHES = [null, "6 3", "2 3", "8 3 2 3", "1 2"];
 
   function drawCharts() {
     rate.draw(samples, [
-      { name: "log entries a second", color: "--n0", value: (sample) => sample.entries },
-      { name: "changes of leases a second", color: "--n3", dash: "6 3", value: (sample) => sample.changes },
+      { name: "log entries/s", color: "--n0", value: (sample) => sample.entries },
+      { name: "lease changes/s", color: "--n3", dash: "6 3", value: (sample) => sample.changes },
     ]);
     if (!state) return;
     latency.draw(samples, state.nodes.map((node, index) => ({
@@ -359,7 +359,7 @@
     state.nodes.forEach(showNode);
     showLeases();
     const live = state.nodes.filter(isServing).length;
-    say(byId("summary"), `${live} of ${state.nodes.length} nodes serve · ${state.leader ? state.leader + " leads" : "no leader"}`);
+    say(byId("summary"), `${live} of ${state.nodes.length} nodes serving · ${state.leader ? state.leader + " is the leader" : "no leader"}`);
     const load = byId("load");
     load.setAttribute("aria-pressed", String(state.isLoaded));
     say(load, state.isLoaded ? "Stop the load" : "Run a small load");
@@ -388,7 +388,7 @@
     };
     stream.onerror = () => {
       isLive(false);
-      say(byId("summary"), "No answer: has `up` ended?");
+      say(byId("summary"), "No response. Is `up` still running?");
       if (state) {
         state.nodes.forEach(showNode);
         showLeases();
@@ -432,7 +432,7 @@
     byId("reports-card").hidden = links.length === 0;
     byId("reports").replaceChildren(...links.map((link) => {
       const written = new Date(link.atMillis).toLocaleString();
-      return make("li", {}, make("a", { href: "reports/" + encodeURIComponent(link.name), target: "_blank", rel: "noopener" }, link.name), ` of ${written}`);
+      return make("li", {}, make("a", { href: "reports/" + encodeURIComponent(link.name), target: "_blank", rel: "noopener" }, link.name), ` (${written})`);
     }));
   }).catch(() => {});
 

@@ -37,7 +37,7 @@ class ChaosBreakOffIT {
       // Ends with the output, whatever happens: the rest is what the assertions are about.
       for (String line = out.readLine(); line != null; line = out.readLine()) {
         said.add(line);
-        if (line.contains("  kill n") && !line.endsWith("over")) {
+        if (line.contains("  kill n") && !line.endsWith("ended")) {
           chaos.toHandle().destroy(); // Process.destroy would close its output, too.
         }
       }
@@ -48,7 +48,7 @@ class ChaosBreakOffIT {
 
     assertThat(said)
         .contains("history  " + report.resolve("history.jsonl"), "logs     " + report)
-        .anyMatch(line -> line.startsWith("broken off"));
+        .anyMatch(line -> line.startsWith("interrupted: run check"));
     assertThat(report.resolve("n1.log")).exists();
     Verdict verdict = HistoryChecker.check(report.resolve("history.jsonl")).verdict();
     assertThat(verdict.violations()).isEmpty();

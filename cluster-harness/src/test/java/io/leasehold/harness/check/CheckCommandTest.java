@@ -29,9 +29,9 @@ class CheckCommandTest {
 
     assertThat(code).isZero();
     assertThat(out.toString())
-        .contains("every promise held")
+        .contains("all checks passed")
         .contains("S1 ")
-        .containsPattern("S16 .*not judged by itself");
+        .containsPattern("S16 .*no separate check");
   }
 
   @Test
@@ -44,9 +44,9 @@ class CheckCommandTest {
 
     assertThat(code).isEqualTo(1);
     assertThat(out.toString())
-        .contains("BROKEN: S6")
+        .contains("FAILED: S6")
         .contains("granted token " + lost.token())
-        .contains("told again");
+        .contains("reported again");
   }
 
   @Test

@@ -94,7 +94,7 @@ class HistoryFileTest {
 
     assertThatThrownBy(() -> HistoryReader.read(file, event -> {}))
         .isInstanceOf(UnreadableHistoryException.class)
-        .hasMessage(file + ":" + (ONE_OF_EACH.size() + 2) + ": breaks off in this line");
+        .hasMessage(file + ":" + (ONE_OF_EACH.size() + 2) + ": truncated line");
   }
 
   @Test
@@ -104,7 +104,7 @@ class HistoryFileTest {
 
     assertThatThrownBy(() -> HistoryReader.read(file, event -> {}))
         .isInstanceOf(UnreadableHistoryException.class)
-        .hasMessageContaining("(format 2 is not known; this version reads format 1)");
+        .hasMessageContaining("(unknown format 2; this version reads format 1)");
   }
 
   @Test
@@ -118,12 +118,12 @@ class HistoryFileTest {
     for (Path file : List.of(other, header)) {
       assertThatThrownBy(() -> HistoryReader.read(file, event -> {}))
           .hasMessage(
-              file + ":1: no header of a history: name the history.jsonl of a run of chaos");
+              file + ":1: invalid history header: pass the history.jsonl of a chaos run");
     }
     assertThatThrownBy(() -> HistoryReader.read(line, event -> {}))
-        .hasMessage(line + ":" + (ONE_OF_EACH.size() + 2) + ": no line of a history");
+        .hasMessage(line + ":" + (ONE_OF_EACH.size() + 2) + ": invalid history line");
     assertThatThrownBy(() -> HistoryReader.read(bytes, event -> {}))
-        .hasMessage(bytes + " is no text: name the history.jsonl of a run of chaos");
+        .hasMessage(bytes + " is not a text file: pass the history.jsonl of a chaos run");
   }
 
   @Test

@@ -93,7 +93,7 @@ class SingletonTasksTest {
 
     assertThat(out.toString())
         .contains(
-            "BROKEN: S18",
+            "FAILED: S18",
             "two tasks were alive at once, with tokens 7 and 8",
             "n1#1/a task 1, token 7: checkAlive() = true 2.031000 s",
             "n2#1/b task 2, token 8: checkAlive() = true 2.030000 s");

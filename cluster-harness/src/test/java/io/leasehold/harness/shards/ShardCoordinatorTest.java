@@ -210,7 +210,7 @@ final class ShardCoordinatorTest {
     begin();
     CompletableFuture<Allocation> first = request("s");
     peers.timeOut();
-    assertRejected(first, "n1 does not answer");
+    assertRejected(first, "n1 is not responding");
 
     CompletableFuture<Allocation> second = request("s");
     peers.answer(Verdict.ACCEPTED);
@@ -291,7 +291,7 @@ final class ShardCoordinatorTest {
     killRegion("n2");
     begin();
 
-    assertRejected(request("s"), "no region answers");
+    assertRejected(request("s"), "no region is responding");
   }
 
   // --- the end
@@ -304,7 +304,7 @@ final class ShardCoordinatorTest {
             (Consumer<ShardCoordinatorTest>)
                 test -> {
                   test.hold.lose();
-                  assertRejected(test.request("another"), "ask the new one");
+                  assertRejected(test.request("another"), "retry on the new one");
                 }),
         argumentSet(
             "a region refuses an allocation for a newer one",
@@ -328,10 +328,10 @@ final class ShardCoordinatorTest {
     end.accept(this);
 
     assertThat(coordinator.state()).isEqualTo(State.STOPPED);
-    assertRejected(pending, "ask the new one");
+    assertRejected(pending, "retry on the new one");
     peers.answer(Verdict.ACCEPTED);
     time.advance(TTL);
-    assertRejected(request("t"), "ask the new one");
+    assertRejected(request("t"), "retry on the new one");
     assertThat(peers.allocations()).hasSize(told);
     assertThat(events)
         .extracting(ShardEvent::kind)
@@ -346,7 +346,7 @@ final class ShardCoordinatorTest {
 
     hold.cancel();
 
-    assertRejected(answer, "ask the new one");
+    assertRejected(answer, "retry on the new one");
     assertThat(peers.allocations()).isEmpty();
   }
 }

@@ -101,7 +101,7 @@ final class ShardNodeTest {
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .havingCause()
-        .withMessage("n1 coordinates; ask again");
+        .withMessage("n1 is the coordinator; retry");
   }
 
   @Test

@@ -35,7 +35,7 @@ final class UpIT {
     try (UpProcess up = UpProcess.start(temporary, "--http=0", "--dir=" + folder)) {
       nodes = up.nodes();
       token = granted(up, acquire("n1"));
-      assertThat(post(up, "nodes/n1/cut", "{}").body()).contains("n1 is cut off");
+      assertThat(post(up, "nodes/n1/cut", "{}").body()).contains("n1 was partitioned");
       awaitState(
           up, state -> state.at("/leases/held").asInt(-1) == 0, "the expiry of what n1 held");
       assertThat(granted(up, acquire("n2"))).isGreaterThan(token);
@@ -83,7 +83,7 @@ final class UpIT {
           .startsWith("default-src 'none'; script-src 'self'");
       assertThat(page.body()).doesNotContain("http:", "https:", "<style", "onclick");
       assertThat(nodes).noneMatch(UpProcess::isGone);
-      assertThat(post(up, "nodes/n1/pause", "{}").body()).contains("n1 stands still");
+      assertThat(post(up, "nodes/n1/pause", "{}").body()).contains("n1 was paused");
       assertThat(post(up, "acquire", acquire("n1")).body()).contains("resume it first");
 
       up.kill();

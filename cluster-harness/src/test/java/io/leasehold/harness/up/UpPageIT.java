@@ -59,7 +59,7 @@ final class UpPageIT {
     browser.width(1280);
     browser.colors("light");
     browser.open(requireNonNull(started).url());
-    awaitText("#summary", "3 of 3 nodes serve");
+    awaitText("#summary", "3 of 3 nodes serving");
     await("the leases of the test before, whose rows come after the summary, are released")
         .atMost(Duration.ofSeconds(20))
         .pollDelay(Duration.ZERO)
@@ -67,7 +67,7 @@ final class UpPageIT {
         .until(
             () -> {
               click("^Release");
-              return browser.text("#no-leases").contains("Nobody holds a lease");
+              return browser.text("#no-leases").contains("No leases are held");
             });
     List<String> unusedComplaints = browser.complaints();
   }
@@ -137,7 +137,7 @@ final class UpPageIT {
     }
     assertThat(name(browser.focused())).isEqualTo("Release by keys");
     press(Keys.SPACE);
-    awaitText("#no-leases", "Nobody holds a lease");
+    awaitText("#no-leases", "No leases are held");
     assertThat(browser.focused().getAttribute("id")).as("the focus").isEqualTo("leases-title");
   }
 
@@ -147,8 +147,8 @@ final class UpPageIT {
     awaitText("#leases", "audited");
     browser.button("Pause n2").click();
     awaitText("article[aria-labelledby='node-n2']", "paused");
-    browser.button("Cut off n3").click();
-    awaitText("article[aria-labelledby='node-n3']", "cut off");
+    browser.button("Partition n3").click();
+    awaitText("article[aria-labelledby='node-n3']", "partitioned");
 
     assertThat(audit.namelessControls()).isEmpty();
     assertThat(audit.ambiguousButtons()).isEmpty();
@@ -162,9 +162,9 @@ final class UpPageIT {
     browser.picture("telephone-dark");
     browser.width(1280);
     browser.button("Resume n2").click();
-    awaitText("article[aria-labelledby='node-n2']", "serves");
+    awaitText("article[aria-labelledby='node-n2'] .pill", "serving");
     browser.button("Heal n3").click();
-    awaitText("#summary", "3 of 3 nodes serve");
+    awaitText("#summary", "3 of 3 nodes serving");
   }
 
   @Test
@@ -177,17 +177,17 @@ final class UpPageIT {
     awaitText("article[aria-labelledby='node-n2']", "down");
     assertThat(isEnabled("Start n2")).isTrue();
     assertThat(isEnabled("Pause n2")).isFalse();
-    assertThat(isEnabled("Cut off n2")).isFalse();
+    assertThat(isEnabled("Partition n2")).isFalse();
     assertThat(isEnabled("Make leader n2")).isFalse();
 
     browser.button("Pause n3").click();
 
-    awaitText("#summary", "0 of 3 nodes serve");
-    awaitText("#leases-note", "as it was last seen");
+    awaitText("#summary", "0 of 3 nodes serving");
+    awaitText("#leases-note", "the last known holders");
     assertThat(isEnabled("Release kept")).isFalse();
     assertThat(isEnabled("Revoke kept")).isFalse();
     assertThat(isEnabled("Make leader n1")).isFalse();
-    assertThat(browser.text("#leases .left")).isEqualTo("not known");
+    assertThat(browser.text("#leases .left")).isEqualTo("unknown");
     assertThat(audit.lowContrasts()).isEmpty();
     browser.picture("no-majority-light");
 
@@ -195,7 +195,7 @@ final class UpPageIT {
 
     await("a majority").atMost(Duration.ofSeconds(20)).until(() -> isEnabled("Release kept"));
     browser.button("Release kept").click();
-    awaitText("#no-leases", "Nobody holds a lease");
+    awaitText("#no-leases", "No leases are held");
   }
 
   @Test
@@ -212,7 +212,7 @@ final class UpPageIT {
     assertThat(browser.run("return document.title")).isEqualTo("Leasehold");
     browser.button("Revoke " + hostile).click();
     awaitText("#events", "revoked from <b>eve</b>");
-    awaitText("#no-leases", "Nobody holds a lease");
+    awaitText("#no-leases", "No leases are held");
   }
 
   @Test
@@ -223,11 +223,11 @@ final class UpPageIT {
     names.forEach(
         name -> NodeClient.await(node.acquire(name, "a", Duration.ofSeconds(20), Duration.ZERO)));
 
-    awaitText("#more-leases", "the 100 granted last, of 101");
+    awaitText("#more-leases", "the 100 newest of 101");
     assertThat(browser.text("#leases")).contains("job-100").doesNotContain("job-0");
 
     names.forEach(name -> NodeClient.await(node.release(name, "a")));
-    awaitText("#no-leases", "Nobody holds a lease");
+    awaitText("#no-leases", "No leases are held");
     assertThat(browser.find("#more-leases").isDisplayed()).isFalse();
   }
 
@@ -236,7 +236,7 @@ final class UpPageIT {
     browser.button("Run a small load").click();
     awaitText("#load", "Stop the load");
     await("changes in the chart")
-        .until(() -> !browser.text("#rate .legend").matches("(?s).*leases a second (0|–).*"));
+        .until(() -> !browser.text("#rate .legend").matches("(?s).*lease changes/s (0|–).*"));
     browser.find("#hide-load").click();
     awaitText("#events", "\"load-1\" granted");
     browser.picture("load-light");
@@ -252,7 +252,7 @@ final class UpPageIT {
       nodes = former.nodes();
       port = URI.create(former.url()).getPort();
       browser.open(former.url());
-      awaitText("#summary", "1 of 1 nodes serve");
+      awaitText("#summary", "1 of 1 nodes serving");
       browser.run("window.isTheSamePage = true");
       browser.button("Pause n1").click();
       awaitText("article", "paused");
@@ -267,7 +267,7 @@ final class UpPageIT {
     try (UpProcess next =
         UpProcess.start(temporary, "--http", String.valueOf(port), "--nodes", "1")) {
       awaitText("#link", "live");
-      awaitText("#summary", "1 of 1 nodes serve");
+      awaitText("#summary", "1 of 1 nodes serving");
       assertThat(browser.run("return window.isTheSamePage")).isEqualTo(true);
       next.terminate();
     }

@@ -19,7 +19,7 @@ final class UpProcess implements AutoCloseable {
 
   private static final Path JAR = Path.of("target", "cluster-harness.jar").toAbsolutePath();
   private static final Pattern NODE = Pattern.compile("\\(pid ([0-9]+)\\)");
-  private static final Pattern PAGE = Pattern.compile("The page: (http://\\S+/) ");
+  private static final Pattern PAGE = Pattern.compile("Web page: (http://\\S+/) ");
 
   private final Process process;
   private final String url;

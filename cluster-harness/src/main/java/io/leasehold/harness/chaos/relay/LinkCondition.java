@@ -41,7 +41,7 @@ public record LinkCondition(
               0, !value.equals("backward"), !value.equals("forward"), false, Long.MAX_VALUE);
       case "refuse" -> new LinkCondition(0, false, false, true, Long.MAX_VALUE);
       case "rate" -> new LinkCondition(0, false, false, false, Long.parseLong(value));
-      default -> throw new IllegalArgumentException("no condition of a link: " + text);
+      default -> throw new IllegalArgumentException("unknown link condition: " + text);
     };
   }
 

@@ -42,7 +42,7 @@ public final class RelayMain {
         case "lift" -> relay.lift(words[2]);
         case "half-close" -> relay.halfClose();
         case "drop" -> relay.drop();
-        default -> throw new IllegalArgumentException("no command: " + line);
+        default -> throw new IllegalArgumentException("unknown command: " + line);
       }
     }
     Runtime.getRuntime().halt(0);

@@ -64,7 +64,7 @@ final class GuardedCounter {
                 accepted ? count : 0));
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("the guarded resource cannot be used", e);
+      throw new UncheckedIOException("cannot access the fenced resource", e);
     }
   }
 }

@@ -104,7 +104,7 @@ final class Operator {
     recorder.write(Invoke.revoke(recorder.now(), call, operator, token));
     var unused =
         inspector
-            .revoke(lease, token, "an operator's wish")
+            .revoke(lease, token, "revoked by the chaos workload")
             .whenComplete((done, failure) -> recorder.write(answer(call, done, failure)));
   }
 

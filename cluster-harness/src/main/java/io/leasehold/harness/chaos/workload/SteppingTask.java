@@ -56,7 +56,7 @@ final class SteppingTask implements SingletonTask {
       while (step()) {
         if (recorder.now() - enough > 0) {
           if (mix.fails()) {
-            throw new IllegalStateException("the task fails, as tasks do now and then");
+            throw new IllegalStateException("injected task failure");
           }
           return;
         }

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
  * and speaks with it: each line on standard input is a question, each line on standard output that
  * begins with {@code @} an answer. It ends when its input does.
  */
-@Command(name = "workload", hidden = true, description = "One node of a run under faults.")
+@Command(name = "workload", hidden = true, description = "Run one node of a chaos run.")
 @SuppressWarnings("NullAway.Init") // picocli fills the annotated fields before it calls.
 public final class WorkloadCommand implements Callable<Integer> {
 
@@ -186,7 +186,7 @@ public final class WorkloadCommand implements Callable<Integer> {
   }
 
   private static String status(StoreStatus status, SingletonWork singleton) {
-    return "%s %s %d %d %s %s"
+    return "%s %s %s %s %s %s"
         .formatted(
             status.role(),
             status.leader().orElse("-"),

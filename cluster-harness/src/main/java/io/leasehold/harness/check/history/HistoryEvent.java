@@ -86,7 +86,7 @@ public sealed interface HistoryEvent {
       requireNonNull(op, "op");
       requireNonNull(handle, "handle");
       if (op == Operation.ACQUIRE && ttlNanos <= 0) {
-        throw new IllegalArgumentException("an acquire has a ttlNanos: " + ttlNanos);
+        throw new IllegalArgumentException("an acquire needs a positive ttlNanos: " + ttlNanos);
       }
     }
 
@@ -184,10 +184,10 @@ public sealed interface HistoryEvent {
         lastAfter = after;
       }
       if (after < before || lastAfter < lastBefore || lastBefore < before) {
-        throw new IllegalArgumentException("a sample's stamps must not go back");
+        throw new IllegalArgumentException("a sample's timestamps must not decrease");
       }
       if (alive && token == 0) {
-        throw new IllegalArgumentException("a sample that says alive has a token");
+        throw new IllegalArgumentException("an alive sample needs a token");
       }
     }
 

@@ -32,7 +32,7 @@ public record HistoryHeader(
   public HistoryHeader {
     if (format != FORMAT) {
       throw new IllegalArgumentException(
-          "format " + format + " is not known; this version reads format " + FORMAT);
+          "unknown format " + format + "; this version reads format " + FORMAT);
     }
     requireNonNull(command, "command");
     started = started == null ? "" : started;
@@ -71,7 +71,7 @@ public record HistoryHeader(
         throw new IllegalArgumentException("drift must be at least 0 and under 1: " + drift);
       }
       if (settleNanos < 0 || answerNanos < 0 || callbackNanos < 0 || recoveryNanos < 0) {
-        throw new IllegalArgumentException("a parameter's time must not be negative");
+        throw new IllegalArgumentException("time parameters must not be negative");
       }
     }
 

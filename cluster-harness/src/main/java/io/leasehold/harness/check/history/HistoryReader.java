@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /** Reads a history line by line, so that its size does not matter. */
 public final class HistoryReader {
 
-  private static final String REMEDY = "name the history.jsonl of a run of chaos";
+  private static final String REMEDY = "pass the history.jsonl of a chaos run";
 
   private HistoryReader() {}
 
@@ -25,7 +25,7 @@ public final class HistoryReader {
   public static HistoryHeader read(Path file, Consumer<HistoryEvent> events)
       throws UnreadableHistoryException {
     if (!Files.isRegularFile(file)) {
-      throw new UnreadableHistoryException(file + " is no file: " + REMEDY);
+      throw new UnreadableHistoryException(file + " is not a file: " + REMEDY);
     }
     try (BufferedReader lines = Files.newBufferedReader(file)) {
       String first = lines.readLine();
@@ -36,7 +36,7 @@ public final class HistoryReader {
       readEvents(file, lines, 1, events);
       return header;
     } catch (CharacterCodingException e) {
-      throw new UnreadableHistoryException(file + " is no text: " + REMEDY, e);
+      throw new UnreadableHistoryException(file + " is not a text file: " + REMEDY, e);
     } catch (IOException e) {
       throw new UnreadableHistoryException("cannot read " + file + ": " + e.getMessage(), e);
     }
@@ -60,7 +60,7 @@ public final class HistoryReader {
       return HistoryJson.HEADER_READER.readValue(line);
     } catch (JsonProcessingException e) {
       throw new UnreadableHistoryException(
-          file + ":1: no header of a history" + reason(e) + ": " + REMEDY, e);
+          file + ":1: invalid history header" + reason(e) + ": " + REMEDY, e);
     }
   }
 
@@ -87,7 +87,7 @@ public final class HistoryReader {
           events.accept(event(line));
         } catch (IOException | IllegalArgumentException e) {
           if (!mayBreakOff) {
-            String what = isLast ? ": breaks off in this line" : ": no line of a history";
+            String what = isLast ? ": truncated line" : ": invalid history line";
             throw new UnreadableHistoryException(file + ":" + number + what + reason(e), e);
           }
         }

@@ -77,13 +77,13 @@ final class SampleJson {
           case "lastBefore" -> lastBefore = json.getLongValue();
           case "lastAfter" -> lastAfter = json.getLongValue();
           case "count" -> count = json.getIntValue();
-          default -> throw new IOException("a sample has no field " + field);
+          default -> throw new IOException("unknown sample field " + field);
         }
       }
       requireEnd(json);
     }
     if (handle == null) {
-      throw new IOException("a sample has a handle");
+      throw new IOException("a sample needs a handle");
     }
     return new Sample(handle, token, alive, before, after, lastBefore, lastAfter, count);
   }
@@ -100,7 +100,7 @@ final class SampleJson {
         case "run" -> run = json.getIntValue();
         case "owner" -> owner = json.getText();
         case "lease" -> lease = json.getText();
-        default -> throw new IOException("a handle has no field " + field);
+        default -> throw new IOException("unknown handle field " + field);
       }
     }
     requireEnd(json);
@@ -115,7 +115,7 @@ final class SampleJson {
 
   private static String present(@Nullable String value, String field) throws IOException {
     if (value == null) {
-      throw new IOException("a handle has a " + field);
+      throw new IOException("a handle needs the field " + field);
     }
     return value;
   }
