@@ -57,7 +57,8 @@ final class CycleEntries {
     List<Command> commands = new ArrayList<>(names.size());
     for (int i = 0; i < names.size(); i++) {
       if (!(granted.replies().get(i) instanceof Reply.Granted grant)) {
-        throw new IllegalStateException("uncontended lease " + names.get(i) + " was not granted: " + granted);
+        throw new IllegalStateException(
+            "uncontended lease " + names.get(i) + " was not granted: " + granted);
       }
       commands.add(new Command.Release(names.get(i), grant.token()));
     }

@@ -140,8 +140,7 @@ public final class ChildNode implements AutoCloseable {
       }
       others.append(line).append('\n');
     }
-    throw new IllegalStateException(
-        "node " + id + " exited: " + others + Files.readString(errors));
+    throw new IllegalStateException("node " + id + " exited: " + others + Files.readString(errors));
   }
 
   /** Ends its process as kill -9 does, and returns when it is gone. */

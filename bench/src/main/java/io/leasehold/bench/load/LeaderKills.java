@@ -60,8 +60,7 @@ final class LeaderKills {
     ResultTable table =
         new ResultTable(
             "leader-killed",
-            "Leader killed: longest gap between the acquires of %s callers"
-                .formatted(CALLERS),
+            "Leader killed: longest gap between the acquires of %s callers".formatted(CALLERS),
             number("kills", "kills", 0),
             number("gapP50Millis", "gap p50, ms", 0),
             number("gapP99Millis", "p99", 0),

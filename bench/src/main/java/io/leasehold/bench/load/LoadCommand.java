@@ -54,7 +54,8 @@ final class LoadCommand implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "5s",
       converter = DurationOption.class,
-      description = "warm-up per measurement, plus three times that on a new cluster (${DEFAULT-VALUE})")
+      description =
+          "warm-up per measurement, plus three times that on a new cluster (${DEFAULT-VALUE})")
   private Duration warmUp;
 
   @Option(
@@ -64,9 +65,7 @@ final class LoadCommand implements Callable<Integer> {
       description = "number of rounds over all stores; the median is reported (1)")
   private int rounds;
 
-  @Option(
-      names = "--embedded",
-      description = "run all three nodes in this JVM")
+  @Option(names = "--embedded", description = "run all three nodes in this JVM")
   private boolean embedded;
 
   @Option(
@@ -92,7 +91,9 @@ final class LoadCommand implements Callable<Integer> {
   @Option(names = "--no-cycles", description = "skip the acquire and release cycles")
   private boolean noCycles;
 
-  @Option(names = "--no-floor", description = "skip the floor, a minimal replicated log used as a baseline")
+  @Option(
+      names = "--no-floor",
+      description = "skip the floor, a minimal replicated log used as a baseline")
   private boolean noFloor;
 
   @Option(
@@ -136,8 +137,7 @@ final class LoadCommand implements Callable<Integer> {
       paramLabel = "TIME",
       defaultValue = "2m",
       converter = DurationOption.class,
-      description =
-          "wait for JIT compilation before the idle measurement (${DEFAULT-VALUE})")
+      description = "wait for JIT compilation before the idle measurement (${DEFAULT-VALUE})")
   private Duration settle;
 
   @Option(
@@ -186,8 +186,7 @@ final class LoadCommand implements Callable<Integer> {
       names = "--soak",
       paramLabel = "TIME",
       converter = DurationOption.class,
-      description =
-          "measure disk and heap under a load of unique names, and after --settle")
+      description = "measure disk and heap under a load of unique names, and after --settle")
   private @Nullable Duration soak;
 
   @Option(
@@ -211,12 +210,13 @@ final class LoadCommand implements Callable<Integer> {
       description = "parent of the data directories (default: the temporary directory)")
   private @Nullable Path folder;
 
-  @Option(
-      names = "--in-memory",
-      description = "keep the logs in memory, on /dev/shm")
+  @Option(names = "--in-memory", description = "keep the logs in memory, on /dev/shm")
   private boolean inMemory;
 
-  @Option(names = "--chart", paramLabel = "FILE", description = "also write a PNG chart of the cycles")
+  @Option(
+      names = "--chart",
+      paramLabel = "FILE",
+      description = "also write a PNG chart of the cycles")
   private @Nullable Path chart;
 
   @Option(names = "--json", description = "print one JSON object per line")
@@ -313,8 +313,12 @@ final class LoadCommand implements Callable<Integer> {
 
   private static String unknownPeer(String name, List<Competitor> known) {
     return known.isEmpty()
-        ? "this jar has no --peers adapters; run mvn -Ppeers package and use" + " bench/target/peers/benchmarks.jar"
-        : "unknown peer " + name + "; expected one of " + known.stream().map(Competitor::name).toList();
+        ? "this jar has no --peers adapters; run mvn -Ppeers package and use"
+            + " bench/target/peers/benchmarks.jar"
+        : "unknown peer "
+            + name
+            + "; expected one of "
+            + known.stream().map(Competitor::name).toList();
   }
 
   private Place place(String text) {

@@ -28,8 +28,12 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Inject faults into a local cluster under load and check the recorded history.",
-      "Clients on every node acquire, hold and release leases while a singleton" + " task runs on one node. Half of the kills, pauses, partitions and restarts" + " target that node.",
-      "The seed determines the fault schedule. Packet loss, full disks and power" + " loss need root; wall-clock jumps and fsync faults need a C compiler; clock" + " drift needs libfaketime. Faults that cannot be injected are reported."
+      "Clients on every node acquire, hold and release leases while a singleton"
+          + " task runs on one node. Half of the kills, pauses, partitions and restarts"
+          + " target that node.",
+      "The seed determines the fault schedule. Packet loss, full disks and power"
+          + " loss need root; wall-clock jumps and fsync faults need a C compiler; clock"
+          + " drift needs libfaketime. Faults that cannot be injected are reported."
     },
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
@@ -65,7 +69,9 @@ public final class ChaosCommand implements Callable<Integer> {
       defaultValue = "all",
       paramLabel = "KIND",
       description =
-          "Comma-separated faults: kill, pause, partition, holder, leader, slow," + " delay, lossy, transfer, wall, drift, fsync, disk, restart, restart-all," + " power, wipe, heap, large-session; or all, or none (default: ${DEFAULT-VALUE}).")
+          "Comma-separated faults: kill, pause, partition, holder, leader, slow,"
+              + " delay, lossy, transfer, wall, drift, fsync, disk, restart, restart-all,"
+              + " power, wipe, heap, large-session; or all, or none (default: ${DEFAULT-VALUE}).")
   private List<String> faults;
 
   @Option(
@@ -80,7 +86,8 @@ public final class ChaosCommand implements Callable<Integer> {
       defaultValue = "20",
       paramLabel = "COUNT",
       description =
-          "Number of leases, each contended by three owners per node (default:" + " ${DEFAULT-VALUE}).")
+          "Number of leases, each contended by three owners per node (default:"
+              + " ${DEFAULT-VALUE}).")
   private int leases;
 
   @Option(
@@ -94,7 +101,8 @@ public final class ChaosCommand implements Callable<Integer> {
       names = "--report",
       paramLabel = "DIR",
       description =
-          "Directory for the report, history and node logs (default: a new temporary" + " directory).")
+          "Directory for the report, history and node logs (default: a new temporary"
+              + " directory).")
   private @Nullable Path folder;
 
   @Override
@@ -188,7 +196,10 @@ public final class ChaosCommand implements Callable<Integer> {
                 .orElseThrow(
                     () ->
                         new IllegalArgumentException(
-                            "--faults: unknown fault " + word + "; expected one of " + FaultKind.words())));
+                            "--faults: unknown fault "
+                                + word
+                                + "; expected one of "
+                                + FaultKind.words())));
       }
     }
     return kinds;

@@ -27,7 +27,8 @@ final class Latch implements Check {
           Rule.S6,
           lease,
           second.at(),
-          "the loss of token %s was reported %s times".formatted(hold.token(), hold.losses().size()),
+          "the loss of token %s was reported %s times"
+              .formatted(hold.token(), hold.losses().size()),
           List.of(
               Evidence.grantOf("hold", hold),
               Evidence.of("reported", hold.losses().get(0)),

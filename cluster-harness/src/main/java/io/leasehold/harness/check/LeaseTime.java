@@ -30,7 +30,8 @@ final class LeaseTime implements Check {
             Rule.S12,
             "",
             digest.at(),
-            "lease time decreases between index %s and %s".formatted(before.index(), digest.index()),
+            "lease time decreases between index %s and %s"
+                .formatted(before.index(), digest.index()),
             List.of(ReplicaDigests.evidence(before), ReplicaDigests.evidence(digest)));
       }
       if (digest.leaseTimeNanos() > digest.at() * rate) {

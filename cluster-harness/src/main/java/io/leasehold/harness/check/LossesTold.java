@@ -91,7 +91,8 @@ final class LossesTold implements Check {
           Rule.S13,
           hold.handle().lease(),
           lost.at(),
-          "the loss of token %s was reported to an owner that never held it".formatted(hold.token()),
+          "the loss of token %s was reported to an owner that never held it"
+              .formatted(hold.token()),
           List.of(Evidence.of("reported", lost)));
     }
     Sample no = hold.firstFalse();

@@ -19,7 +19,8 @@ final class VerdictText {
   private static final long AROUND_NANOS = 100_000_000L;
 
   private static final String NO_RULE_16 =
-      "S16  wall-clock independence has no separate check: all rules above apply" + " across clock jumps";
+      "S16  wall-clock independence has no separate check: all rules above apply"
+          + " across clock jumps";
 
   private final History history;
   private final Verdict verdict;

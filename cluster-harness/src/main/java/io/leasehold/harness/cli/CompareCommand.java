@@ -21,14 +21,15 @@ import picocli.CommandLine.Spec;
     name = "compare",
     mixinStandardHelpOptions = true,
     description = {
-      "Compare what nodes hold after the same log entry.",
-      "Replicas never differ; if they do, stop the node that is alone, for its disk or its memory has failed."
+      "Compare the replicas' digests at the same log index.",
+      "Replicas must be identical. If one differs from the others, stop that node"
+          + " and check its disk and memory."
     },
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
-      "0:They are the same.",
-      "1:They differ, or could not be compared.",
-      "2:Wrong usage."
+      "0:The replicas are identical.",
+      "1:The replicas differ or could not be compared.",
+      "2:Usage error."
     })
 final class CompareCommand implements Callable<Integer> {
 
@@ -50,14 +51,14 @@ final class CompareCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (http.size() < 2) {
-      throw new ParameterException(spec.commandLine(), "--http must name two nodes at least");
+      throw new ParameterException(spec.commandLine(), "--http must name at least two nodes");
     }
     List<DigestView> digests =
         Digests.afterTheSameEntry(http.stream().map(NodeClient::of).toList())
             .orElseThrow(
                 () ->
                     new CommandFailedException(
-                        "the log moves on too fast for the nodes to be seen at the same entry; try again"));
+                        "the log is advancing too fast to compare the nodes at one index; retry"));
     boolean same = Digests.areSame(digests);
     PrintWriter out = spec.commandLine().getOut();
     if (json.isWanted()) {
@@ -75,8 +76,8 @@ final class CompareCommand implements Callable<Integer> {
       out.print(table.text(ink));
       out.println(
           same
-              ? ink.paint(Style.fg_green, "They are the same.")
-              : ink.paint(Style.fg_red, "They differ."));
+              ? ink.paint(Style.fg_green, "The replicas are identical.")
+              : ink.paint(Style.fg_red, "The replicas differ."));
     }
     out.flush();
     return same ? 0 : 1;

@@ -12,10 +12,10 @@ import picocli.CommandLine.Spec;
     name = "demo",
     mixinStandardHelpOptions = true,
     description = {
-      "Show on three processes of this machine what Leasehold promises.",
-      "Contends for a lease, kills its holder, pauses a holder, kills the leader; tells what happens"
-          + " and checks it. Takes less than 40 seconds, leaves nothing behind, and exits 0 only if"
-          + " every promise held."
+      "Demonstrate Leasehold's guarantees on three local processes.",
+      "Contends for a lease, kills its holder, pauses a holder and kills the"
+          + " leader, checking each result. Takes about half a minute and exits 0 only"
+          + " if all checks pass."
     })
 final class DemoCommand implements Callable<Integer> {
 

@@ -14,13 +14,13 @@ import picocli.CommandLine.Spec;
     name = "drill",
     mixinStandardHelpOptions = true,
     description = {
-      "Do on three processes of this machine what operators have to do, and check the promises.",
-      "rolling-restart: all nodes are restarted under load. backup: all that is held is saved, and a"
-          + " new cluster begins with it. wiped-disk: a node loses its disk and takes its place"
-          + " again. resize: three members become five and three again. full-disk: a node's disk"
-          + " fills up and has room again (as root on Linux, to mount a small one). recovery: a"
-          + " majority is lost, and a new cluster is recovered from the survivor. Each takes less"
-          + " than two minutes. Exits 0 only if every promise held."
+      "Rehearse an operational procedure on local processes and check the result.",
+      "rolling-restart: restart every node under load. backup: save a backup and"
+          + " restore it into a new cluster. wiped-disk: replace a member that lost its"
+          + " disk. resize: grow from three members to five and shrink to three."
+          + " full-disk: fill and free a node's disk (needs root on Linux). recovery:"
+          + " lose a majority and recover from the survivor. Each takes less than two"
+          + " minutes and exits 0 only if all checks pass."
     })
 final class DrillCommand implements Callable<Integer> {
 
@@ -44,7 +44,7 @@ final class DrillCommand implements Callable<Integer> {
                 () ->
                     new ParameterException(
                         spec.commandLine(),
-                        "there is no drill '%s'; there are %s".formatted(name, Drill.words())));
+                        "unknown drill '%s'; expected one of %s".formatted(name, Drill.words())));
     return drill.play(narration.narrator(spec.commandLine().getOut())) ? 0 : 1;
   }
 }

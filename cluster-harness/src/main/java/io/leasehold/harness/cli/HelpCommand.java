@@ -31,7 +31,7 @@ final class HelpCommand implements Runnable {
     for (String name : names) {
       CommandLine below = command.getSubcommands().get(name);
       if (below == null) {
-        throw new ParameterException(command, "there is no command " + Quoted.line(name));
+        throw new ParameterException(command, "unknown command " + Quoted.line(name));
       }
       command = below;
     }

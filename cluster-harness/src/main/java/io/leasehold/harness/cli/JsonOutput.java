@@ -5,7 +5,7 @@ import picocli.CommandLine.Option;
 /** The option of every command that has something to tell a program. */
 final class JsonOutput {
 
-  @Option(names = "--json", description = "Print one JSON object a line.")
+  @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean wanted;
 
   boolean isWanted() {

@@ -18,13 +18,13 @@ import picocli.CommandLine.Spec;
     name = "leasehold",
     mixinStandardHelpOptions = true,
     versionProvider = VersionFromManifest.class,
-    description = "Leases on a cluster of processes of your own: try it, run it, look into it.",
+    description = "Run, inspect and test a Leasehold cluster.",
     synopsisSubcommandLabel = "COMMAND",
     commandListHeading = "%nCommands:%n",
     footer = {
       "",
       "Durations are written 250ms, 1m30s; addresses host:port, with IPv6 in brackets.",
-      "Exit codes: 0 done, 1 failed, 2 wrong usage."
+      "Exit codes: 0 success, 1 failure, 2 usage error."
     },
     subcommands = {
       DemoCommand.class,
@@ -92,11 +92,11 @@ public final class LeaseholdCommand implements Callable<Integer> {
     }
     String first = unmatched.get(0);
     if (first.startsWith("-")) {
-      return "there is no option " + first;
+      return "unknown option " + first;
     }
     return commandLine.getSubcommands().isEmpty()
         ? String.valueOf(e.getMessage())
-        : "there is no command %s; there are %s"
+        : "unknown command %s; expected one of %s"
             .formatted(first, String.join(", ", commandLine.getSubcommands().keySet()));
   }
 

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "leases",
     mixinStandardHelpOptions = true,
-    description = "Show who holds which lease, with which token, and for how long.")
+    description = "List leases with their holders, fencing tokens and remaining time.")
 final class LeasesCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;

@@ -18,17 +18,16 @@ import picocli.CommandLine.Spec;
     name = "add",
     mixinStandardHelpOptions = true,
     description = {
-      "Take a node into the group: a new one, or one in the place of a member of that name whose"
-          + " folder is lost.",
-      "It has to run already, with an empty folder and the members in its --members. Ask one of"
-          + " these, not the new one. Returns when it has all that the others have, and counts,"
-          + " unless it was started with --listener."
+      "Add a member, or replace one that lost its data directory.",
+      "Start the new node first, with an empty data directory and all members in"
+          + " --members. Send this command to an existing member. It returns once the"
+          + " node has caught up and, unless it was started with --listener, become a voter."
     })
 final class MembersAddCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "ID=HOST:PORT", description = "Its name, and where the others reach it.")
+  @Parameters(paramLabel = "ID=HOST:PORT", description = "The new member's ID and Raft address.")
   private String added;
 
   @Mixin private NodeAddress node;
@@ -51,7 +50,7 @@ final class MembersAddCommand implements Callable<Integer> {
     if (json.isWanted()) {
       out.println(Wire.text(members));
     } else {
-      out.println(member.id() + " is a member now.");
+      out.println(member.id() + " is now a member.");
       out.print(MembersCommand.table(members, Ink.of(spec.commandLine())));
     }
     out.flush();

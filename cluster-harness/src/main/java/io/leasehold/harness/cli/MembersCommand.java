@@ -18,9 +18,9 @@ import picocli.CommandLine.Spec;
     name = "members",
     mixinStandardHelpOptions = true,
     description = {
-      "Show the members of a node's group and which of them leads.",
-      "That is what this one node knows: the role of the others, except the leader's, it does not.",
-      "The commands below change who is a member while the others run and leases are held."
+      "List, add or remove cluster members.",
+      "The list is one node's view, so it shows only that node's role and the leader.",
+      "Membership can be changed while the cluster runs and leases are held."
     },
     synopsisSubcommandLabel = "[COMMAND]",
     subcommands = {MembersAddCommand.class, MembersRemoveCommand.class})
@@ -61,7 +61,7 @@ final class MembersCommand implements Callable<Integer> {
       return status.failure();
     }
     if (status.waitsFor() != null) {
-      return "this node waits: " + status.waitsFor();
+      return "this node is waiting: " + status.waitsFor();
     }
     return status.warning() == null ? "this node" : "this node; " + status.warning();
   }

@@ -16,15 +16,16 @@ import picocli.CommandLine.Spec;
     name = "remove",
     mixinStandardHelpOptions = true,
     description = {
-      "Take a member out of the group for good; if it leads, another one does first.",
-      "Stop its node before or afterwards: what it holds expires. Refused when those that stay could"
-          + " decide nothing without it. To come back it needs an empty folder, and 'members add'."
+      "Remove a member permanently. A leader transfers leadership first.",
+      "Stop the node before or afterwards; its leases expire. The request is"
+          + " rejected if the remaining members would have no quorum. To rejoin, the"
+          + " node needs an empty data directory and 'members add'."
     })
 final class MembersRemoveCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "ID", description = "Its name.")
+  @Parameters(paramLabel = "ID", description = "The member's ID.")
   private String removed;
 
   @Mixin private NodeAddress node;
@@ -41,7 +42,7 @@ final class MembersRemoveCommand implements Callable<Integer> {
     if (json.isWanted()) {
       out.println(Wire.text(members));
     } else {
-      out.println(removed + " is not a member any more.");
+      out.println(removed + " is no longer a member.");
       out.print(MembersCommand.table(members, Ink.of(spec.commandLine())));
     }
     out.flush();

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 /** The option of commands that tell what happens. */
 final class Narration {
 
-  @Option(names = "--json", description = "Print one JSON object a line.")
+  @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
 
   Narrator narrator(PrintWriter out) {

@@ -14,7 +14,7 @@ final class NewMemberOptions {
       names = "--id",
       required = true,
       paramLabel = "ID",
-      description = "The node's name, one of the members.")
+      description = "The node's ID, one of --members.")
   private String id;
 
   @Option(

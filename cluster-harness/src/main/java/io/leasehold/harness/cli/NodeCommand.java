@@ -23,11 +23,10 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Run one node of a cluster until Ctrl-C or SIGTERM.",
-      "It is a member of the store with an HTTP interface to its leases. It prints one line when it"
-          + " runs, one if it has to wait for others and one when it serves then, and logs to node.log"
-          + " in its data folder. A node starts without the others; it serves"
-          + " once a majority of the members runs, and a new cluster once all of them have. One with"
-          + " an empty folder whose cluster has begun before waits to be added."
+      "The node is a cluster member with an HTTP API, and logs to node.log in its"
+          + " data directory. Nodes can start in any order. A new cluster serves once"
+          + " all members have started, an existing one once a quorum is running. A node"
+          + " with an empty data directory waits to be added if the cluster already exists."
     })
 final class NodeCommand implements Callable<Integer> {
 
@@ -37,7 +36,7 @@ final class NodeCommand implements Callable<Integer> {
       names = "--id",
       required = true,
       paramLabel = "ID",
-      description = "This node's name, one of the members; always the same on the same folder.")
+      description = "This node's ID, one of --members. Fixed for the life of the data directory.")
   private String id;
 
   @Option(
@@ -45,14 +44,14 @@ final class NodeCommand implements Callable<Integer> {
       required = true,
       paramLabel = "N1=HOST:PORT,…",
       description =
-          "All members of the cluster, this one included; the same list on every node of a new one.")
+          "All members, including this node. A new cluster needs the same list on every node.")
   private CommandText.Members members;
 
   @Option(
       names = "--dir",
       required = true,
       paramLabel = "DIR",
-      description = "This node's data folder; made if it is not there.")
+      description = "Data directory; created if missing.")
   private Path dir;
 
   @Option(
@@ -60,8 +59,8 @@ final class NodeCommand implements Callable<Integer> {
       required = true,
       paramLabel = "HOST:PORT",
       description = {
-        "Where the HTTP interface listens; a port alone means loopback, port 0 any free one. Any"
-            + " other address needs --http-token-file."
+        "Address of the HTTP API. A port alone means loopback; port 0 picks a free"
+            + " port. A non-loopback address requires --http-token-file."
       })
   private HostPort http;
 
@@ -69,8 +68,8 @@ final class NodeCommand implements Callable<Integer> {
       names = "--http-token-file",
       paramLabel = "FILE",
       description =
-          "File with a token that has to be known to change something over HTTP; the commands take"
-              + " it as --token-file.")
+          "File with the bearer token required for changes over HTTP. Pass it to other"
+              + " commands as --token-file.")
   private @Nullable Path httpTokenFile;
 
   @Option(
@@ -96,8 +95,8 @@ final class NodeCommand implements Callable<Integer> {
   @Option(
       names = "--insecure",
       description =
-          "Speak without TLS on addresses that are not loopback ones. Whoever reaches them can take"
-              + " leases away, and the cluster apart.")
+          "Allow plaintext Raft traffic on non-loopback addresses. Anyone who can"
+              + " reach them can revoke leases and change the membership.")
   private boolean insecure;
 
   @Option(
@@ -110,8 +109,8 @@ final class NodeCommand implements Callable<Integer> {
   @Option(
       names = "--listener",
       description =
-          "Once it is added, never count for a majority; it serves like any other. What it is it"
-              + " stays as long as its data folder is.")
+          "Join as a non-voting member, which still serves requests. Fixed for the"
+              + " life of the data directory.")
   private boolean listener;
 
   @Option(
@@ -119,22 +118,20 @@ final class NodeCommand implements Callable<Integer> {
       defaultValue = "500ms",
       paramLabel = "DURATION",
       description =
-          "How long to wait for a silent leader before another one is elected, at least; at most it"
-              + " is twice that (default: ${DEFAULT-VALUE}).")
+          "Minimum election timeout; the maximum is twice this (default: ${DEFAULT-VALUE}).")
   private Duration electionTimeout;
 
   @Option(
       names = "--log-level",
       defaultValue = "INFO",
       paramLabel = "LEVEL",
-      description =
-          "What the node's log has: DEBUG, INFO, WARN, ERROR (default: ${DEFAULT-VALUE}).")
+      description = "DEBUG, INFO, WARN or ERROR (default: ${DEFAULT-VALUE}).")
   private LogLevel logLevel;
 
   @Option(
       names = "--end-with-stdin",
       hidden = true,
-      description = "End when stdin ends: the process that started this one is gone.")
+      description = "Exit when stdin closes, which means that the parent process has exited.")
   private boolean endWithStdin;
 
   @SuppressWarnings("NullAway.Init") // picocli fills the fields

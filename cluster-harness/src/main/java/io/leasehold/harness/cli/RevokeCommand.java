@@ -20,16 +20,15 @@ import picocli.CommandLine.Spec;
     name = "revoke",
     mixinStandardHelpOptions = true,
     description = {
-      "Take a lease away from its holder.",
-      "From then on no renewal counts, and the holder is told at once. The lease is free when the"
-          + " holder's node has confirmed, or when its time to live has run out. Exits 1 when there"
-          + " was no such hold."
+      "Revoke a lease from its holder.",
+      "The holder is notified and can no longer renew. The lease becomes free when"
+          + " the holder's node confirms or the TTL expires. Exits 1 if there is no such hold."
     })
 final class RevokeCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "NAME", description = "The lease.")
+  @Parameters(paramLabel = "NAME", description = "The lease name.")
   private String name;
 
   @Mixin private NodeAddress node;
@@ -40,21 +39,21 @@ final class RevokeCommand implements Callable<Integer> {
       names = "--reason",
       paramLabel = "TEXT",
       defaultValue = "revoked by an operator",
-      description = "One sentence for the holder's log.")
+      description = "Reason for the holder's log.")
   private String reason;
 
   @Option(
       names = "--token",
       paramLabel = "N",
-      description = "Only the hold with this fencing token; the default is whichever there is now.")
+      description = "Revoke only the hold with this fencing token (default: the current hold).")
   private @Nullable Long token;
 
   @Option(
       names = "--unsafe-now",
       description = {
-        "Free it at once, although the holder may believe in it for the rest of its time to live:"
-            + " two holders at a time are then possible, and only the fencing token tells them"
-            + " apart."
+        "Free the lease immediately. The holder may consider it valid for the rest"
+            + " of its TTL, so two holders are possible and only the fencing token tells"
+            + " them apart."
       })
   private boolean unsafeNow;
 
@@ -66,13 +65,12 @@ final class RevokeCommand implements Callable<Integer> {
     NodeClient client = node.client();
     LeaseRow before = NodeClient.await(client.find(name));
     if (before.holder() == null || before.fencingToken() == null) {
-      throw new CommandFailedException(Quoted.text(name) + " is free: there is nothing to revoke");
+      throw new CommandFailedException(Quoted.text(name) + " is not held; nothing to revoke");
     }
     long meant = token == null ? before.fencingToken() : token;
     RevokeAnswer answer = NodeClient.await(client.revoke(name, meant, reason, unsafeNow));
     if (!answer.revoked()) {
-      throw new CommandFailedException(
-          "there is no hold of " + Quoted.text(name) + " with token " + meant + " any more");
+      throw new CommandFailedException(Quoted.text(name) + " is not held with token " + meant);
     }
     PrintWriter out = spec.commandLine().getOut();
     if (json.isWanted()) {
@@ -90,10 +88,10 @@ final class RevokeCommand implements Callable<Integer> {
                 : "")
             + "."
             + (unsafeNow
-                ? " It is free at once; the former holder may believe in it until its own deadline,"
-                    + " so for that time only the fencing token keeps it out."
-                : " The holder is told; the lease is free when its node has confirmed, or after"
-                    + " its time to live."));
+                ? " The lease is free immediately. The former holder may consider it valid"
+                    + " until its deadline; until then only the fencing token protects the resource."
+                : " The holder is being notified; the lease becomes free when its node"
+                    + " confirms or the TTL expires."));
     out.flush();
     return 0;
   }

@@ -15,9 +15,9 @@ import picocli.CommandLine.Spec;
     name = "snapshot",
     mixinStandardHelpOptions = true,
     description = {
-      "Have a node take a snapshot of its table now, so that it can drop its log before.",
-      "Each node has its own; it also takes one on its own now and then.",
-      "The commands below bring a copy out of the cluster, and begin a new cluster with it."
+      "Take a snapshot on one node so that it can compact its Raft log.",
+      "Each node also takes snapshots automatically.",
+      "The subcommands save a backup and restore it into a new cluster."
     },
     synopsisSubcommandLabel = "[COMMAND]",
     subcommands = {SnapshotSaveCommand.class, SnapshotRestoreCommand.class})

@@ -18,17 +18,17 @@ import picocli.CommandLine.Spec;
     name = "restore",
     mixinStandardHelpOptions = true,
     description = {
-      "Make the data folder of one node of a new cluster from a backup.",
-      "Stop the old cluster first. Do this on every node of the new one, with the same file, and then"
-          + " start them with the same --cluster, --members and --dir; never again once one of them has"
-          + " been started. Its tokens are greater than"
-          + " all of the old cluster; every hold has its whole time to live from the first leader on."
+      "Create the data directory of one node of a new cluster from a backup.",
+      "Stop the old cluster first. Restore the same file on every new node, then"
+          + " start the nodes with the same --cluster, --members and --dir. Never"
+          + " restore again once one of them has started. New fencing tokens exceed all"
+          + " of the old cluster's. Every lease gets a full TTL from the first leader election."
     })
 final class SnapshotRestoreCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "FILE", description = "The backup.")
+  @Parameters(paramLabel = "FILE", description = "The backup file.")
   private Path file;
 
   @Mixin private NewMemberOptions member;
@@ -43,7 +43,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       BackupContents backup = StoreNode.restore(file, config);
       PrintWriter out = spec.commandLine().getOut();
       out.println(
-          "Node %s of cluster %s begins with what cluster %s held at entry %s, saved %s"
+          "Restored node %s of cluster %s from a backup of cluster %s at index %s, saved %s"
               .formatted(
                   config.nodeId(),
                   config.cluster(),

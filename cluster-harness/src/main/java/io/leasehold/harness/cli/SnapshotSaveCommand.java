@@ -21,7 +21,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "FILE", description = "The backup, which must not be there yet.")
+  @Parameters(paramLabel = "FILE", description = "The backup file, which must not exist yet.")
   private Path file;
 
   @Mixin private NodeAddress node;
@@ -32,16 +32,16 @@ final class SnapshotSaveCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (Files.exists(file)) {
-      throw new CommandFailedException(file + " is there already");
+      throw new CommandFailedException(file + " already exists; choose another file");
     }
     Path folder = file.toAbsolutePath().getParent();
     if (folder == null || !Files.isDirectory(folder)) {
-      throw new CommandFailedException("there is no folder " + folder);
+      throw new CommandFailedException("directory not found: " + folder);
     }
     Path saved = NodeClient.await(node.client().backup(file));
     BackupText backup = BackupText.of(saved);
     PrintWriter out = spec.commandLine().getOut();
-    out.println("Saved what the node at " + node + " holds: " + saved);
+    out.println("Saved a backup of the node at " + node + ": " + saved);
     backup.summary().forEach(out::println);
     out.flush();
     return 0;

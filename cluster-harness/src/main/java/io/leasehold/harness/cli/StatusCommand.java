@@ -19,8 +19,8 @@ import picocli.CommandLine.Spec;
     name = "status",
     mixinStandardHelpOptions = true,
     description = {
-      "Show how a node is: whether it serves, its role, its leader, how far it has come.",
-      "Exits 1 when it does not serve, with the reason."
+      "Show a node's health, role, leader and applied index.",
+      "Exits 1 and prints the reason if the node is not serving."
     })
 final class StatusCommand implements Callable<Integer> {
 
@@ -80,11 +80,11 @@ final class StatusCommand implements Callable<Integer> {
   private static String firstLine(Ink ink, NodeView view) {
     String node = view.status().node();
     if (!view.healthy()) {
-      return ink.paint(Style.fg_red, node + " does not serve: " + view.reason());
+      return ink.paint(Style.fg_red, node + " is not serving: " + view.reason());
     }
     return view.warning() == null
-        ? ink.paint(Style.fg_green, node + " serves.")
-        : ink.paint(Style.fg_yellow, node + " serves, but something is wrong: " + view.warning());
+        ? ink.paint(Style.fg_green, node + " is serving.")
+        : ink.paint(Style.fg_yellow, node + " is serving but degraded: " + view.warning());
   }
 
   private static void line(PrintWriter out, Ink ink, String name, String value) {

@@ -23,8 +23,8 @@ final class TokenFile {
       paramLabel = "FILE",
       defaultValue = "${env:LEASEHOLD_TOKEN_FILE}",
       description =
-          "File with the token that the node was given by --http-token-file (default: the one that"
-              + " LEASEHOLD_TOKEN_FILE names).")
+          "File with the token from the node's --http-token-file (default: the path in"
+              + " LEASEHOLD_TOKEN_FILE).")
   private @Nullable Path file;
 
   /** That client, with the token if there is one. */
@@ -56,14 +56,14 @@ final class TokenFile {
 
   private static String reason(Path file, IOException e) {
     if (e instanceof NoSuchFileException) {
-      return "the file is not there";
+      return "the file does not exist";
     }
     if (e instanceof AccessDeniedException) {
-      return "who runs this may not read it";
+      return "permission denied";
     }
     if (e instanceof CharacterCodingException) {
-      return "it is no text";
+      return "it is not a text file";
     }
-    return Files.isDirectory(file) ? "it is a folder" : String.valueOf(e.getMessage());
+    return Files.isDirectory(file) ? "it is a directory" : String.valueOf(e.getMessage());
   }
 }

@@ -21,9 +21,9 @@ import picocli.CommandLine.Spec;
     name = "transfer",
     mixinStandardHelpOptions = true,
     description = {
-      "Hand the leadership of the store over to another member.",
-      "No lease is lost by it; calls wait for a moment. Exits 1 when that member does not lead"
-          + " afterwards."
+      "Transfer leadership to another member.",
+      "Requests are delayed briefly and no lease is lost. Exits 1 if the member"
+          + " does not become leader."
     })
 final class TransferCommand implements Callable<Integer> {
 
@@ -36,7 +36,7 @@ final class TransferCommand implements Callable<Integer> {
   @Option(
       names = "--to",
       paramLabel = "ID",
-      description = "The member that is to lead; the default is the first other one that can.")
+      description = "The new leader (default: the first other eligible member).")
   private @Nullable String to;
 
   @SuppressWarnings("NullAway.Init") // picocli fills the fields
@@ -53,7 +53,7 @@ final class TransferCommand implements Callable<Integer> {
         out.println(
             json.isWanted()
                 ? Wire.text(new TransferAnswer(true, heir))
-                : heir + " leads the store now.");
+                : heir + " is now the leader.");
         out.flush();
         return 0;
       }
@@ -65,7 +65,7 @@ final class TransferCommand implements Callable<Integer> {
   private static List<String> others(StatusView status) {
     if (status.leader() == null) {
       throw new CommandFailedException(
-          "no leader is known to " + status.node() + ": see that a majority of the members runs");
+          status.node() + " has no leader; check that a majority of the members is running");
     }
     List<String> others =
         status.members().stream()
@@ -74,7 +74,7 @@ final class TransferCommand implements Callable<Integer> {
             .toList();
     if (others.isEmpty()) {
       throw new CommandFailedException(
-          status.leader() + " is the only member: there is nobody to hand the leadership to");
+          status.leader() + " is the only member; add another before transferring leadership");
     }
     return others;
   }
@@ -85,9 +85,9 @@ final class TransferCommand implements Callable<Integer> {
       return answer.transferred()
           ? null
           : heir
-              + " has not taken the leadership over in time, "
-              + (answer.leader() == null ? "nobody" : answer.leader())
-              + " leads";
+              + " did not become leader in time; "
+              + (answer.leader() == null ? "no node" : answer.leader())
+              + " is the leader";
     } catch (NodeCallException e) {
       if (to != null || e.status() != 503) {
         throw e;

@@ -21,9 +21,9 @@ import picocli.CommandLine.Spec;
     name = "up",
     mixinStandardHelpOptions = true,
     description = {
-      "Run a cluster to play with until Ctrl-C, and its page in the browser.",
-      "Each node is a process of this machine. The page shows who holds what and what happens, and"
-          + " has buttons to acquire and release leases, and to kill, pause and cut off nodes."
+      "Run a local cluster with a web page until Ctrl-C.",
+      "Each node is a local process. The page shows leases and events, and has"
+          + " buttons to acquire and release leases and to kill, pause and partition nodes."
     })
 final class UpCommand implements Callable<Integer> {
 
@@ -35,30 +35,27 @@ final class UpCommand implements Callable<Integer> {
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "How many, 1 to 9 (default: 3, or as many as are in --dir).")
+      description = "Number of nodes, 1 to 9 (default: 3, or the number in --dir).")
   private @Nullable Integer nodes;
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description =
-          "Where their data goes and stays, to be used again the next time; the default is a"
-              + " temporary folder.")
+      description = "Data directory, kept between runs (default: a temporary directory).")
   private @Nullable Path dir;
 
   @Option(
       names = "--http",
       defaultValue = "8080",
       paramLabel = "PORT",
-      description = "The page's port on loopback; 0 takes a free one (default: ${DEFAULT-VALUE}).")
+      description = "The page's port on loopback; 0 picks a free port (default: ${DEFAULT-VALUE}).")
   private HostPort http;
 
   @Option(
       names = "--reports",
       paramLabel = "DIR",
       description =
-          "A folder of chaos reports to link to; the default is those of this machine's temporary"
-              + " folder.")
+          "Directory of chaos reports to link to (default: the system's temporary directory).")
   private @Nullable Path reports;
 
   @SuppressWarnings("NullAway.Init") // picocli fills the fields
@@ -70,10 +67,10 @@ final class UpCommand implements Callable<Integer> {
       throw wrong("--nodes must be 1 to " + NODES_MAX + ": " + nodes);
     }
     if (!LOOPBACK.contains(http.host())) {
-      throw wrong("--http must be on loopback, for the page ends processes: " + http);
+      throw wrong("--http must be a loopback address because the page can kill processes: " + http);
     }
     if (reports != null && !Files.isDirectory(reports)) {
-      throw wrong("--reports is no folder: " + reports);
+      throw wrong("--reports is not a directory: " + reports);
     }
     try {
       Up.run(

@@ -25,9 +25,9 @@ import picocli.CommandLine.Spec;
     name = "watch",
     mixinStandardHelpOptions = true,
     description = {
-      "Show what happens to leases, as it happens, until Ctrl-C.",
-      "One line for each grant, release, expiry, takeover, revocation and leader change, and for"
-          + " each loss that an owner on that very node is told of."
+      "Stream lease events until Ctrl-C.",
+      "Prints one line per grant, release, expiry, takeover, revocation and leader"
+          + " change, and per loss reported to an owner on that node."
     })
 final class WatchCommand implements Callable<Integer> {
 
@@ -60,7 +60,7 @@ final class WatchCommand implements Callable<Integer> {
       }
       throw e;
     }
-    throw new CommandFailedException("the node at " + node + " has ended the stream");
+    throw new CommandFailedException("the node at " + node + " closed the stream");
   }
 
   private void print(EventView event) {
@@ -75,7 +75,7 @@ final class WatchCommand implements Callable<Integer> {
     // checkError flushes, too. The writer sees what becomes of its own, and not of System.out.
     if (out.checkError() || System.out.checkError()) {
       isOutputClosed = true;
-      throw new IllegalStateException("nobody reads what this prints any more");
+      throw new IllegalStateException("standard output is closed");
     }
   }
 

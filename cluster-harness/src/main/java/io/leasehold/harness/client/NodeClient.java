@@ -295,7 +295,8 @@ public final class NodeClient {
                 ended.completeExceptionally(
                     NodeCallException.refused(
                         response.statusCode(),
-                        new ErrorView("unavailable", null, at + " gives no event stream")));
+                        new ErrorView(
+                            "unavailable", null, at + " did not return an event stream")));
               } else {
                 ended.complete(null);
               }
@@ -323,10 +324,10 @@ public final class NodeClient {
       if (e.getCause() instanceof NodeCallException call) {
         throw call;
       }
-      throw new IllegalStateException("a call to a node failed", e.getCause());
+      throw new IllegalStateException("a request to a node failed", e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while waiting for a node's answer", e);
+      throw new IllegalStateException("interrupted while waiting for a node's response", e);
     }
   }
 
@@ -353,7 +354,7 @@ public final class NodeClient {
               } catch (RuntimeException e) {
                 answer.completeExceptionally(
                     NodeCallException.unreachable(
-                        at + " answered something that is no answer of a node", e));
+                        at + " sent an invalid response; is this a node's --http address?", e));
               }
             });
     var unusedCancel =
@@ -376,12 +377,12 @@ public final class NodeClient {
     }
     String what =
         cause instanceof ConnectException
-            ? "no node answers at " + at + "; is it running, and is this its --http address?"
+            ? "cannot connect to " + at + "; is the node running, and is this its --http address?"
             : cause instanceof HttpTimeoutException
-                ? at + " did not answer in time"
+                ? at + " did not respond in time"
                 : "the connection to "
                     + at
-                    + " broke off: its node has ended, or this is not its --http address";
+                    + " was closed: the node has stopped, or this is not its --http address";
     return NodeCallException.unreachable(what, cause);
   }
 

@@ -34,7 +34,7 @@ final class BackupScene {
   }
 
   void play() {
-    stage.scene("backup", "All that is held is saved, and a new cluster begins with it");
+    stage.scene("backup", "Backup and restore into a new cluster");
     String node = stage.leaderLast().get(0);
     for (int i = 0; i < LEASES; i++) {
       long unused = token(NodeClient.await(stage.acquire(node, "held-" + i, TTL, Duration.ZERO)));
@@ -43,7 +43,7 @@ final class BackupScene {
         token(NodeClient.await(stage.acquire(node, "short", SHORT_TTL, Duration.ZERO)));
     Path file = NodeClient.await(stage.node(node).backup(folder.resolve("leases.zip")));
     stage.say(
-        "%s holds %s leases (time to live %s). %s is saved."
+        "%s holds %s leases (TTL %s). The backup is saved to %s."
             .formatted(node, LEASES, Figures.of(TTL), file.getFileName()));
     long last = token(NodeClient.await(stage.acquire(node, "later", TTL, Duration.ZERO)));
     Set<String> saved = names(NodeClient.await(stage.node(node).list()));
@@ -55,12 +55,12 @@ final class BackupScene {
       stage.alsoLogs(restored);
       restored.startAll();
       String leader = restored.leader();
-      stage.say("Three new nodes begin with the file; " + leader + " leads them.");
+      stage.say("Three new nodes are restored from the backup; " + leader + " is the leader.");
       long look = System.nanoTime(); // before the node looks: what is left is counted from then
       List<LeaseRow> held = NodeClient.await(restored.client(leader).list());
       stage.promise(
           names(held).equals(saved),
-          "The new cluster holds what was saved, %s leases".formatted(saved.size()),
+          "The new cluster has all %s saved leases".formatted(saved.size()),
           "");
       AcquireAnswer fresh =
           NodeClient.await(restored.client(leader).acquire("later", "x", TTL, Duration.ZERO));
@@ -75,7 +75,7 @@ final class BackupScene {
       Duration left = remaining(held, "short");
       stage.promise(
           taken.acquired() && ended.compareTo(left) >= 0,
-          "A hold whose holder does not come back ends at its time, and not before",
+          "A restored lease without a live holder expires on time, not early",
           "%s were left, and it was granted again after %s"
               .formatted(Figures.of(left), Figures.of(ended)));
     }
@@ -87,7 +87,7 @@ final class BackupScene {
         .findFirst()
         .map(LeaseRow::remainingMillis)
         .map(Duration::ofMillis)
-        .orElseThrow(() -> new SceneFailedException("nobody holds the lease " + lease));
+        .orElseThrow(() -> new SceneFailedException("no holder for lease " + lease));
   }
 
   /** As many nodes of another cluster, each of which has been made from the file. */
@@ -118,7 +118,7 @@ final class BackupScene {
 
   static long token(AcquireAnswer answer) {
     if (answer.fencingToken() == null) {
-      throw new SceneFailedException("a lease that nobody holds was not granted");
+      throw new SceneFailedException("a free lease was not granted");
     }
     return answer.fencingToken();
   }

@@ -30,9 +30,7 @@ final class ContentionScene {
    */
   Outcome play() {
     stage.scene("contention", "Three contenders, one winner");
-    stage.say(
-        "a on n1, b on n2 and c on n3 ask for the lease \"printer\" (time to live 3 s) at the"
-            + " same moment.");
+    stage.say("a on n1, b on n2 and c on n3 request the lease \"printer\" (TTL 3 s) concurrently.");
     long start = System.nanoTime();
     Map<String, AcquireAnswer> answers = askTogether();
     Duration took = Stage.since(start);
@@ -42,8 +40,8 @@ final class ContentionScene {
     String names = winners.stream().map(Stage::who).collect(Collectors.joining(", "));
     stage.promise(
         winners.size() == 1,
-        "Exactly one of them has it: " + names,
-        "all three were answered in " + Figures.of(took));
+        "Exactly one acquires it: " + names,
+        "three responses in " + Figures.of(took));
     if (winners.size() != 1) {
       throw new SceneFailedException("the contention had " + winners.size() + " winners");
     }
@@ -51,9 +49,7 @@ final class ContentionScene {
     List<String> believers =
         stage.cluster().ids().stream().filter(id -> stage.isAlive(id, LEASE)).toList();
     stage.promise(
-        believers.equals(winners),
-        "checkAlive() is true for " + Stage.who(winner) + " and for nobody else",
-        "");
+        believers.equals(winners), "checkAlive() is true only for " + Stage.who(winner), "");
     return handOver(winner, token(answers.get(winner)));
   }
 
@@ -74,7 +70,7 @@ final class ContentionScene {
     var firstAnswer = enqueue(first, 1);
     var secondAnswer = enqueue(second, 2);
     stage.say(
-        "%s and %s wait in line now, in this order. %s releases."
+        "%s and %s join the queue, in that order. %s releases."
             .formatted(Stage.who(first), Stage.who(second), Stage.who(winner)));
 
     long start = System.nanoTime();
@@ -83,12 +79,12 @@ final class ContentionScene {
     Duration took = Stage.since(start);
     stage.promise(
         released && granted.acquired() && !secondAnswer.isDone(),
-        "The release hands it to the first in line, " + Stage.who(first),
+        "The lease goes to the first waiter, " + Stage.who(first),
         "released and handed over in " + Figures.of(took));
     long secondToken = token(granted);
     stage.promise(
         secondToken > firstToken,
-        "The fencing token has grown from %s to %s".formatted(firstToken, secondToken),
+        "The fencing token increased from %s to %s".formatted(firstToken, secondToken),
         "");
     return new Outcome(LEASE, first, second, secondToken, secondAnswer);
   }
@@ -97,7 +93,7 @@ final class ContentionScene {
     CompletableFuture<AcquireAnswer> answer =
         stage.acquire(id, LEASE, Stage.TTL, Duration.ofMinutes(1));
     Patience.until(
-        "a place in line for " + Stage.who(id),
+        "queueing of " + Stage.who(id),
         Duration.ofSeconds(10),
         () ->
             NodeClient.await(stage.node(id).find(LEASE)).waiters() >= place

@@ -42,7 +42,7 @@ public final class Demo {
       stage.say("%s is up: pid %s, %s".formatted(id, process.pid(), process.http().uri()));
     }
     stage.say(
-        "%s leads the store. All three serve, %s after their start."
+        "%s is the leader. All three nodes are serving after %s."
             .formatted(cluster.leader(), Figures.of(took)));
   }
 }

@@ -9,37 +9,37 @@ import java.util.stream.Collectors;
  * What those who operate a cluster have to be able to do, done on three processes of this machine.
  */
 public enum Drill {
-  ROLLING_RESTART("all nodes are restarted, one after the other, under load; no lease is lost") {
+  ROLLING_RESTART("restart every node in turn under load; no lease is lost") {
     @Override
     Play.Script script() {
       return (stage, folder) -> new RollingRestartScene(stage).play();
     }
   },
-  BACKUP("all that is held is saved, and a new cluster begins with it") {
+  BACKUP("save a backup and restore it into a new cluster") {
     @Override
     Play.Script script() {
       return (stage, folder) -> new BackupScene(stage, folder).play();
     }
   },
-  WIPED_DISK("a node loses its disk and takes its place again; no lease is lost") {
+  WIPED_DISK("replace a member that lost its disk; no lease is lost") {
     @Override
     Play.Script script() {
       return (stage, folder) -> new WipedDiskScene(stage).play();
     }
   },
-  RESIZE("three members become five and three again, of which two are others") {
+  RESIZE("grow from three members to five, then shrink to three") {
     @Override
     Play.Script script() {
       return (stage, folder) -> new ResizeScene(stage, folder).play();
     }
   },
-  FULL_DISK("a node's disk fills up, and has room again; as root on Linux, to mount a small one") {
+  FULL_DISK("fill and free a node's disk; needs root on Linux") {
     @Override
     Play.Script script() {
       return (stage, folder) -> new FullDiskScene(stage).play();
     }
   },
-  RECOVERY("a majority is lost, and a new cluster is recovered from the survivor") {
+  RECOVERY("lose a majority and recover a new cluster from the survivor") {
     @Override
     Play.Script script() {
       return (stage, folder) -> new RecoveryScene(stage, folder).play();

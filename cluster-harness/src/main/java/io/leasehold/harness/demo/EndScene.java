@@ -23,7 +23,7 @@ final class EndScene {
   }
 
   void play() {
-    stage.scene("end", "A node ends in order");
+    stage.scene("end", "A node shuts down gracefully");
     List<String> nodes = stage.leaderLast();
     String leaving = nodes.get(0);
     for (int i = 0; i < LEASES; i++) {
@@ -45,7 +45,7 @@ final class EndScene {
     Duration took = Stage.since(start);
     stage.promise(
         code == 0 && countOf(leaving, holdsSeenBy(nodes.get(1))) == 0,
-        "kill -TERM %s: %s releases its %s leases and ends with code 0"
+        "kill -TERM %s: %s releases its %s leases and exits with code 0"
             .formatted(process.pid(), leaving, held),
         "within " + Figures.of(took));
   }

@@ -48,13 +48,13 @@ final class FullDiskScene {
       long start = System.nanoTime();
       Path ballast = store.resolve("ballast");
       fill(ballast);
-      stage.say("The disk of %s is full. Callers cycle on all nodes.".formatted(full));
+      stage.say("The disk of %s is full. All nodes are under load.".formatted(full));
       String said = awaitStopped(full);
       stage.promise(
           said.contains("full"),
-          full + " says what is wrong, and serves nobody rather than lying",
+          full + " reports the full disk and stops serving",
           "after " + Figures.of(Stage.since(start)));
-      stage.say("It says: " + said);
+      stage.say("Status: " + said);
       holdings.promiseHeld(others);
 
       stage.cluster().kill(full);
@@ -63,7 +63,7 @@ final class FullDiskScene {
       stage.cluster().restart(full);
       stage.promise(
           true,
-          "There is room again, and %s, started anew, serves".formatted(full),
+          "After freeing space and a restart, %s is serving again".formatted(full),
           "after " + Figures.of(Stage.since(again)));
       holdings.promiseHeld(others);
       load.promiseServed();
@@ -81,16 +81,16 @@ final class FullDiskScene {
       Files.move(store, aside);
       Files.createDirectories(store);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make room for a small disk", e);
+      throw new UncheckedIOException("cannot create a directory for the small disk", e);
     }
     if (run("mount", "-t", "tmpfs", "-o", "size=" + DISK_MEGABYTES + "m", "tmpfs", store.toString())
         != 0) {
       throw new SceneFailedException(
-          "a small disk cannot be mounted here: this drill has to run as root, on Linux");
+          "cannot mount a small disk: this drill has to run as root on Linux");
     }
     run("cp", "-a", aside + "/.", store.toString());
     stage.cluster().restart(node);
-    stage.say("%s has its data on a small disk, of %s MB.".formatted(node, DISK_MEGABYTES));
+    stage.say("%s keeps its data on a %s MB disk.".formatted(node, DISK_MEGABYTES));
   }
 
   private static int run(String... command) {
@@ -128,7 +128,7 @@ final class FullDiskScene {
   /** What the node says of itself once it has stopped. */
   private String awaitStopped(String node) {
     return Patience.until(
-        node + " to notice that its disk is full",
+        node + " reporting its full disk",
         NOTICED_MAX,
         () -> {
           try {

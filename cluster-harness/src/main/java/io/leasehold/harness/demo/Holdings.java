@@ -39,7 +39,7 @@ final class Holdings {
     for (String lease : leasesOf(node)) {
       AcquireAnswer answer = NodeClient.await(stage.acquire(node, lease, TTL, TTL));
       if (!answer.acquired() || answer.fencingToken() == null) {
-        throw new SceneFailedException(node + " has not got the lease " + lease);
+        throw new SceneFailedException(node + " did not acquire lease " + lease);
       }
       tokens.put(lease, answer.fencingToken());
     }
@@ -49,7 +49,7 @@ final class Holdings {
   void promiseHeld(List<String> nodes) {
     stage.promise(
         nodes.stream().allMatch(this::holdsAll),
-        "The %s leases of %s are held as before, with the same tokens"
+        "The %s leases of %s are still held, with the same tokens"
             .formatted(LEASES * nodes.size(), String.join(" and ", nodes)),
         "");
   }

@@ -52,7 +52,7 @@ public final class JsonNarrator implements Narrator {
     Map<String, Object> more = new LinkedHashMap<>();
     more.put("held", held);
     more.put("broken", broken);
-    print("end", broken == 0 ? "every promise held" : "not every promise held", more);
+    print("end", broken == 0 ? "all checks passed" : "some checks failed", more);
   }
 
   private void print(String kind, String text, Map<String, Object> more) {

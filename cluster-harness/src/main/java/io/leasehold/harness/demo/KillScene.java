@@ -29,7 +29,8 @@ final class KillScene {
     }
     stage.cluster().kill(holder);
     stage.say(
-        "kill -9 %s: %s on %s is gone without a release. By the store's clock its lease has %s left."
+        ("kill -9 %s: %s on %s dies without releasing. By the store's clock, its"
+                + " lease has %s left.")
             .formatted(
                 stage.cluster().process(holder).pid(),
                 Stage.owner(holder),
@@ -40,23 +41,25 @@ final class KillScene {
     Duration took = Stage.since(looked);
     stage.promise(
         granted.acquired() && took.toMillis() >= left,
-        "%s takes over after the time to live, and not before".formatted(Stage.who(waiter)),
+        "%s takes over only after the TTL has expired".formatted(Stage.who(waiter)),
         "after " + Figures.of(took));
     Long token = granted.fencingToken();
     stage.promise(
         token != null && token > before.token(),
-        "The token has grown again, to %s: a resource refuses what the dead holder sent late"
+        ("The token increased to %s, so a fenced resource rejects the dead holder's"
+                + " late writes")
             .formatted(token),
         "");
 
     long restarted = System.nanoTime();
     stage.cluster().restart(holder);
     stage.say(
-        "%s is started again on its old folder and serves after %s."
+        "%s restarts on its data directory and is serving after %s."
             .formatted(holder, Figures.of(Stage.since(restarted))));
     stage.promise(
         !stage.isAlive(holder, lease),
-        "Back again, %s does not believe in what it held before".formatted(Stage.who(holder)),
+        "After the restart, %s no longer considers its old lease valid"
+            .formatted(Stage.who(holder)),
         "checkAlive() is false");
     boolean unusedReleased = stage.release(waiter, lease);
   }

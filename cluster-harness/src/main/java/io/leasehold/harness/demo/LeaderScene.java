@@ -34,7 +34,7 @@ final class LeaderScene {
     List<String> survivors = nodes.subList(0, 2);
     survivors.forEach(this::acquireAll);
     stage.say(
-        "%s and %s hold %s leases with a time to live of %s s."
+        "%s and %s hold %s leases with a TTL of %s s."
             .formatted(
                 Stage.who(survivors.get(0)),
                 Stage.who(survivors.get(1)),
@@ -43,11 +43,11 @@ final class LeaderScene {
     long killed = System.nanoTime();
     stage.cluster().kill(leader);
     stage.say(
-        "kill -9 %s: %s, which leads the store, is gone."
+        "kill -9 %s: the leader, %s, dies."
             .formatted(stage.cluster().process(leader).pid(), leader));
 
     String next = lookUntilAnotherLeads(leader);
-    stage.say("%s leads now, %s later.".formatted(next, Figures.of(Stage.since(killed))));
+    stage.say("%s is the new leader after %s.".formatted(next, Figures.of(Stage.since(killed))));
     boolean granted = survivors.stream().allMatch(this::isGrantedANewLease);
     stage.promise(
         granted,
@@ -56,18 +56,15 @@ final class LeaderScene {
     look();
     stage.promise(
         doubts == 0,
-        "None of the %s leases was lost, nor was any checkAlive() false meanwhile"
-            .formatted(holds.size()),
-        looks + " looks");
+        "None of the %s leases was lost, and checkAlive() stayed true".formatted(holds.size()),
+        looks + " samples");
     stage.promise(
-        holds.stream().allMatch(this::hasItsToken),
-        "Each of them still has the token it was granted with",
-        "");
+        holds.stream().allMatch(this::hasItsToken), "Every lease kept its fencing token", "");
 
     long restarted = System.nanoTime();
     stage.cluster().restart(leader);
     stage.say(
-        "%s is started again and follows, after %s."
+        "%s restarts and rejoins as a follower after %s."
             .formatted(leader, Figures.of(Stage.since(restarted))));
   }
 

@@ -74,8 +74,8 @@ final class Load implements AutoCloseable {
   void promiseServed() {
     stage.promise(
         cycles.get() > 0,
-        "Others went on acquiring and releasing: %s times".formatted(cycles.get()),
-        "the longest time without: " + Figures.of(Duration.ofNanos(longestNanos.get())));
+        "Clients kept acquiring and releasing: %s cycles".formatted(cycles.get()),
+        "longest gap: " + Figures.of(Duration.ofNanos(longestNanos.get())));
   }
 
   @Override

@@ -36,17 +36,17 @@ final class PauseScene {
     CompletableFuture<AcquireAnswer> waiting =
         stage.acquire(contender, LEASE, Stage.TTL, Duration.ofMinutes(1));
     stage.say(
-        "%s holds the lease \"%s\", %s waits in line."
+        "%s holds the lease \"%s\", and %s is queued."
             .formatted(Stage.who(holder), LEASE, Stage.who(contender)));
     long paused = System.nanoTime();
     stage.cluster().pause(holder);
     stage.say(
-        "kill -STOP %s: %s stands still, as in a long garbage collection."
+        "kill -STOP %s: %s is paused, as in a long garbage collection."
             .formatted(stage.cluster().process(holder).pid(), holder));
     AcquireAnswer second = NodeClient.await(waiting);
     stage.promise(
         second.acquired(),
-        "%s takes over while %s stands still".formatted(Stage.who(contender), holder),
+        "%s takes over while %s is paused".formatted(Stage.who(contender), holder),
         Figures.of(Stage.since(paused)) + " after the pause began");
 
     // Asked while it stands still, so that this is the first thing it is asked when it wakes.
@@ -55,13 +55,13 @@ final class PauseScene {
     HandleView woken = NodeClient.await(asked);
     stage.promise(
         !woken.alive(),
-        "kill -CONT: %s goes on, and its very first checkAlive() is false".formatted(holder),
-        "it stood still for " + Figures.of(Stage.since(paused)));
+        "kill -CONT: %s resumes, and its first checkAlive() is false".formatted(holder),
+        "paused for " + Figures.of(Stage.since(paused)));
 
     awaitLoss(losses);
     stage.promise(
         stage.isAlive(contender, LEASE) && !stage.isAlive(holder, LEASE),
-        "checkAlive() is true for %s alone".formatted(Stage.who(contender)),
+        "checkAlive() is true only for %s".formatted(Stage.who(contender)),
         "");
     // By now the node has heard of its loss from its clock, its replica and the store alike.
     boolean unusedReleased = stage.release(contender, LEASE);

@@ -53,13 +53,12 @@ final class Play {
     Runtime.getRuntime().addShutdownHook(cleanUpAtExit);
     boolean isPlayed = false;
     try {
-      narrator.say(
-          "Three node processes start on this machine, with their data in " + folder.path());
+      narrator.say("Starting three local node processes, with their data in " + folder.path());
       script.play(stage, folder.path());
       isPlayed = true;
     } catch (RuntimeException e) {
       if (!stage.isCancelled()) {
-        stage.promise(false, "It could be played to its end", reason(e));
+        stage.promise(false, "The scenario ran to completion", reason(e));
       }
     } finally {
       cluster.close();
@@ -73,7 +72,7 @@ final class Play {
       folder.close();
     } else {
       narrator.say(
-          "What the nodes have to say about it: "
+          "Node logs: "
               + stage.logs().stream().map(Path::toString).collect(Collectors.joining(", ")));
     }
     narrator.end(stage.held(), stage.broken(), Stage.since(start));

@@ -35,14 +35,14 @@ final class ResizeScene {
     String stays = leaderLast.get(0);
     holdings.acquire(stays);
     stage.say(
-        "%s holds %s leases (time to live %s), and callers cycle on all nodes."
+        "%s holds %s leases (TTL %s), and all nodes are under load."
             .formatted(stays, Holdings.LEASES, Figures.of(Holdings.TTL)));
     List<NodePlan> more = more();
     try (Load load = Load.on(stage)) {
       more.forEach(this::add);
       List<String> all =
           Patience.until(
-              stays + " to hear of all members",
+              stays + " learning the new membership",
               EXIT_MAX,
               () -> Optional.of(members(stays)).filter(members -> members.size() == 5));
       stage.promise(true, "All five are members", String.join(", ", all));
@@ -52,7 +52,7 @@ final class ResizeScene {
       leaderLast.subList(1, 3).forEach(id -> remove(id, stays));
       List<String> left =
           Stream.concat(Stream.of(stays), more.stream().map(NodePlan::id)).sorted().toList();
-      stage.promise(members(stays).equals(left), "Three are left", String.join(", ", left));
+      stage.promise(members(stays).equals(left), "Three members remain", String.join(", ", left));
       holdings.promiseHeld(List.of(stays));
       load.promiseServed();
       stage.promiseSame(left);
@@ -61,13 +61,13 @@ final class ResizeScene {
     if (!leader.equals(stays)) {
       stage.cluster().kill(leader);
       stage.say(
-          "kill -9 %s: %s, which led, is gone."
+          "kill -9 %s: the leader, %s, dies."
               .formatted(stage.cluster().process(leader).pid(), leader));
       String next = stage.cluster().leaderOtherThan(leader);
       holdings.promiseHeld(List.of(stays));
       stage.promise(
           NodeClient.await(stage.acquire(next, "after", Stage.TTL, Duration.ZERO)).acquired(),
-          "The two that are left grant leases, led by " + next,
+          "The remaining two grant leases; the leader is " + next,
           "");
     }
   }
@@ -102,11 +102,11 @@ final class ResizeScene {
     long start = System.nanoTime();
     cluster.launch(plan.id());
     cluster.process(plan.id()).awaitReady(Stage.START_MAX);
-    stage.say("%s runs, after %s".formatted(plan.id(), Figures.of(Stage.since(start))));
+    stage.say("%s is running after %s".formatted(plan.id(), Figures.of(Stage.since(start))));
     long change = System.nanoTime();
     var unused = NodeClient.await(stage.node(asked).addMember(plan.id(), plan.address()));
     stage.say(
-        "members add %s=%s: done, after %s"
+        "members add %s=%s: done after %s"
             .formatted(plan.id(), plan.address(), Figures.of(Stage.since(change))));
     cluster.awaitServing(plan.id());
   }
@@ -117,12 +117,12 @@ final class ResizeScene {
     var unused = NodeClient.await(stage.node(asked).removeMember(id));
     stage.cluster().exclude(id);
     stage.say(
-        "members remove %s%s: done, after %s"
-            .formatted(id, leads ? ", which led" : "", Figures.of(Stage.since(start))));
+        "members remove %s%s: done after %s"
+            .formatted(id, leads ? " (the leader)" : "", Figures.of(Stage.since(start))));
     var process = stage.cluster().process(id);
     process.terminate();
     int code = process.awaitExit(EXIT_MAX);
-    stage.say("kill -TERM %s: %s has ended with code %s".formatted(process.pid(), id, code));
+    stage.say("kill -TERM %s: %s exited with code %s".formatted(process.pid(), id, code));
   }
 
   private List<String> members(String asked) {

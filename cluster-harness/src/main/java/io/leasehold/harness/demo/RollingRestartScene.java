@@ -18,11 +18,11 @@ final class RollingRestartScene {
   }
 
   void play() {
-    stage.scene("rolling-restart", "All nodes are restarted, one after the other");
+    stage.scene("rolling-restart", "Rolling restart");
     List<String> nodes = stage.leaderLast();
     nodes.forEach(holdings::acquire);
     stage.say(
-        "Each node holds %s leases (time to live %s), and callers cycle on all of them."
+        "Each node holds %s leases (TTL %s) and is under load."
             .formatted(Holdings.LEASES, Figures.of(Holdings.TTL)));
     try (Load load = Load.on(stage)) {
       for (String restarted : nodes) {
@@ -39,15 +39,15 @@ final class RollingRestartScene {
     process.terminate();
     int code = process.awaitExit(EXIT_MAX);
     stage.say(
-        "kill -TERM %s: %s%s has ended with code %s, after %s"
+        "kill -TERM %s: %s%s exited with code %s after %s"
             .formatted(
                 process.pid(),
                 node,
-                led ? ", which led," : "",
+                led ? " (the leader)" : "",
                 code,
                 Figures.of(Stage.since(start))));
     stage.cluster().restart(node);
-    stage.say("%s serves again, after %s".formatted(node, Figures.of(Stage.since(start))));
+    stage.say("%s is serving again after %s".formatted(node, Figures.of(Stage.since(start))));
     holdings.promiseHeld(nodes.stream().filter(other -> !other.equals(node)).toList());
     holdings.acquire(node);
   }

@@ -141,11 +141,12 @@ final class Stage {
   void promiseSame(List<String> nodes) {
     List<DigestView> digests =
         Digests.afterTheSameEntry(nodes.stream().map(this::node).toList())
-            .orElseThrow(() -> new SceneFailedException("the nodes are never at the same entry"));
+            .orElseThrow(
+                () -> new SceneFailedException("the nodes did not reach the same log index"));
     promise(
         Digests.areSame(digests),
-        "%s have the same table, row by row".formatted(String.join(", ", nodes)),
-        "after log entry " + digests.get(0).index());
+        "%s have identical lease tables".formatted(String.join(", ", nodes)),
+        "at log index " + digests.get(0).index());
   }
 
   static Duration since(long startNanos) {

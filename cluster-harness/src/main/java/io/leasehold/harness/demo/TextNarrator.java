@@ -33,7 +33,7 @@ public final class TextNarrator implements Narrator {
     this.isColoured = isColoured;
     boolean hasTicks = charset.newEncoder().canEncode("✓✗");
     this.held = hasTicks ? "✓" : "ok";
-    this.broken = hasTicks ? "✗" : "BROKEN:";
+    this.broken = hasTicks ? "✗" : "FAILED:";
   }
 
   @Override
@@ -61,10 +61,9 @@ public final class TextNarrator implements Narrator {
     out.println();
     out.println(
         brokenCount == 0
-            ? painted("32;1", "All " + heldCount + " promises held, in " + Figures.of(total) + ".")
+            ? painted("32;1", "All " + heldCount + " checks passed in " + Figures.of(total) + ".")
             : painted(
-                "31;1",
-                brokenCount + " of " + (heldCount + brokenCount) + " promises did not hold."));
+                "31;1", brokenCount + " of " + (heldCount + brokenCount) + " checks failed."));
     out.flush();
   }
 

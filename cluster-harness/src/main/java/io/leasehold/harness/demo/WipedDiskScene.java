@@ -33,28 +33,29 @@ final class WipedDiskScene {
     stage.cluster().kill(wiped);
     WorkFolder.remove(plan.store());
     stage.say(
-        "kill -9 %s, and all that %s had is deleted. The others hold %s leases each, and callers cycle on them."
+        ("kill -9 %s, and the data directory of %s is deleted. The other nodes hold"
+                + " %s leases each and are under load.")
             .formatted(stage.cluster().process(wiped).pid(), wiped, Holdings.LEASES));
     try (Load load = Load.on(stage)) {
       stage.cluster().launch(wiped);
       StatusView seen = awaitWaiting(wiped);
       stage.promise(
           !stage.node(wiped).isHealthy(),
-          wiped + " is started again and serves nobody, for it has forgotten what it promised",
+          wiped + " restarts but does not serve, because it has lost its Raft log and vote",
           "");
-      stage.say("It says: " + seen.waitsFor());
+      stage.say("Status: " + seen.waitsFor());
       holdings.promiseHeld(others);
 
       long start = System.nanoTime();
       StatusView after =
           NodeClient.await(stage.node(others.get(0)).addMember(wiped, plan.address()));
       stage.say(
-          "members add %s=%s: done, after %s"
+          "members add %s=%s: done after %s"
               .formatted(wiped, plan.address(), Figures.of(Stage.since(start))));
       stage.cluster().awaitServing(wiped);
       stage.promise(
           after.members().size() == nodes.size(),
-          "%s serves again, and there are as many members as before".formatted(wiped),
+          "%s is serving again, and the member count is unchanged".formatted(wiped),
           "after " + Figures.of(Stage.since(start)));
       holdings.promiseHeld(others);
       holdings.acquire(wiped);
@@ -64,7 +65,7 @@ final class WipedDiskScene {
     String other = others.get(others.size() - 1);
     stage.cluster().kill(other);
     stage.say(
-        "kill -9 %s: %s is gone, so %s is needed for a majority."
+        "kill -9 %s: %s dies, so the quorum now needs %s."
             .formatted(stage.cluster().process(other).pid(), other, wiped));
     holdings.acquire(wiped);
     holdings.promiseHeld(List.of(wiped, others.get(0)));
@@ -72,7 +73,7 @@ final class WipedDiskScene {
 
   private StatusView awaitWaiting(String node) {
     return Patience.until(
-        node + " to say why it does not serve",
+        node + " reporting why it is not serving",
         SEEN_MAX,
         () -> {
           try {

@@ -69,7 +69,7 @@ final class AcquireCall {
     if (failure != null || granted == null) {
       handles.leave(handle);
       meters.acquireEnded(exchange.isGone() ? "cancelled" : "failed");
-      exchange.refuse(failure != null ? failure : new IllegalStateException("no answer"));
+      exchange.refuse(failure != null ? failure : new IllegalStateException("no response"));
     } else if (granted) {
       handle.grants++;
       exchange.then(
@@ -109,7 +109,7 @@ final class AcquireCall {
       meters.acquireEnded("failed");
       exchange.refuse(
           Refusal.indeterminate(
-              "the lease was granted, and released or lost again before this answer"));
+              "the lease was granted, but released or lost before this response"));
     } else {
       meters.acquireEnded("granted");
       handle.toldToken = token.getAsLong();

@@ -118,9 +118,9 @@ final class Connections<C> {
     hasWarned = true;
     var unused = timer.schedule(BETWEEN_WARNINGS, () -> hasWarned = false);
     LOG.warn(
-        "{} HTTP connections are open, and more there may not be: each new one now closes the one"
-            + " that has been without a call for longest, or itself if all have calls; see who"
-            + " opens so many, as with `ss -tnp`. This is said once a minute",
+        "HTTP connection limit of {} reached. Each new connection closes the longest"
+            + " idle one, or is closed if none is idle. Find the client with `ss -tnp`."
+            + " Logged at most once a minute",
         OPEN_MAX);
   }
 }

@@ -71,8 +71,8 @@ public final class Exchange {
         throw Refusal.invalid(
             name,
             names.isEmpty()
-                ? "there is no query here"
-                : "there is no such field in the query; there are " + names);
+                ? "this route takes no query parameters"
+                : "unknown query parameter; expected one of " + names);
       }
     }
     return query;

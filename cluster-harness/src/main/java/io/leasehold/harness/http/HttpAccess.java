@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class HttpAccess {
 
   private static final String BEARER = "Bearer ";
-  private static final String OF_OTHERS = "pages of other servers may not call this node";
+  private static final String OF_OTHERS = "cross-origin requests are not allowed";
 
   private final String ownHost;
   private final boolean loopback;
@@ -40,10 +40,10 @@ public final class HttpAccess {
     boolean loopback = isLoopback(at.host());
     if (!loopback && token.isEmpty()) {
       throw new HttpStartException(
-          "whoever reaches "
+          "anyone who can reach "
               + at
-              + " could take leases away and the cluster apart: give --http a loopback address, or"
-              + " a token that callers have to know with --http-token-file",
+              + " could revoke leases and change the membership; use a loopback address for"
+              + " --http, or set --http-token-file",
           null);
     }
     return new HttpAccess(at.host(), loopback, token);
@@ -62,7 +62,7 @@ public final class HttpAccess {
     HostAndPort called = request.authority();
     if (loopback && (called == null || !isLocalName(called.host()))) {
       // A name that its owner has come to stand for this machine, in a page of his.
-      throw Refusal.invalid(403, "Host", "this node is called by a loopback address only");
+      throw Refusal.invalid(403, "Host", "the Host header must name a loopback address");
     }
     String origin = request.getHeader("Origin");
     if (origin != null && (called == null || !origin.equalsIgnoreCase("http://" + called))) {
@@ -77,7 +77,9 @@ public final class HttpAccess {
         && !isToken(token.get(), request.getHeader("Authorization"))) {
       request.response().putHeader("WWW-Authenticate", "Bearer");
       throw Refusal.invalid(
-          401, "Authorization", "to change something here a token has to be known: --token-file");
+          401,
+          "Authorization",
+          "missing or wrong bearer token; send an Authorization header, or pass --token-file");
     }
   }
 

@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Locale;
 
-/** The meters of the HTTP interface; lease-raft/docs/METERS.md lists them. */
+/** The meters of the HTTP interface; docs/metrics.md lists them. */
 final class HttpMeters {
 
   private final MeterRegistry registry;
@@ -33,29 +33,29 @@ final class HttpMeters {
   /** Watches what is there now; the registry is read on the loop. */
   void watch(Handles handles, EventFeed feed, UnreadableRequests unreadable) {
     FunctionCounter.builder("leasehold.http.unreadable", unreadable, UnreadableRequests::count)
-        .description("Connections that were closed because what they sent was no request")
+        .description("Connections closed because of a malformed request")
         .register(registry);
     Gauge.builder("leasehold.http.held", handles, Handles::held)
-        .description("Leases that owners on this node hold now")
+        .description("Leases currently held by owners on this node")
         .register(registry);
     Gauge.builder("leasehold.http.handles", handles, Handles::size)
-        .description("Handles that are kept because they are held or asked for")
+        .description("Lease handles that are held or being acquired")
         .register(registry);
     Gauge.builder("leasehold.http.streams", feed, EventFeed::size)
-        .description("Readers of the event stream")
+        .description("Open event streams")
         .register(registry);
   }
 
   private Counter acquires(String outcome) {
     return Counter.builder("leasehold.http.acquires")
-        .description("Acquires over HTTP that ended")
+        .description("Completed HTTP acquires")
         .tag("outcome", outcome)
         .register(registry);
   }
 
   private Counter losses(LeaseLost.Reason reason) {
     return Counter.builder("leasehold.http.losses")
-        .description("Losses that owners on this node were told of")
+        .description("Losses reported to owners on this node")
         .tag("reason", reason.name().toLowerCase(Locale.ROOT).replace('_', '-'))
         .register(registry);
   }

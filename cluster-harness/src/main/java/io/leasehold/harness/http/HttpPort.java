@@ -140,7 +140,8 @@ public final class HttpPort implements Executor, AutoCloseable {
     try {
       return InetAddress.getByName(at.host());
     } catch (UnknownHostException e) {
-      throw new HttpStartException("the HTTP host " + at.host() + " is not known", e);
+      throw new HttpStartException(
+          "cannot resolve the HTTP host " + at.host() + "; check --http", e);
     }
   }
 
@@ -167,7 +168,7 @@ public final class HttpPort implements Executor, AutoCloseable {
     try {
       context.runOnContext(ignored -> task.run());
     } catch (RejectedExecutionException e) {
-      LOG.debug("the loop has ended; what comes late is dropped", e);
+      LOG.debug("the event loop has stopped; dropping a late task", e);
     }
   }
 
@@ -240,7 +241,7 @@ public final class HttpPort implements Executor, AutoCloseable {
     String text =
         Wire.text(
             new ErrorView(
-                "invalid", "request", "the request is malformed, or its head is too long"));
+                "invalid", "request", "the request is malformed, or its headers are too long"));
     var unused =
         request
             .response()
@@ -265,7 +266,7 @@ public final class HttpPort implements Executor, AutoCloseable {
     try {
       step.get(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("the HTTP server did not stop in order", e);
+      LOG.warn("the HTTP server did not shut down gracefully", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -161,7 +161,7 @@ final class LeaseRoutes {
             .orTimeout(HOLDER_MILLIS_MAX, TimeUnit.MILLISECONDS),
         (found, failure) -> {
           HolderView holder = found == null ? null : found.map(LeaseRoutes::holderOf).orElse(null);
-          String message = failure == null ? null : "who holds it is not known: " + why(failure);
+          String message = failure == null ? null : "the holder is unknown: " + why(failure);
           exchange.answer(new HandleView(name, false, null, 0, holder, message));
         });
   }
@@ -188,7 +188,7 @@ final class LeaseRoutes {
 
   private static String why(Throwable failure) {
     return failure instanceof TimeoutException
-        ? "the store has not answered within " + HOLDER_MILLIS_MAX + " ms"
+        ? "the store did not respond within " + HOLDER_MILLIS_MAX + " ms"
         : Refusal.of(failure).view().message();
   }
 

@@ -64,7 +64,7 @@ final class NodeRoutes {
     try {
       added = Member.at(fields.text("id"), fields.text("address"));
     } catch (IllegalArgumentException e) {
-      throw Refusal.invalid("address", e.getMessage() == null ? "is wrong" : e.getMessage());
+      throw Refusal.invalid("address", e.getMessage() == null ? "is invalid" : e.getMessage());
     }
     exchange.then(
         member.addMember(added),
@@ -108,7 +108,8 @@ final class NodeRoutes {
     try {
       folder = Files.createTempDirectory("leasehold-backup-");
     } catch (IOException e) {
-      throw Refusal.unavailable("there is no room for the backup: " + e.getMessage());
+      throw Refusal.unavailable(
+          "cannot create a temporary directory for the backup: " + e.getMessage());
     }
     Path file = folder.resolve("backup.zip");
     exchange.then(
@@ -139,7 +140,7 @@ final class NodeRoutes {
       Files.deleteIfExists(file);
       Files.deleteIfExists(folder);
     } catch (IOException e) {
-      LOG.warn("a backup that has been sent cannot be deleted: {}", file, e);
+      LOG.warn("cannot delete temporary backup {}", file, e);
     }
   }
 

@@ -69,10 +69,10 @@ public final class Refusal extends RuntimeException {
       return indeterminate(messageOf(cause));
     }
     if (cause instanceof CancellationException) {
-      return indeterminate("the call was withdrawn");
+      return indeterminate("the request was cancelled");
     }
-    LOG.error("a call failed for a reason that should not occur", cause);
-    return new Refusal(500, "internal", null, "this node failed to answer; its log says why");
+    LOG.error("unexpected failure while handling a request", cause);
+    return new Refusal(500, "internal", null, "internal error; see the node's log");
   }
 
   /** The failure of a stage that has brought no value. */

@@ -28,7 +28,7 @@ public final class RequestFields {
     try {
       tree = Wire.tree(body);
     } catch (IOException | RuntimeException e) {
-      throw Refusal.invalid("body", "body is not JSON, or names a field twice");
+      throw Refusal.invalid("body", "body is not valid JSON, or has a duplicate field");
     }
     if (!tree.isObject()) {
       throw Refusal.invalid("body", "body must be a JSON object");
@@ -36,8 +36,7 @@ public final class RequestFields {
     for (Iterator<String> names = tree.fieldNames(); names.hasNext(); ) {
       String name = names.next();
       if (!known.contains(name)) {
-        throw Refusal.invalid(
-            name, "there is no such field here; there are " + new TreeSet<>(known));
+        throw Refusal.invalid(name, "unknown field; expected one of " + new TreeSet<>(known));
       }
     }
     return new RequestFields(tree);
@@ -53,11 +52,12 @@ public final class RequestFields {
       throw Refusal.invalid(field, field + " is missing");
     }
     if (!value.isTextual()) {
-      throw Refusal.invalid(field, field + " must be a text");
+      throw Refusal.invalid(field, field + " must be a string");
     }
     String text = value.textValue();
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-      throw Refusal.invalid(field, field + " must be well-formed Unicode: it has half a character");
+      throw Refusal.invalid(
+          field, field + " must be well-formed Unicode: it has an unpaired surrogate");
     }
     return text;
   }

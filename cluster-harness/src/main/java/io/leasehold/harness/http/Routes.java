@@ -24,8 +24,7 @@ final class Routes {
     HttpMethod method = exchange.method();
     Map<HttpMethod, Endpoint> there = endpoints(exchange.path());
     if (there.isEmpty()) {
-      throw Refusal.invalid(
-          404, "path", "there is no such path; a / inside a lease's name is written %2F");
+      throw Refusal.invalid(404, "path", "unknown path; write / in a lease name as %2F");
     }
     Endpoint endpoint = there.get(method);
     if (endpoint == null) {

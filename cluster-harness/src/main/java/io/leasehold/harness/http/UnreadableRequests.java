@@ -27,7 +27,8 @@ final class UnreadableRequests {
       isQuiet = true;
       var unused = timer.schedule(QUIET, () -> isQuiet = false);
       LOG.warn(
-          "the HTTP port refuses {}: what it sends is no request: find out who that is; more of the kind is only counted for a minute",
+          "malformed HTTP request from {}; check that client. Further ones are counted"
+              + " but not logged for one minute",
           from);
     }
   }

@@ -55,7 +55,7 @@ public final class UrlText {
         // A caller that did not encode sent bytes; they arrive here as one char each.
         bytes.write(c);
       } else {
-        throw Refusal.invalid(field, field + " has a character outside a URL");
+        throw Refusal.invalid(field, field + " has a character that is not allowed in a URL");
       }
     }
     try {

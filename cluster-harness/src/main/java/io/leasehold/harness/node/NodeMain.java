@@ -39,8 +39,8 @@ public final class NodeMain {
     try {
       if (!FolderClaim.take(options.folder())) {
         err.printf(
-            "Node %s cannot start: %s is in use by another process: stop that one, or give this"
-                + " node a folder of its own%n",
+            "Node %s cannot start: %s is in use by another process; stop that process,"
+                + " or choose another --dir%n",
             options.id(), options.folder());
         err.flush();
         return 1;
@@ -50,7 +50,8 @@ public final class NodeMain {
       NodeLog.silent(); // the store says what is wrong with the folder
     }
     Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) -> LOG.error("thread {} ended by a failure", thread.getName(), failure));
+        (thread, failure) ->
+            LOG.error("uncaught exception in thread {}", thread.getName(), failure));
 
     CompletableFuture<HarnessNode> started = new CompletableFuture<>();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> end(started), "node-shutdown"));
@@ -81,7 +82,7 @@ public final class NodeMain {
     try {
       if (waitsFor.isPresent()) {
         String leader = awaitServing(node);
-        out.println(options.id() + " serves: " + leader + " leads");
+        out.println(options.id() + " serves: " + leader + " is the leader");
         out.flush();
       }
       new CountDownLatch(1).await();
@@ -113,11 +114,11 @@ public final class NodeMain {
     }
     try {
       HarnessNode node = started.get(START_SECONDS_MAX, TimeUnit.SECONDS);
-      LOG.info("asked to end");
+      LOG.info("shutdown requested");
       node.close();
-      LOG.info("ended in order");
+      LOG.info("shut down gracefully");
     } catch (ExecutionException | TimeoutException | InterruptedException | RuntimeException e) {
-      LOG.warn("ended, but not in order", e);
+      LOG.warn("graceful shutdown failed", e);
     }
     NodeLog.flush();
     Runtime.getRuntime().halt(0);
@@ -130,9 +131,9 @@ public final class NodeMain {
               try {
                 System.in.transferTo(OutputStream.nullOutputStream());
               } catch (IOException e) {
-                LOG.debug("stdin broke off", e);
+                LOG.debug("cannot read stdin", e);
               }
-              LOG.info("the process that started this one is gone");
+              LOG.info("the parent process has exited");
               System.exit(0);
             },
             "node-stdin");

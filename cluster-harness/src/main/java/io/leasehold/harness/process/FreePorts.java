@@ -35,7 +35,7 @@ public final class FreePorts {
     List<Integer> ports = new ArrayList<>();
     for (int tries = 0; ports.size() < count; tries++) {
       if (tries == TRIES_MAX) {
-        throw new IllegalStateException("no " + count + " free ports on this machine");
+        throw new IllegalStateException("cannot find " + count + " free ports on this machine");
       }
       int port = ThreadLocalRandom.current().nextInt(FIRST, LAST);
       if (reserve(port)) {

@@ -102,7 +102,7 @@ public final class LocalCluster implements AutoCloseable {
   public synchronized NodeClient client(String id) {
     NodeClient client = clients.get(id);
     if (client == null) {
-      throw new IllegalArgumentException("there is no node " + id);
+      throw new IllegalArgumentException("unknown node " + id);
     }
     return client;
   }
@@ -178,7 +178,7 @@ public final class LocalCluster implements AutoCloseable {
     NodePlan plan = plan(id);
     synchronized (this) {
       if (isRunning(id)) {
-        throw new IllegalStateException("node " + id + " runs already");
+        throw new IllegalStateException("node " + id + " is already running");
       }
       running.put(id, NodeProcess.start(plan));
     }
@@ -188,7 +188,7 @@ public final class LocalCluster implements AutoCloseable {
   public synchronized NodePlan plan(String id) {
     NodePlan plan = plans.get(id);
     if (plan == null) {
-      throw new IllegalArgumentException("there is no node " + id);
+      throw new IllegalArgumentException("unknown node " + id);
     }
     return plan;
   }

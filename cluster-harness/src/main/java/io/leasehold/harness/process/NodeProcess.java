@@ -123,7 +123,7 @@ public final class NodeProcess implements AutoCloseable {
       ready.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       throw new IllegalStateException(
-          "node " + id() + " ended instead of getting ready: " + errorText(), e);
+          "node " + id() + " exited before it was ready: " + errorText(), e);
     } catch (TimeoutException e) {
       throw new IllegalStateException(
           "node " + id() + " was not ready within " + limit.toMillis() + " ms; its log is " + log(),
@@ -181,12 +181,12 @@ public final class NodeProcess implements AutoCloseable {
     try {
       if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new IllegalStateException(
-            "node " + id() + " was still there after " + limit.toMillis() + " ms");
+            "node " + id() + " was still running after " + limit.toMillis() + " ms");
       }
       return process.exitValue();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while waiting for the end of " + id(), e);
+      throw new IllegalStateException("interrupted while waiting for the exit of " + id(), e);
     }
   }
 
@@ -195,7 +195,7 @@ public final class NodeProcess implements AutoCloseable {
     try {
       return Files.readString(errors, StandardCharsets.UTF_8).strip();
     } catch (IOException e) {
-      return "(nothing readable in " + errors + ")";
+      return "(cannot read " + errors + ")";
     }
   }
 

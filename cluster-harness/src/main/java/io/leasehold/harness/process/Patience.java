@@ -27,8 +27,7 @@ public final class Patience {
         return seen.get();
       }
       if (System.nanoTime() - start > limit.toNanos()) {
-        throw new IllegalStateException(
-            what + " did not happen within " + limit.toMillis() + " ms");
+        throw new IllegalStateException(what + ": timed out after " + limit.toMillis() + " ms");
       }
       rest(BETWEEN_LOOKS);
     }

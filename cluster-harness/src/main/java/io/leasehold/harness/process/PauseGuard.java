@@ -57,11 +57,11 @@ final class PauseGuard {
     say("on");
     try {
       if (shell.waitFor() != 0) {
-        throw new IllegalStateException("the paused process cannot go on (SIGCONT)");
+        throw new IllegalStateException("cannot resume the paused process (SIGCONT)");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while a process is to go on", e);
+      throw new IllegalStateException("interrupted while resuming a process", e);
     }
   }
 
@@ -79,7 +79,7 @@ final class PauseGuard {
       shell.getOutputStream().write((word + "\n").getBytes(StandardCharsets.UTF_8));
       shell.getOutputStream().flush();
     } catch (IOException e) {
-      throw new UncheckedIOException("the guard of a paused process is gone", e);
+      throw new UncheckedIOException("the watchdog of a paused process has exited", e);
     }
   }
 }

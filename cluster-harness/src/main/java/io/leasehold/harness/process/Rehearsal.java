@@ -34,7 +34,7 @@ public final class Rehearsal {
     try {
       play(Path.of(args[0]));
     } catch (Throwable e) { // The node would keep this process alive.
-      System.err.println("the archive of classes lacks what comes after this:");
+      System.err.println("the class data archive is incomplete because the training run failed:");
       e.printStackTrace();
       Runtime.getRuntime().halt(NOT_PLAYED);
     }
@@ -52,7 +52,7 @@ public final class Rehearsal {
 
     NodeClient client = NodeClient.of(plan.http());
     Patience.until(
-        "the node to serve", START_MAX, () -> Optional.of(client).filter(NodeClient::isHealthy));
+        "node readiness", START_MAX, () -> Optional.of(client).filter(NodeClient::isHealthy));
     NodeClient.await(client.acquire("lease", "owner", TTL, Duration.ZERO));
     NodeClient.await(client.find("lease", "owner"));
     NodeClient.await(client.list());

@@ -20,7 +20,7 @@ public record WorkFolder(Path path) implements AutoCloseable {
     try {
       return new WorkFolder(Files.createTempDirectory(parent, "leasehold-" + purpose + "-"));
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make a folder in " + parent, e);
+      throw new UncheckedIOException("cannot create a directory in " + parent, e);
     }
   }
 

@@ -128,7 +128,8 @@ final class ShardNode implements AutoCloseable {
               if (allocation != null) {
                 request.grant(allocation);
               } else {
-                request.reject(to + " rejected the request: " + RequestRejectedException.reason(failure));
+                request.reject(
+                    to + " rejected the request: " + RequestRejectedException.reason(failure));
               }
             });
   }

@@ -65,9 +65,7 @@ final class PageActions {
     NodeAction action =
         NodeAction.of(word)
             .orElseThrow(
-                () ->
-                    Refusal.invalid(
-                        404, "action", "unknown action: " + Quoted.text(word)));
+                () -> Refusal.invalid(404, "action", "unknown action: " + Quoted.text(word)));
     CompletableFuture<Void> done =
         CompletableFuture.runAsync(() -> playground.act(id, action), control);
     exchange.then(
@@ -129,7 +127,9 @@ final class PageActions {
             .add(
                 "failed",
                 who(claim)
-                    + " did not acquire " + Quoted.text(claim.name()) + ": "
+                    + " did not acquire "
+                    + Quoted.text(claim.name())
+                    + ": "
                     + refusal.getMessage());
       }
       return;
@@ -231,7 +231,10 @@ final class PageActions {
     return playground.client(
         overview
             .serving()
-            .orElseThrow(() -> Refusal.unavailable("no node is serving; start or heal a majority of the nodes")));
+            .orElseThrow(
+                () ->
+                    Refusal.unavailable(
+                        "no node is serving; start or heal a majority of the nodes")));
   }
 
   /** A node that cannot answer is not asked: the page would only wait. */

@@ -50,8 +50,7 @@ final class PageGuard {
       return Optional.empty();
     }
     if (origin == null || (site != null && !site.equals("same-origin"))) {
-      return Optional.of(
-          "only the page itself may make changes; use a node's HTTP API instead");
+      return Optional.of("only the page itself may make changes; use a node's HTTP API instead");
     }
     if (contentType == null || !contentType.startsWith("application/json")) {
       return Optional.of("Content-Type must be application/json");

@@ -21,7 +21,8 @@ record Ports(int nodes, List<Integer> all) {
   Ports {
     all = List.copyOf(all);
     if (nodes < 1 || all.size() != count(nodes)) {
-      throw new IllegalArgumentException(all.size() + " ports do not match a node count of " + nodes);
+      throw new IllegalArgumentException(
+          all.size() + " ports do not match a node count of " + nodes);
     }
   }
 

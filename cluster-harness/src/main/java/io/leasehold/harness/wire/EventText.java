@@ -18,7 +18,7 @@ public final class EventText {
       case "free" -> lease + " is free";
       case "granted" -> lease + " granted to " + who + token;
       case "released" -> lease + " released by " + who + token;
-      case "expired" -> lease + " expired: " + who + " was not heard of in time" + token;
+      case "expired" -> lease + " expired: " + who + " did not renew in time" + token;
       case "taken-over" -> lease + " taken over from " + who + token;
       case "revoked" -> lease + " revoked from " + who + token;
       case "lost" ->
@@ -26,7 +26,7 @@ public final class EventText {
       case "leader" ->
           event.leader() == null
               ? "no leader is known"
-              : line(event.leader()) + " leads, term " + event.term();
+              : line(event.leader()) + " is the leader, term " + event.term();
       case "behind" ->
           event.missed() + " events were missed because this reader was too slow; see `leases`";
       default -> line(event.event() + " " + Wire.text(event));

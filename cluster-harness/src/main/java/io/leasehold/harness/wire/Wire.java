@@ -37,7 +37,7 @@ public final class Wire {
     try {
       return MAPPER.writeValueAsString(value);
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("no JSON for " + value.getClass(), e);
+      throw new IllegalArgumentException("cannot write JSON for " + value.getClass(), e);
     }
   }
 
@@ -47,7 +47,7 @@ public final class Wire {
       return MAPPER.readValue(text, type);
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(
-          "not the JSON of a " + type.getSimpleName() + ": " + e.getOriginalMessage(), e);
+          "invalid JSON for " + type.getSimpleName() + ": " + e.getOriginalMessage(), e);
     }
   }
 

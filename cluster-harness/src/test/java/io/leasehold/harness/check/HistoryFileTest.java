@@ -117,8 +117,7 @@ class HistoryFileTest {
 
     for (Path file : List.of(other, header)) {
       assertThatThrownBy(() -> HistoryReader.read(file, event -> {}))
-          .hasMessage(
-              file + ":1: invalid history header: pass the history.jsonl of a chaos run");
+          .hasMessage(file + ":1: invalid history header: pass the history.jsonl of a chaos run");
     }
     assertThatThrownBy(() -> HistoryReader.read(line, event -> {}))
         .hasMessage(line + ":" + (ONE_OF_EACH.size() + 2) + ": invalid history line");

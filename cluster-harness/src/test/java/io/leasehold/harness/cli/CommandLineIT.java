@@ -52,7 +52,7 @@ final class CommandLineIT {
               assertThat(run.err())
                   .as(run.command())
                   .hasLineCount(1)
-                  .contains("there is no option --no-such-option");
+                  .contains("unknown option --no-such-option");
             });
   }
 

@@ -88,10 +88,10 @@ final class CommandLineTest {
   @Test
   void whatWasNotUnderstoodIsNamed() {
     assertThat(Run.of("leases", "--htp", "x").err())
-        .isEqualTo("leasehold leases: there is no option --htp (see leasehold leases --help)\n");
+        .isEqualTo("leasehold leases: unknown option --htp (see leasehold leases --help)\n");
     assertThat(Run.of("lease").err())
         .startsWith(
-            "leasehold: there is no command lease; there are demo, up, node, status, leases, watch,");
+            "leasehold: unknown command lease; expected one of demo, up, node, status, leases, watch,");
     assertThat(Run.of("leases", "x").err()).contains("--http");
     assertThat(Run.of("leases", "--http=1", "x").err()).contains("'x'");
   }
@@ -146,7 +146,7 @@ final class CommandLineTest {
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.err())
         .isEqualTo(
-            "leasehold %s: no node answers at 127.0.0.1:%d; is it running, and is this its --http address?\n"
+            "leasehold %s: cannot connect to 127.0.0.1:%s; is the node running, and is this its --http address?\n"
                 .formatted(command, port));
   }
 
@@ -168,7 +168,7 @@ final class CommandLineTest {
       assertThat(speaksAnotherProtocol).succeedsWithin(Duration.ofSeconds(10));
       assertThat(run.code()).isEqualTo(1);
       assertThat(run.err())
-          .contains("broke off: its node has ended, or this is not its --http address");
+          .contains("was closed: the node has stopped, or this is not its --http address");
     }
   }
 

@@ -28,13 +28,13 @@ final class CompareCommandTest {
             NODE  INDEX  LAST TOKEN  SHA-256
             n1    44     9           same
             n2    44     9           same
-            They are the same.
+            The replicas are identical.
             """);
 
     nodes.diverged.add("n2");
     Run different = Run.of("compare", both);
     assertThat(different.code()).isEqualTo(1);
-    assertThat(different.out()).endsWith("They differ.\n");
+    assertThat(different.out()).endsWith("The replicas differ.\n");
     assertThat(Run.of("compare", both, "--json").out())
         .startsWith("{\"node\":\"n1\",\"index\":44,")
         .contains("\n{\"node\":\"n2\",");

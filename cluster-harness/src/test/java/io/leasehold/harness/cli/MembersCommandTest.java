@@ -42,7 +42,7 @@ final class MembersCommandTest {
     assertThat(Run.of("members", "add", "n1=127.0.0.1:9001", asked).out())
         .isEqualTo(
             """
-            n1 is a member now.
+            n1 is now a member.
             MEMBER  ADDRESS         ROLE
             n1      127.0.0.1:9001  LEADER
             n2      [::1]:9002      FOLLOWER  this node
@@ -50,7 +50,7 @@ final class MembersCommandTest {
     assertThat(Run.of("members", "remove", "n1", asked).out())
         .isEqualTo(
             """
-            n1 is not a member any more.
+            n1 is no longer a member.
             MEMBER  ADDRESS     ROLE
             n2      [::1]:9002  FOLLOWER  this node
             """);

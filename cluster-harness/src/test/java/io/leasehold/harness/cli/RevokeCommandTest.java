@@ -28,7 +28,7 @@ final class RevokeCommandTest {
 
     assertThat(run.code()).isZero();
     assertThat(run.out())
-        .startsWith("Revoked \"printer\", token 1, from b on n2. The holder is told");
+        .startsWith("Revoked \"printer\", token 1, from b on n2. The holder is being notified");
     assertThat(NodeClient.await(nodes.client("n2").find("printer", "b")).alive()).isFalse();
   }
 
@@ -38,7 +38,7 @@ final class RevokeCommandTest {
 
     Run run = Run.of("revoke", "printer", http, "--unsafe-now");
 
-    assertThat(run.out()).contains("free at once", "only the fencing token");
+    assertThat(run.out()).contains("free immediately", "only the fencing token");
   }
 
   @Test
@@ -49,9 +49,9 @@ final class RevokeCommandTest {
 
     assertThat(free.code()).isEqualTo(1);
     assertThat(free.err())
-        .isEqualTo("leasehold revoke: \"printer\" is free: there is nothing to revoke\n");
+        .isEqualTo("leasehold revoke: \"printer\" is not held; nothing to revoke\n");
     assertThat(another.code()).isEqualTo(1);
-    assertThat(another.err()).contains("no hold of \"printer\" with token 99");
+    assertThat(another.err()).contains("\"printer\" is not held with token 99");
   }
 
   @Test

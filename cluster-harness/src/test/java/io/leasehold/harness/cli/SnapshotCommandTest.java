@@ -42,14 +42,15 @@ final class SnapshotCommandTest {
     assertThat(saved.err()).isEmpty();
     assertThat(saved.code()).isZero();
     assertThat(saved.out())
-        .startsWith("Saved what the node at ")
+        .startsWith("Saved a backup of the node at ")
         .endsWith(file + "\nLeases: 3, index: 41\nA majority confirmed this backup.\n");
     assertThat(file).isNotEmptyFile();
     Run nowhere = Run.of("snapshot", "save", folder.resolve("none/leases.zip").toString(), http);
-    assertThat(nowhere.err()).contains("there is no folder " + folder.resolve("none"));
+    assertThat(nowhere.err()).contains("directory not found: " + folder.resolve("none"));
     Run again = Run.of("snapshot", "save", file.toString(), http);
     assertThat(again.code()).isEqualTo(1);
-    assertThat(again.err()).isEqualTo("leasehold snapshot save: " + file + " is there already\n");
+    assertThat(again.err())
+        .isEqualTo("leasehold snapshot save: " + file + " already exists; choose another file\n");
   }
 
   @Test

@@ -26,14 +26,15 @@ final class StatusCommandTest {
     assertThat(run.out())
         .isEqualTo(
             """
-            n2 serves.
+            n2 is serving.
               role     FOLLOWER
               leader   n1
               term     3
               applied  42
               members  n1, n2
             """);
-    assertThat(Run.onTerminal("status", http).out()).startsWith("\u001b[32mn2 serves.\u001b[0m");
+    assertThat(Run.onTerminal("status", http).out())
+        .startsWith("\u001b[32mn2 is serving.\u001b[0m");
   }
 
   @Test
@@ -46,9 +47,9 @@ final class StatusCommandTest {
 
     assertThat(run.code()).isZero();
     assertThat(run.out())
-        .startsWith("n2 serves, but something is wrong: " + wrong + "\n  role     FOLLOWER\n");
+        .startsWith("n2 is serving but degraded: " + wrong + "\n  role     FOLLOWER\n");
     assertThat(Run.onTerminal("status", http).out())
-        .startsWith("\u001b[33mn2 serves, but something is wrong: " + wrong + "\u001b[0m");
+        .startsWith("\u001b[33mn2 is serving but degraded: " + wrong + "\u001b[0m");
     assertThat(json.out())
         .endsWith(",\"healthy\":true,\"state\":\"DEGRADED\",\"warning\":\"" + wrong + "\"}\n");
   }
@@ -61,7 +62,7 @@ final class StatusCommandTest {
 
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.out())
-        .startsWith("n2 does not serve: this node does not serve any more: the disk is full\n")
+        .startsWith("n2 is not serving: this node does not serve any more: the disk is full\n")
         .contains("leader   unknown");
     assertThat(run.err()).isEmpty();
   }

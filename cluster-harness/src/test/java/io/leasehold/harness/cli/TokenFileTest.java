@@ -19,11 +19,11 @@ final class TokenFileTest {
     Path shorter = Files.writeString(folder.resolve("short"), "secret");
 
     assertThat(error(missing))
-        .isEqualTo("the token in " + missing + " cannot be read: the file is not there");
+        .isEqualTo("the token in " + missing + " cannot be read: the file does not exist");
     assertThat(error(folder))
-        .isEqualTo("the token in " + folder + " cannot be read: it is a folder");
+        .isEqualTo("the token in " + folder + " cannot be read: it is a directory");
     assertThat(error(binary))
-        .isEqualTo("the token in " + binary + " cannot be read: it is no text");
+        .isEqualTo("the token in " + binary + " cannot be read: it is not a text file");
     assertThat(error(shorter)).contains("must be 16 to 512 printable characters");
   }
 

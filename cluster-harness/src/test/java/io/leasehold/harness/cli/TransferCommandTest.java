@@ -24,9 +24,9 @@ final class TransferCommandTest {
     Run unnamed = Run.of("transfer", http);
 
     assertThat(named.code()).isZero();
-    assertThat(named.out()).isEqualTo("n2 leads the store now.\n");
+    assertThat(named.out()).isEqualTo("n2 is now the leader.\n");
     assertThat(unnamed.code()).isZero();
-    assertThat(unnamed.out()).isEqualTo("n1 leads the store now.\n");
+    assertThat(unnamed.out()).isEqualTo("n1 is now the leader.\n");
   }
 
   @Test
@@ -42,10 +42,10 @@ final class TransferCommandTest {
     assertThat(List.of(unwilling.code(), unable.code(), stranger.code(), leaderless.code()))
         .containsOnly(1);
     assertThat(unwilling.err())
-        .isEqualTo("leasehold transfer: n2 has not taken the leadership over in time, n1 leads\n");
+        .isEqualTo("leasehold transfer: n2 did not become leader in time; n1 is the leader\n");
     assertThat(unable.err()).isEqualTo("leasehold transfer: member n2 does not answer\n");
     assertThat(stranger.err()).contains("to must be one of the members");
-    assertThat(leaderless.err()).contains("no leader is known to n1");
+    assertThat(leaderless.err()).contains("n1 has no leader");
   }
 
   @Test
@@ -57,7 +57,7 @@ final class TransferCommandTest {
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.err())
         .isEqualTo(
-            "leasehold transfer: n1 is the only member: there is nobody to hand the leadership to\n");
+            "leasehold transfer: n1 is the only member; add another before transferring leadership\n");
   }
 
   @Test

@@ -30,7 +30,7 @@ final class TypedInputTest {
     Run run = Run.of("help", "nod");
 
     assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).contains("there is no command nod");
+    assertThat(run.err()).contains("unknown command nod");
   }
 
   @ParameterizedTest

@@ -36,7 +36,7 @@ final class UpCommandTest {
     Run run = Run.of("up", "--http=0", "--nodes=3", "--dir=" + folder);
 
     assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).contains("has a cluster of 2 nodes: say --nodes 2, or give another");
+    assertThat(run.err()).contains("has a cluster of 2 nodes; pass --nodes 2, or choose another");
   }
 
   @Test
@@ -46,6 +46,6 @@ final class UpCommandTest {
     Run run = Run.of("up", "--http=0", "--dir=" + folder);
 
     assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).contains("cluster.json is damaged: delete ").hasLineCount(1);
+    assertThat(run.err()).contains("cluster.json is corrupt; delete ").hasLineCount(1);
   }
 }

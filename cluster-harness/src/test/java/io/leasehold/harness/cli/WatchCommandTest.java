@@ -33,7 +33,7 @@ final class WatchCommandTest {
     StringWriter err = new StringWriter();
     CompletableFuture<Integer> code =
         CompletableFuture.supplyAsync(() -> Run.execute(out, err, "watch", http, "printer"));
-    await("the first line").until(() -> out.toString().contains("n1 leads, term 3"));
+    await("the first line").until(() -> out.toString().contains("n1 is the leader, term 3"));
 
     NodeClient.await(nodes.client("n2").acquire("other", "b", TTL, Duration.ZERO));
     NodeClient.await(nodes.client("n1").acquire("printer", "a", TTL, Duration.ZERO));
@@ -48,7 +48,7 @@ final class WatchCommandTest {
         .anyMatch(line -> line.startsWith("\"printer\" lost by a on n1, token 2: REVOKED, "))
         .noneMatch(line -> line.contains("other"));
     assertThat(err.toString())
-        .isEqualTo("leasehold watch: the node at " + http.substring(7) + " has ended the stream\n");
+        .isEqualTo("leasehold watch: the node at " + http.substring(7) + " closed the stream\n");
   }
 
   @Test

@@ -30,7 +30,7 @@ final class NarratorTest {
               1.50 s   ✗ a long sentence a long sentence a long sentence a long sentence a long sentence a
                        long sentence
 
-            1 of 2 promises did not hold.
+            1 of 2 checks failed.
             """);
   }
 
@@ -38,7 +38,7 @@ final class NarratorTest {
   void lettersDoWhereThereAreNoTicks() {
     play(narrator(StandardCharsets.US_ASCII, false));
 
-    assertThat(text.toString()).contains("ok it holds", "BROKEN: a long");
+    assertThat(text.toString()).contains("ok it holds", "FAILED: a long");
     assertThat(StandardCharsets.US_ASCII.newEncoder().canEncode(text.toString())).isTrue();
   }
 
@@ -59,7 +59,7 @@ final class NarratorTest {
             "{\"millis\":0,\"scene\":\"start\",\"kind\":\"say\",\"text\":\"begun\"}",
             "{\"millis\":1500,\"scene\":\"x\",\"kind\":\"promise\",\"text\":\"it holds\","
                 + "\"held\":true,\"detail\":\"12 ms\"}",
-            "{\"millis\":1500,\"scene\":\"x\",\"kind\":\"end\",\"text\":\"not every promise held\","
+            "{\"millis\":1500,\"scene\":\"x\",\"kind\":\"end\",\"text\":\"some checks failed\","
                 + "\"held\":1,\"broken\":1}");
   }
 

@@ -76,7 +76,7 @@ final class NodeStartIT {
     await("that it serves").atMost(LIMIT).until(() -> first.said().size() == 3);
     assertThat(first.said().get(0)).startsWith("n1 ready: http://127.0.0.1:");
     assertThat(first.said().get(1)).startsWith("n1 waits: ").contains("n2");
-    assertThat(first.said().get(2)).matches("n1 serves: n[123] leads");
+    assertThat(first.said().get(2)).matches("n1 serves: n[123] is the leader");
     await("its health")
         .atMost(LIMIT)
         .ignoreExceptionsInstanceOf(NodeCallException.class)

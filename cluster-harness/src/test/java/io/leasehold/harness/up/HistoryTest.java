@@ -42,7 +42,8 @@ final class HistoryTest {
 
     assertThat(history.after(0))
         .extracting(Happening::text)
-        .containsExactly("n1 leads, term 1", "n2 has no leader", "n1 leads, term 2");
+        .containsExactly(
+            "n1 is the leader, term 1", "n2 has no leader", "n1 is the leader, term 2");
     assertThat(history.changes()).isZero();
   }
 
