@@ -8,13 +8,19 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static io.leasehold.tidiness.Uses.aClockOfThisMachine;
 import static io.leasehold.tidiness.Uses.anyOf;
 
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Who may know whom inside the store, and the promise that its core is pure. */
 @AnalyzeClasses(
@@ -126,4 +132,52 @@ final class ArrowsTest {
           .should()
           .beFreeOfCycles()
           .because("each can then be read with only those below it in mind");
+
+  /** Each package may depend only on those after it. */
+  @ArchTest
+  static void packagesAreLayered(JavaClasses classes) {
+    String[] order =
+        Stream.of(
+                "ratis",
+                "members",
+                "guard",
+                "folder",
+                "workaround",
+                "disk",
+                "meters",
+                "rocks",
+                "codec",
+                "core")
+            .map(name -> "io.leasehold.store." + name + "..")
+            .toArray(String[]::new);
+    for (int i = 1; i < order.length; i++) {
+      noClasses()
+          .that()
+          .resideInAPackage(order[i])
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(Arrays.copyOf(order, i))
+          .check(classes);
+    }
+  }
+
+  @ArchTest
+  static final ArchRule classesAreFreeOfCycles =
+      slices().assignedFrom(new TopLevelClasses()).should().beFreeOfCycles();
+
+  private static final class TopLevelClasses implements SliceAssignment {
+
+    @Override
+    public SliceIdentifier getIdentifierOf(JavaClass type) {
+      return type.getPackageName()
+              .matches("io.leasehold.store.(ratis|members|folder|workaround|disk)")
+          ? SliceIdentifier.of(type.getName().replaceFirst("[$].*", ""))
+          : SliceIdentifier.ignore();
+    }
+
+    @Override
+    public String getDescription() {
+      return "top-level classes";
+    }
+  }
 }

@@ -48,7 +48,7 @@ final class CommitNewsIT {
 
       long start = System.nanoTime();
       for (int i = 0; i < HAND_OVERS; i++) {
-        handOver("turn-" + i, leader, holder, waiter, followers.get(i % followers.size()));
+        yieldLeadership("turn-" + i, leader, holder, waiter, followers.get(i % followers.size()));
       }
 
       assertThat(Duration.ofNanos(System.nanoTime() - start))
@@ -57,7 +57,7 @@ final class CommitNewsIT {
   }
 
   /** Has a lease handed over, and waits until the follower has told it. */
-  private static void handOver(
+  private static void yieldLeadership(
       String name, StoreNode leader, Client holder, Client waiter, StoreNode follower)
       throws Exception {
     BatchReply granted = holder.call(leader, acquire(name, TTL, 1));

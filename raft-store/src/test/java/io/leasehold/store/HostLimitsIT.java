@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.core.BatchReply;
-import io.leasehold.store.folder.NodeFolder;
+import io.leasehold.store.folder.DataDirectory;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,7 +63,7 @@ final class HostLimitsIT {
     public static void main(String[] args) throws Exception {
       StoreConfig config =
           StoreConfig.of("c", "n1", List.of(FreeMembers.named("n1")), Path.of("n1"));
-      NodeFolder folder = NodeFolder.open(config);
+      DataDirectory folder = DataDirectory.open(config);
       folder.close();
       Deque<FileInputStream> leak = new ArrayDeque<>();
       Throwable failure = exhaust(leak);

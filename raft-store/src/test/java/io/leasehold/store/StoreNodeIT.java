@@ -224,12 +224,12 @@ final class StoreNodeIT {
   @Test
   void leadershipIsHandedOverWhicheverMemberIsAsked() throws Exception {
     for (StoreNode asked : cluster.nodes()) {
-      String heir = cluster.follower().node();
+      String transferee = cluster.follower().node();
 
-      assertThat(get(asked.transferLeadership(heir), LIMIT)).isTrue();
+      assertThat(get(asked.transferLeadership(transferee), LIMIT)).isTrue();
 
-      assertThat(cluster.leader().node()).isEqualTo(heir);
-      assertThat(get(asked.transferLeadership(heir), LIMIT)).as("once more").isTrue();
+      assertThat(cluster.leader().node()).isEqualTo(transferee);
+      assertThat(get(asked.transferLeadership(transferee), LIMIT)).as("once more").isTrue();
     }
   }
 

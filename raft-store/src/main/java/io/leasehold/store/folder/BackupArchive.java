@@ -1,5 +1,6 @@
 package io.leasehold.store.folder;
 
+import io.leasehold.store.disk.DurableFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

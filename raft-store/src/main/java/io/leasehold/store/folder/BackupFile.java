@@ -6,6 +6,7 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.codec.RowCodec;
 import io.leasehold.store.codec.UnreadableEntryException;
+import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.store.rocks.TableException;
 import java.io.IOException;
@@ -159,7 +160,7 @@ public final class BackupFile {
 
   /** Verifies the table, renews its sessions and returns its last token. */
   private static long renew(Path unpacked, TermIndex at) throws IOException {
-    if (!SnapshotFiles.isOf(at, RocksLeaseTable.verifyCopy(unpacked))) {
+    if (!SnapshotCheck.isOf(at, RocksLeaseTable.verifyCopy(unpacked))) {
       throw new IOException("the table does not end at the entry in the manifest, " + at);
     }
     try (RocksLeaseTable table = RocksLeaseTable.open(unpacked)) {

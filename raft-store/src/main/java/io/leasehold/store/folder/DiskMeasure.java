@@ -1,5 +1,6 @@
 package io.leasehold.store.folder;
 
+import io.leasehold.concurrent.Threads;
 import io.leasehold.store.StoreFigures.DiskUse;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
@@ -31,13 +32,13 @@ public final class DiskMeasure {
   private static final long BYTES_WANTED = 64 << 20;
 
   private final String node;
-  private final NodeFolder folder;
+  private final DataDirectory folder;
   private final Ticker ticker;
   private final AtomicBoolean looking = new AtomicBoolean();
   private volatile long lookedNanos;
   private volatile DiskUse found = DiskUse.NOT_MEASURED;
 
-  public DiskMeasure(String node, NodeFolder folder, Ticker ticker) {
+  public DiskMeasure(String node, DataDirectory folder, Ticker ticker) {
     this.node = node;
     this.folder = folder;
     this.ticker = ticker;
@@ -53,9 +54,7 @@ public final class DiskMeasure {
     if (lookAgain
         && ticker.nanos() - lookedNanos >= PAUSE.toNanos()
         && looking.compareAndSet(false, true)) {
-      Thread thread = new Thread(this::look, "leasehold-" + node + "-disk");
-      thread.setDaemon(true);
-      thread.start();
+      Threads.daemon("leasehold-" + node + "-disk", this::look).start();
     }
     return found;
   }

@@ -1,5 +1,6 @@
 package io.leasehold.store.folder;
 
+import io.leasehold.store.disk.Layout;
 import io.leasehold.store.rocks.TableException;
 import java.io.File;
 import java.io.IOException;
@@ -48,7 +49,7 @@ enum FailureKind {
     while (!file.exists() && file.getParentFile() != null) {
       file = file.getParentFile(); // A full disk may have prevented its creation.
     }
-    return file.getTotalSpace() > 0 && file.getUsableSpace() < StartFailures.FREE_BYTES_MIN;
+    return file.getTotalSpace() > 0 && file.getUsableSpace() < Layout.FREE_BYTES_MIN;
   }
 
   private static boolean has(List<Throwable> causes, Class<? extends Throwable> type) {

@@ -1,5 +1,6 @@
 package io.leasehold.store.folder;
 
+import io.leasehold.store.disk.Layout;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -95,8 +96,8 @@ final class FolderLock implements AutoCloseable {
   /** Whether somebody has Ratis' log or the table open. */
   private static boolean isLockedBelow(Path folder) throws IOException {
     List<Path> locks = new ArrayList<>();
-    locks.add(NodeFolder.table(folder).resolve("LOCK"));
-    Path raft = NodeFolder.raft(folder);
+    locks.add(Layout.table(folder).resolve("LOCK"));
+    Path raft = Layout.raft(folder);
     if (Files.isDirectory(raft)) {
       try (Stream<Path> groups = Files.list(raft)) {
         groups.map(group -> group.resolve("in_use.lock")).forEach(locks::add);

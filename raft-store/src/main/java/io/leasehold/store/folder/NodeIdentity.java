@@ -3,6 +3,10 @@ package io.leasehold.store.folder;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
+import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.store.disk.Layout;
+import io.leasehold.store.disk.Remedies;
+import io.leasehold.store.workaround.RatisInternals;
 import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -24,7 +28,6 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
-import org.apache.ratis.server.impl.ServerImplUtils;
 
 /**
  * What {@code node.properties} says: whose folder it stands in, in which format, which group it is
@@ -123,7 +126,7 @@ public final class NodeIdentity {
               .formatted(
                   root.resolve(FILE),
                   Quoted.line(String.valueOf(e.getMessage())),
-                  StartFailures.LOST),
+                  Remedies.LOST_STATE),
           e);
     }
     return identity;
@@ -177,7 +180,7 @@ public final class NodeIdentity {
 
   /** Returns who the members are, as far as is noted. */
   public synchronized RaftConfiguration members() {
-    return ServerImplUtils.newRaftConfiguration(peers, listeners, NOT_LOGGED, List.of(), List.of());
+    return RatisInternals.configuration(peers, listeners, NOT_LOGGED);
   }
 
   /** Whether this node was a member, as far as is noted. */
@@ -299,7 +302,7 @@ public final class NodeIdentity {
       return new Summary(
           cluster,
           origin.tokenFloor(),
-          group.map(id -> NodeFolder.raft(root).resolve(id.getUuid().toString())));
+          group.map(id -> Layout.raft(root).resolve(id.getUuid().toString())));
     } catch (IllegalArgumentException e) {
       throw new IOException(
           "%s is damaged (%s); use another survivor or a backup"

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 /** The empty data directory that a restore or recovery fills. Rolls back unless committed. */
 final class RestoreTarget implements AutoCloseable {
 
-  private final NodeFolder folder;
+  private final DataDirectory folder;
   private boolean committed;
 
   RestoreTarget(StoreConfig config) {
-    folder = NodeFolder.openEmpty(config);
+    folder = DataDirectory.openEmpty(config);
   }
 
   Path table() {

@@ -1,6 +1,7 @@
 package io.leasehold.store.folder;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.concurrent.Threads;
 import io.leasehold.time.Ticker;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,9 +93,7 @@ final class SentSnapshot implements SnapshotInfo {
     CompletableFuture<List<FileInfo>> known = sound;
     if (known == null || (known.isDone() && now - askedNanos > IDLE_MAX.toNanos())) {
       CompletableFuture<List<FileInfo>> read = new CompletableFuture<>();
-      Thread reading = new Thread(() -> read(read), "leasehold-snapshot-check");
-      reading.setDaemon(true);
-      reading.start();
+      Threads.daemon("leasehold-snapshot-check", () -> read(read)).start();
       known = read;
       sound = read;
     }
@@ -104,7 +103,7 @@ final class SentSnapshot implements SnapshotInfo {
 
   private void read(CompletableFuture<List<FileInfo>> read) {
     try {
-      SnapshotFiles.verify(folder, at);
+      SnapshotCheck.verify(folder, at);
       read.complete(files);
     } catch (RuntimeException | Error e) {
       damaged = true;

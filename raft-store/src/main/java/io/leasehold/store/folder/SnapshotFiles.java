@@ -2,9 +2,11 @@ package io.leasehold.store.folder;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.store.StoreStartException;
-import io.leasehold.store.codec.RowCodec;
-import io.leasehold.store.rocks.RocksLeaseTable;
+import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.store.disk.Remedies;
+import io.leasehold.store.disk.SnapshotNames;
 import io.leasehold.store.rocks.TableException;
+import io.leasehold.store.workaround.InstallLeftovers;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -131,9 +133,9 @@ public final class SnapshotFiles implements StateMachineStorage {
     return unfinished;
   }
 
-  /** Reads all that has been put there; see {@link #verify}. */
+  /** Reads all that has been put there; see {@link SnapshotCheck#verify}. */
   void verifyBegun(TermIndex at) {
-    verify(unfinished, at);
+    SnapshotCheck.verify(unfinished, at);
   }
 
   /**
@@ -266,36 +268,16 @@ public final class SnapshotFiles implements StateMachineStorage {
 
   private static void requireWhole(Path copy, TermIndex at) {
     try {
-      verify(copy, at);
+      SnapshotCheck.verify(copy, at);
     } catch (TableException e) {
       if (!e.isOfDamage()) {
         throw e;
       }
       throw new StoreStartException(
           "the snapshot of entry %s is damaged (%s): %s"
-              .formatted(at.getIndex(), e.getMessage(), StartFailures.LOST),
+              .formatted(at.getIndex(), e.getMessage(), Remedies.LOST_STATE),
           e);
     }
-  }
-
-  /**
-   * Reads all of a copy of the table.
-   *
-   * @throws TableException unless it is as it was written, and of this entry
-   */
-  static void verify(Path copy, TermIndex at) {
-    if (Files.notExists(copy.resolve("CURRENT"))) {
-      throw TableException.corrupt("its file CURRENT is missing", null);
-    }
-    RowCodec.Applied found = RocksLeaseTable.verifyCopy(copy);
-    if (!isOf(at, found)) {
-      throw TableException.corrupt("it has what there was at entry " + found.index(), null);
-    }
-  }
-
-  /** Whether what a table shows is what this entry has left. */
-  static boolean isOf(TermIndex at, RowCodec.Applied applied) {
-    return at.getIndex() == applied.index() && at.getTerm() == applied.term();
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.leasehold.store.folder;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.concurrent.Threads;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.codec.RowCodec;
 import io.leasehold.store.rocks.RocksLeaseTable;
@@ -131,8 +132,7 @@ public final class SnapshotTaker implements AutoCloseable {
         return taken;
       }
       Thread taking =
-          new Thread(() -> take(taken, replacements), "leasehold-" + nodeId + "-snapshot");
-      taking.setDaemon(true);
+          Threads.daemon("leasehold-" + nodeId + "-snapshot", () -> take(taken, replacements));
       taking.start();
       underWay = taken;
       thread = taking;

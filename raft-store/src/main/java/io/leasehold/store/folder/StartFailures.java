@@ -2,6 +2,8 @@ package io.leasehold.store.folder;
 
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
+import io.leasehold.store.disk.Layout;
+import io.leasehold.store.disk.Remedies;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -14,15 +16,8 @@ import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 /** Explains start failures. Advises deleting data only for positively identified corruption. */
 public final class StartFailures {
 
-  /** A member that has forgotten what it promised may not promise again. */
-  static final String LOST =
-      "bring the folder back as it was, not an older copy; without it, empty the folder, start this node and add it anew (docs/operations.md, A lost disk)";
-
   static final String CHECK_DEPENDENCIES =
       "a class failed to load or link; compare the application's dependency versions with docs/embedding.md";
-
-  /** The room that a disk must have for a node to start on it. */
-  public static final long FREE_BYTES_MIN = 8 << 20;
 
   private StartFailures() {}
 
@@ -81,7 +76,7 @@ public final class StartFailures {
         return cannotListen(config, each);
       }
     }
-    Path root = NodeFolder.root(config);
+    Path root = Layout.root(config);
     Throwable cause = Throwables.getRootCause(failure);
     String problem =
         switch (FailureKind.of(failure, root)) {
@@ -91,9 +86,10 @@ public final class StartFailures {
           case LINKAGE -> "cannot start (%s): %s".formatted(cause, CHECK_DEPENDENCIES);
           case CORRUPT_TABLE ->
               "cannot use its table (%s): delete the folder %s, and the table is made anew from the snapshot and the log"
-                  .formatted(cause.getMessage(), NodeFolder.table(root));
+                  .formatted(cause.getMessage(), Layout.table(root));
           case CORRUPT_LOG ->
-              "cannot read its Raft state in %s (%s): %s".formatted(root, cause.getMessage(), LOST);
+              "cannot read its Raft state in %s (%s): %s"
+                  .formatted(root, cause.getMessage(), Remedies.LOST_STATE);
           case OTHER_IO, UNKNOWN ->
               "cannot start with data directory %s: %s".formatted(root, cause);
         };
@@ -107,7 +103,7 @@ public final class StartFailures {
 
   /** Rejects a start with less free space than Ratis requires. */
   public static void requireRoom(StoreConfig config) {
-    if (FailureKind.isFull(NodeFolder.root(config))) {
+    if (FailureKind.isFull(Layout.root(config))) {
       throw new StoreStartException("node " + config.nodeId() + " " + fullDisk(config), null);
     }
   }

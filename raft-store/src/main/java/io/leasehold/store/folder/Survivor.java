@@ -1,7 +1,13 @@
 package io.leasehold.store.folder;
 
+import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.store.disk.IndexRecord;
+import io.leasehold.store.disk.Layout;
+import io.leasehold.store.disk.SnapshotNames;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.store.rocks.TableException;
+import io.leasehold.store.workaround.FlushedIndexFile;
+import io.leasehold.store.workaround.LogTail;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -76,7 +82,7 @@ final class Survivor implements AutoCloseable {
 
   /** Copies the newest readable table or snapshot; creates nothing if there is none. */
   void copyTable(Path target) throws IOException {
-    Path table = NodeFolder.table(root);
+    Path table = Layout.table(root);
     long index = Files.notExists(table) ? -1 : tryCopy(table, target);
     for (Map.Entry<Long, Path> snapshot : snapshots().descendingMap().entrySet()) {
       if (snapshot.getKey() > index) {
@@ -132,7 +138,7 @@ final class Survivor implements AutoCloseable {
   void replayLog(LogReplay replay) throws IOException {
     long expected =
         Math.max(
-            IndexRecord.read(root.resolve(AppliedNote.FILE)),
+            IndexRecord.read(root.resolve(AppliedIndexFile.FILE)),
             IndexRecord.read(root.resolve(FlushedIndexFile.FILE)));
     if (identity.group().isPresent()) {
       Path group = identity.group().get();

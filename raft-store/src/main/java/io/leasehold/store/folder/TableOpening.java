@@ -2,6 +2,7 @@ package io.leasehold.store.folder;
 
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.codec.RowCodec;
+import io.leasehold.store.disk.Remedies;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * How a member comes to its table at a start, or after the leader's snapshot was installed: the one
  * that is there if it has what the newest snapshot has, else that snapshot.
  */
-record TableOpening(NodeFolder folder, SnapshotFiles snapshots) {
+public record TableOpening(DataDirectory folder, SnapshotFiles snapshots) {
 
   private static final Logger LOG = LoggerFactory.getLogger(TableOpening.class);
 
@@ -23,7 +24,7 @@ record TableOpening(NodeFolder folder, SnapshotFiles snapshots) {
    *
    * @throws StoreStartException if it lacks something that this member has promised to have
    */
-  RocksLeaseTable open() throws IOException {
+  public RocksLeaseTable open() throws IOException {
     Optional<TermIndex> snapshot = snapshots.latest();
     if (snapshot.isEmpty()) {
       folder.requireWholeLog();
@@ -65,7 +66,7 @@ record TableOpening(NodeFolder folder, SnapshotFiles snapshots) {
     if (opened.appliedIndex() < snapshotIndex) {
       throw new StoreStartException(
           "the snapshot of entry %s in %s is damaged, it only has what there was at entry %s: %s"
-              .formatted(snapshotIndex, folder.raft(), opened.appliedIndex(), StartFailures.LOST),
+              .formatted(snapshotIndex, folder.raft(), opened.appliedIndex(), Remedies.LOST_STATE),
           null);
     }
     folder.requireLogUpTo(opened.appliedIndex(), snapshotIndex);

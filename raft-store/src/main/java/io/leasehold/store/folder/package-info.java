@@ -1,10 +1,10 @@
 /**
- * What a node keeps on its disk, and whether it may start with that: whose folder it is, its vote
- * and log, its table, snapshots and backups. Read {@link io.leasehold.store.folder.NodeFolder}
- * first; {@link io.leasehold.store.folder.StartFailures} has the sentences of a start that is
- * refused.
+ * The data directory: node identity, startup checks, snapshots, backup and recovery. Start with
+ * {@link io.leasehold.store.folder.DataDirectory}.
  */
+@Internal
 @NullMarked
 package io.leasehold.store.folder;
 
+import io.leasehold.Internal;
 import org.jspecify.annotations.NullMarked;

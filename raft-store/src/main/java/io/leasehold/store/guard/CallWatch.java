@@ -1,6 +1,7 @@
 package io.leasehold.store.guard;
 
 import io.leasehold.store.PeerRefusal;
+import io.leasehold.store.workaround.UnreadableMessages;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerStreamTracer;
@@ -39,7 +40,7 @@ final class CallWatch extends ServerStreamTracer {
     if (connection != null) {
       for (CallWatch each :
           unfinished.came(this, connection.from(), Math.max(bytes, PIECE_BYTES))) {
-        each.pushOut();
+        each.evict();
       }
     }
   }
@@ -49,10 +50,10 @@ final class CallWatch extends ServerStreamTracer {
     return known == null ? null : known.getAttributes().get(Connection.ATTRIBUTE);
   }
 
-  private void pushOut() {
+  private void evict() {
     Connection connection = connection();
     if (connection != null) {
-      connection.pushOut(PeerRefusal.UNFINISHED, method);
+      connection.evict(PeerRefusal.UNFINISHED, method);
     }
   }
 

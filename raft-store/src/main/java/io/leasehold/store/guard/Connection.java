@@ -17,7 +17,7 @@ final class Connection {
   private final @Nullable SocketAddress from;
   private final ConnectionLimits<Connection> limits;
   private final RefusalLog refusals;
-  private volatile boolean isPushedOut;
+  private volatile boolean isEvicted;
   private volatile boolean isKnown;
 
   Connection(Channel channel, ConnectionLimits<Connection> limits, RefusalLog refusals) {
@@ -34,19 +34,19 @@ final class Connection {
    */
   boolean opened() {
     for (Connection each : limits.opened(this, from)) {
-      each.pushOut(
+      each.evict(
           PeerRefusal.TOO_MANY,
           each == this
               ? "there is no room beside those that have said who they are"
               : "it makes room for one that has come later");
     }
     var unused = channel.closeFuture().addListener(closed -> limits.closed(this, isKnown));
-    return !isPushedOut;
+    return !isEvicted;
   }
 
   /** Closes it. Not by way of gRPC's handler, which says goodbye and waits for an answer. */
-  void pushOut(PeerRefusal kind, String why) {
-    isPushedOut = true;
+  void evict(PeerRefusal kind, String why) {
+    isEvicted = true;
     refused(kind, why);
     ChannelHandlerContext outermost = channel.pipeline().firstContext();
     if (outermost != null) { // or it has ended
@@ -75,7 +75,7 @@ final class Connection {
   }
 
   /** Whether it had to make room. */
-  boolean isPushedOut() {
-    return isPushedOut;
+  boolean isEvicted() {
+    return isEvicted;
   }
 }

@@ -32,7 +32,7 @@ final class ConnectionLimits<C> {
   @GuardedBy("lock")
   private int known;
 
-  private record Opening(Object host, long atNanos, boolean isSilent) implements Share {
+  private record Opening(Object host, long atNanos, boolean isSilent) implements Quota {
 
     @Override
     public long size() {
@@ -75,7 +75,7 @@ final class ConnectionLimits<C> {
       while (unknown.size() >= bounds.unknown || unknown.size() + known >= bounds.all) {
         gone.add(forgetOldestOfMost(each -> true));
       }
-      unknown.put(connection, new Opening(Share.host(from), now, true));
+      unknown.put(connection, new Opening(Quota.host(from), now, true));
       return gone;
     }
   }
@@ -89,7 +89,7 @@ final class ConnectionLimits<C> {
   private C forgetOldestOfMost(Predicate<Opening> which) {
     Map<C, Opening> those = new LinkedHashMap<>(unknown);
     those.values().removeIf(which.negate());
-    C oldest = Share.firstOfMost(those);
+    C oldest = Quota.firstOfMost(those);
     unknown.remove(oldest);
     return oldest;
   }

@@ -1,5 +1,6 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.concurrent.Threads;
 import io.leasehold.time.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,9 +55,7 @@ final class FileWatch implements AutoCloseable {
    * @param changed called on the watch's own thread, for each change once; it may read the files
    */
   void start(Runnable changed) {
-    Thread thread = new Thread(() -> run(changed), name);
-    thread.setDaemon(true);
-    thread.start();
+    Threads.daemon(name, () -> run(changed)).start();
   }
 
   private void run(Runnable changed) {
@@ -106,7 +105,7 @@ final class FileWatch implements AutoCloseable {
   }
 
   /** Whether a look has been under way for too long. */
-  boolean standsStill() {
+  boolean isStalled() {
     Look last = look;
     return last.underWay && ticker.nanos() - last.sinceNanos > LOOK_NANOS_MAX;
   }

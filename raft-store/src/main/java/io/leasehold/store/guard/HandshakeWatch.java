@@ -55,7 +55,7 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
   public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
     Throwable cause = Throwables.getRootCause(failure);
     Optional<PeerRefusal> kind = kind(failure, cause);
-    if (kind.isPresent() && !told && !connection.isPushedOut()) {
+    if (kind.isPresent() && !told && !connection.isEvicted()) {
       told = true;
       connection.refused(kind.get(), text(cause));
     }

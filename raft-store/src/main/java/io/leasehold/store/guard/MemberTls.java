@@ -154,7 +154,7 @@ public final class MemberTls implements AutoCloseable {
 
   /** What is wrong, or will be soon, and what to do; empty while nothing is. Reads no file. */
   public Optional<String> warning() {
-    if (watch.standsStill()) {
+    if (watch.isStalled()) {
       return Optional.of(
           "reading the TLS files (%s, %s, %s) stands still, and what is renewed there is not noticed: look at the file system that they are on"
               .formatted(files.key(), files.certificates(), files.trusted()));

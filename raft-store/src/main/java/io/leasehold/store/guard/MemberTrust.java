@@ -40,7 +40,7 @@ final class MemberTrust extends X509ExtendedTrustManager {
     authorities = newAuthorities;
   }
 
-  /** Who refuses a caller knows from where it calls, and says so: {@link Entrance}. */
+  /** Who refuses a caller knows from where it calls, and says so: {@link ConnectionFilter}. */
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {

@@ -28,7 +28,7 @@ final class UnfinishedMessages<C> {
   @GuardedBy("lock")
   private long bytes;
 
-  private record Beginning(Object host, long size) implements Share {
+  private record Beginning(Object host, long size) implements Quota {
 
     Beginning and(Beginning more) {
       return new Beginning(host, size + more.size);
@@ -50,11 +50,11 @@ final class UnfinishedMessages<C> {
    */
   List<C> came(C call, @Nullable SocketAddress from, long more) {
     synchronized (lock) {
-      beginnings.merge(call, new Beginning(Share.host(from), more), Beginning::and);
+      beginnings.merge(call, new Beginning(Quota.host(from), more), Beginning::and);
       bytes += more;
       List<C> gone = new ArrayList<>();
       while (bytes > bytesMax) {
-        C first = Share.firstOfMost(beginnings);
+        C first = Quota.firstOfMost(beginnings);
         over(first);
         gone.add(first);
       }

@@ -1,9 +1,10 @@
 /**
- * Who may connect to a member: TLS, what is refused before it is read, and what is said of it. Read
- * {@link io.leasehold.store.guard.Entrance} first. What a caller may ask once it is in, {@link
- * io.leasehold.store.members.CallerGuard} says.
+ * Protects the Raft port. {@link io.leasehold.store.guard.ConnectionFilter} applies TLS and limits
+ * to connections, and {@link io.leasehold.store.guard.CallerGuard} authorizes requests.
  */
+@Internal
 @NullMarked
 package io.leasehold.store.guard;
 
+import io.leasehold.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -4,7 +4,8 @@ import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.folder.PeerIdentity;
-import io.leasehold.store.guard.Exposure;
+import io.leasehold.store.guard.PlaintextCheck;
+import io.leasehold.store.workaround.HostResolverProvider;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;
@@ -43,24 +44,24 @@ public final class Admission {
   }
 
   /** Completes once that node says that it is who it should be, and keeps this group's log. */
-  CompletableFuture<Introduction> of(Member member) {
+  CompletableFuture<PeerInfo> of(Member member) {
     if (member.id().equals(config.nodeId())) {
-      return CompletableFuture.completedFuture(membership.introduction());
+      return CompletableFuture.completedFuture(membership.peerInfo());
     }
     Optional<String> problem =
-        HostResolverProvider.problem(member).or(() -> Exposure.of(config, member));
+        HostResolverProvider.problem(member).or(() -> PlaintextCheck.of(config, member));
     if (problem.isPresent()) {
       return CompletableFuture.failedFuture(new ProposeException(problem.get(), true, null));
     }
     MemberLink link = connect.apply(member);
-    CompletableFuture<Introduction> introduced = introduction(link, 1);
+    CompletableFuture<PeerInfo> info = peerInfo(link, 1);
     // Elsewhere, as closing waits.
-    return introduced.whenCompleteAsync((done, failure) -> link.close());
+    return info.whenCompleteAsync((done, failure) -> link.close());
   }
 
   /** Again, for it may be just about to start, or to find its group. */
-  private CompletableFuture<Introduction> introduction(MemberLink link, int times) {
-    return link.introduce(ANSWER_LIMIT)
+  private CompletableFuture<PeerInfo> peerInfo(MemberLink link, int times) {
+    return link.fetchInfo(ANSWER_LIMIT)
         .handle((answer, failure) -> judge(link.member(), answer))
         .thenCompose(
             judgement -> {
@@ -70,7 +71,7 @@ public final class Admission {
                 return CompletableFuture.failedFuture(
                     new ProposeException(judgement.problem(), true, null));
               }
-              return later().thenCompose(unused -> introduction(link, times + 1));
+              return later().thenCompose(unused -> peerInfo(link, times + 1));
             });
   }
 
@@ -81,7 +82,7 @@ public final class Admission {
    * @param problem otherwise, with what to do
    * @param isFinal whether that does not pass by itself
    */
-  private record Judgement(Optional<Introduction> suits, String problem, boolean isFinal) {
+  private record Judgement(Optional<PeerInfo> suits, String problem, boolean isFinal) {
 
     static Judgement passing(String problem) {
       return new Judgement(Optional.empty(), problem, false);
@@ -92,14 +93,14 @@ public final class Admission {
     }
   }
 
-  private Judgement judge(Member member, @Nullable Introduction answer) {
+  private Judgement judge(Member member, @Nullable PeerInfo answer) {
     String id = member.id();
     if (answer == null) {
       return Judgement.passing(
           "%s does not answer at %s: start it there, with an empty folder and with the names of the other members, or correct the address"
               .formatted(id, member.address()));
     }
-    Introduction self = membership.introduction();
+    PeerInfo self = membership.peerInfo();
     PeerIdentity own = PeerIdentity.of(self.peer());
     PeerIdentity other = PeerIdentity.of(answer.peer());
     if (!other.isNear(own) || !other.name().equals(id)) {

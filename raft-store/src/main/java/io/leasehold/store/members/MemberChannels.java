@@ -1,6 +1,7 @@
 package io.leasehold.store.members;
 
 import io.leasehold.store.Member;
+import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.text.Quoted;
 import java.util.Optional;
 import org.apache.ratis.grpc.GrpcUtil;
@@ -27,10 +28,6 @@ public record MemberChannels(String from, Optional<SslContext> tls) {
 
   /** The largest answer; it may have more in it than a batch, which has 2 MB at most. */
   private static final int ANSWER_BYTES_MAX = 8 << 20;
-
-  /** Who calls. With TLS the certificate has to name the same node. */
-  static final Metadata.Key<String> FROM =
-      Metadata.Key.of("leasehold-from", Metadata.ASCII_STRING_MARSHALLER);
 
   /** A connection, which is made when it is first used. */
   ManagedChannel open(Member member) {
@@ -62,7 +59,7 @@ public record MemberChannels(String from, Optional<SslContext> tls) {
       return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
         @Override
         public void start(Listener<R> listener, Metadata headers) {
-          headers.put(FROM, from);
+          headers.put(CallerGuard.FROM, from);
           super.start(
               new SimpleForwardingClientCallListener<>(listener) {
                 @Override

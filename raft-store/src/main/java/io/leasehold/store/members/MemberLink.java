@@ -2,6 +2,7 @@ package io.leasehold.store.members;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.store.Member;
+import io.leasehold.store.workaround.ReplySanitizer;
 import io.leasehold.time.Ticker;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
@@ -231,9 +232,9 @@ public final class MemberLink implements AutoCloseable {
    *
    * @return fails when it has not answered within a time
    */
-  CompletableFuture<Introduction> introduce(Duration limit) {
+  CompletableFuture<PeerInfo> fetchInfo(Duration limit) {
     return channel()
-        .map(current -> Introductions.ask(current, limit))
+        .map(current -> PeerInfoService.ask(current, limit))
         .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException(CLOSED)));
   }
 
@@ -284,7 +285,7 @@ public final class MemberLink implements AutoCloseable {
           @Override
           public void onNext(RaftClientReplyProto reply) {
             try {
-              done.complete(ClientProtoUtils.toRaftClientReply(PlainReply.of(reply)));
+              done.complete(ClientProtoUtils.toRaftClientReply(ReplySanitizer.of(reply)));
             } catch (RuntimeException e) {
               done.completeExceptionally(e);
             }
@@ -403,7 +404,7 @@ public final class MemberLink implements AutoCloseable {
     private void complete(CompletableFuture<RaftClientReply> reply, RaftClientReplyProto proto) {
       RaftClientReply decoded;
       try {
-        decoded = ClientProtoUtils.toRaftClientReply(PlainReply.of(proto));
+        decoded = ClientProtoUtils.toRaftClientReply(ReplySanitizer.of(proto));
       } catch (RuntimeException e) {
         reply.completeExceptionally(
             new LinkException("member " + member.id() + " has sent a broken reply", false, e));

@@ -34,7 +34,7 @@ final class MemberWatch {
   /** Before that a leader may not know yet how far the others are. */
   private static final Duration SETTLING = Duration.ofSeconds(5);
 
-  private final Awake awake;
+  private final PauseDetector pauses;
   private final Ticker ticker;
   private final Function<String, RaftPeerId> peers;
   private final Map<String, Heard> heard = new ConcurrentHashMap<>();
@@ -56,8 +56,8 @@ final class MemberWatch {
   /**
    * @param peers says who a member is to Ratis
    */
-  MemberWatch(Awake awake, Ticker ticker, Function<String, RaftPeerId> peers) {
-    this.awake = awake;
+  MemberWatch(PauseDetector pauses, Ticker ticker, Function<String, RaftPeerId> peers) {
+    this.pauses = pauses;
     this.ticker = ticker;
     this.peers = peers;
   }
@@ -74,7 +74,7 @@ final class MemberWatch {
    *
    * @param group the one that this node is in
    */
-  void answered(String member, Introduction answer, RaftGroupId group) {
+  void answered(String member, PeerInfo answer, RaftGroupId group) {
     heard.replace(
         member, new Heard(ticker.nanos(), wrong(member, answer, group), Optional.empty()));
   }
@@ -100,7 +100,7 @@ final class MemberWatch {
     return Optional.of("its certificate is refused (%s): see its TLS files".formatted(text));
   }
 
-  private Optional<String> wrong(String member, Introduction answer, RaftGroupId group) {
+  private Optional<String> wrong(String member, PeerInfo answer, RaftGroupId group) {
     Optional<RaftGroupId> its = answer.group().map(RaftGroup::getGroupId);
     if (its.isPresent() && !its.get().equals(group)) {
       return Optional.of("belongs to another cluster: start it with this one's folder and members");
@@ -119,7 +119,7 @@ final class MemberWatch {
    * @param lead what this node knows if it leads
    * @param lastIndex the last entry of its log
    */
-  Map<String, String> warnings(Optional<Lead> lead, long lastIndex) {
+  Map<String, String> warnings(Optional<LeaderView> lead, long lastIndex) {
     Map<String, String> warnings = new TreeMap<>();
     lead.filter(known -> known.lasts().compareTo(SETTLING) >= 0)
         .ifPresent(
@@ -133,7 +133,7 @@ final class MemberWatch {
                                 follower.id(), behind(lastIndex - follower.matchIndex()))));
     heard.forEach(
         (member, last) -> {
-          Duration silence = awake.timeSince(last.nanos());
+          Duration silence = pauses.timeSince(last.nanos());
           if (silence.compareTo(SILENCE_MAX) >= 0) {
             warnings.put(member, silent(silence, last.obstacle()));
           } else {

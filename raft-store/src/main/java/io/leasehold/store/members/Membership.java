@@ -2,10 +2,11 @@ package io.leasehold.store.members;
 
 import static java.util.stream.Collectors.joining;
 
+import io.leasehold.concurrent.Threads;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.codec.EntryCodec;
-import io.leasehold.store.folder.NodeFolder;
+import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.Peers;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
@@ -43,12 +44,12 @@ public final class Membership implements AutoCloseable {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
 
   private final StoreConfig config;
-  private final NodeFolder folder;
+  private final DataDirectory folder;
   private final Server local;
   private final Roster roster;
   private final Listener listener;
   private final Ticker ticker;
-  private final GroupSearch search;
+  private final PeerDiscovery search;
   private final MemberWatch watch;
   private final Map<String, Integer> formats = new ConcurrentHashMap<>();
   private String toldMembers = "";
@@ -72,7 +73,7 @@ public final class Membership implements AutoCloseable {
     Optional<String> leader();
 
     /** Returns what it knows as a leader; empty if it does not lead. */
-    Optional<Lead> lead();
+    Optional<LeaderView> lead();
 
     /** Returns the last entry of its log, on disk or not; -1 without one. */
     long lastIndex();
@@ -96,10 +97,10 @@ public final class Membership implements AutoCloseable {
    */
   public Membership(
       StoreConfig config,
-      NodeFolder folder,
+      DataDirectory folder,
       Server local,
       Roster roster,
-      Awake awake,
+      PauseDetector pauses,
       Ticker ticker,
       Timer timer,
       Listener listener) {
@@ -110,24 +111,24 @@ public final class Membership implements AutoCloseable {
     this.listener = listener;
     this.ticker = ticker;
     this.askedNanos = ticker.nanos();
-    this.watch = new MemberWatch(awake, ticker, roster::peer);
-    this.search = new GroupSearch(config, folder.identity().peer(), roster, timer);
+    this.watch = new MemberWatch(pauses, ticker, roster::peer);
+    this.search = new PeerDiscovery(config, folder.identity().peer(), roster, timer);
   }
 
   /** What this node says of itself. */
-  Introduction introduction() {
+  PeerInfo peerInfo() {
     return local.isBound()
-        ? introduction(members().getLogEntryIndex(), Optional.of(group()))
-        : introduction(-1, Optional.empty());
+        ? peerInfo(members().getLogEntryIndex(), Optional.of(group()))
+        : peerInfo(-1, Optional.empty());
   }
 
   /** Answers who asks for that. */
-  public ServerServiceDefinition introductions() {
-    return Introductions.service(this::introduction);
+  public ServerServiceDefinition peerInfoService() {
+    return PeerInfoService.service(this::peerInfo);
   }
 
-  private Introduction introduction(long changedAt, Optional<RaftGroup> group) {
-    return new Introduction(
+  private PeerInfo peerInfo(long changedAt, Optional<RaftGroup> group) {
+    return new PeerInfo(
         folder.identity().peer(), EntryCodec.FORMAT, config.listener(), changedAt, group);
   }
 
@@ -157,16 +158,16 @@ public final class Membership implements AutoCloseable {
    */
   public void start(RaftServer server) throws IOException {
     if (!folder.identity().hasGroup()) {
-      search.start(new Entrance(server));
+      search.start(new GroupEntry(server));
     }
   }
 
   /** Into the group that was found. */
-  private final class Entrance implements GroupSearch.Found {
+  private final class GroupEntry implements PeerDiscovery.Found {
 
     private final RaftServer server;
 
-    Entrance(RaftServer server) {
+    GroupEntry(RaftServer server) {
       this.server = server;
     }
 
@@ -206,7 +207,7 @@ public final class Membership implements AutoCloseable {
     }
     listener.membersChanged();
     if (members.getLogEntryIndex() >= 0) {
-      new Thread(this::note, "leasehold-" + config.nodeId() + "-members").start();
+      Threads.named("leasehold-" + config.nodeId() + "-members", this::note).start();
     }
     if (roster.isMember()) {
       tellMembers();
@@ -259,7 +260,7 @@ public final class Membership implements AutoCloseable {
         .forEach(
             (member, link) -> {
               var unused =
-                  link.introduce(ANSWER_LIMIT)
+                  link.fetchInfo(ANSWER_LIMIT)
                       .thenAccept(answer -> formats.put(member, answer.entryFormat()));
             });
   }
@@ -281,7 +282,7 @@ public final class Membership implements AutoCloseable {
   }
 
   private CompletableFuture<Void> ask(String member, MemberLink link) {
-    return link.introduce(ANSWER_LIMIT)
+    return link.fetchInfo(ANSWER_LIMIT)
         .handle(
             (answer, failure) -> {
               if (failure == null) {
@@ -293,7 +294,7 @@ public final class Membership implements AutoCloseable {
             });
   }
 
-  private void hear(String member, Introduction answer) {
+  private void hear(String member, PeerInfo answer) {
     formats.put(member, answer.entryFormat());
     watch.answered(member, answer, folder.identity().groupId());
     boolean isOurs =

@@ -91,13 +91,13 @@ public final class MembershipChange {
   public CompletableFuture<Void> add(Member member) {
     return admission
         .of(member)
-        .thenCompose(introduced -> requireFormerGone(member, introduced))
+        .thenCompose(info -> requireFormerGone(member, info))
         .thenCompose(
-            introduced -> {
-              boolean votes = !introduced.listener();
+            info -> {
+              boolean votes = !info.listener();
               RaftPeer peer =
                   RaftPeer.newBuilder()
-                      .setId(introduced.peer())
+                      .setId(info.peer())
                       .setAddress(member.address())
                       .setStartupRole(votes ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER)
                       .build();
@@ -108,14 +108,14 @@ public final class MembershipChange {
                             member.id(),
                             votes ? "is a listener already" : "is a member that votes already"));
               }
-              requireSameAddress(member, introduced);
+              requireSameAddress(member, info);
               return change(Change.adding(peer, votes));
             });
   }
 
   /** Ratis takes a member at another address for the one that it has, and changes nothing. */
-  private void requireSameAddress(Member member, Introduction introduced) {
-    if (!roster.peer(member.id()).equals(introduced.peer())) {
+  private void requireSameAddress(Member member, PeerInfo info) {
+    if (!roster.peer(member.id()).equals(info.peer())) {
       return;
     }
     roster.members().stream()
@@ -130,15 +130,14 @@ public final class MembershipChange {
   }
 
   /** Or a name that is given twice by mistake would cost the one that runs its place. */
-  private CompletableFuture<Introduction> requireFormerGone(
-      Member member, Introduction introduced) {
+  private CompletableFuture<PeerInfo> requireFormerGone(Member member, PeerInfo info) {
     RaftPeerId former = roster.peer(member.id());
     Optional<MemberLink> link = roster.link(member.id());
-    if (link.isEmpty() || former.equals(introduced.peer())) {
-      return CompletableFuture.completedFuture(introduced);
+    if (link.isEmpty() || former.equals(info.peer())) {
+      return CompletableFuture.completedFuture(info);
     }
     return link.get()
-        .introduce(ANSWER_LIMIT)
+        .fetchInfo(ANSWER_LIMIT)
         .handle(
             (answer, failure) -> {
               if (answer != null && answer.peer().equals(former)) {
@@ -146,7 +145,7 @@ public final class MembershipChange {
                     "%s is a member and runs at %s: stop it first, or give the new node a name of its own"
                         .formatted(member.id(), link.get().member().address()));
               }
-              return introduced;
+              return info;
             });
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.store.members;
 
+import io.leasehold.concurrent.Threads;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.time.Ticker;
@@ -46,7 +47,7 @@ public final class Watchdog {
   private final Duration majorityLimit;
   private final Duration newLimit;
   private final Map<String, Silence> silences = new HashMap<>();
-  private final SilenceNews silenceNews;
+  private final PeerLivenessLog livenessLog;
   private final AtomicBoolean reconnecting = new AtomicBoolean();
 
   private boolean suspectsItself;
@@ -59,7 +60,7 @@ public final class Watchdog {
     Optional<String> leader();
 
     /** Returns what it knows as a leader; empty if it does not lead. */
-    Optional<Lead> lead();
+    Optional<LeaderView> lead();
 
     /** Gives the leadership up in favour of nobody. */
     CompletableFuture<Boolean> stepDown(Duration limit);
@@ -95,7 +96,7 @@ public final class Watchdog {
       StoreConfig config,
       Server server,
       Roster roster,
-      Awake awake,
+      PauseDetector pauses,
       Ticker ticker,
       Executor timer) {
     this.config = config;
@@ -103,7 +104,7 @@ public final class Watchdog {
     this.roster = roster;
     this.ticker = ticker;
     this.timer = timer;
-    this.silenceNews = new SilenceNews(awake);
+    this.livenessLog = new PeerLivenessLog(pauses);
     this.majorityLimit = config.electionTimeoutMax();
     this.newLimit = majorityLimit.multipliedBy(2);
     this.leaderSeenNanos = ticker.nanos();
@@ -111,14 +112,14 @@ public final class Watchdog {
 
   public void tick() {
     long now = ticker.nanos();
-    Optional<Lead> lead = server.lead();
+    Optional<LeaderView> lead = server.lead();
     tell(lead);
     stepDownAlone(lead);
     reconnect(now, lead);
   }
 
-  private void tell(Optional<Lead> lead) {
-    for (SilenceNews.Item news : silenceNews.since(lead)) {
+  private void tell(Optional<LeaderView> lead) {
+    for (PeerLivenessLog.Item news : livenessLog.since(lead)) {
       if (news.isGood()) {
         LOG.info("node {}: {}", config.nodeId(), news.text());
       } else {
@@ -131,7 +132,7 @@ public final class Watchdog {
    * Twice in a row, because all members seem silent to a process that was paused itself. A leader
    * that is new has only asked so far.
    */
-  private void stepDownAlone(Optional<Lead> lead) {
+  private void stepDownAlone(Optional<LeaderView> lead) {
     boolean alone = lead.filter(this::isAlone).isPresent();
     if (alone && suspectsItself) {
       LOG.warn("node {} has not heard of a majority and stops leading", config.nodeId());
@@ -142,12 +143,12 @@ public final class Watchdog {
     }
   }
 
-  private boolean isAlone(Lead lead) {
+  private boolean isAlone(LeaderView lead) {
     return lead.lasts().compareTo(newLimit) > 0
         && lead.silenceOfMajority().compareTo(majorityLimit) > 0;
   }
 
-  private void reconnect(long now, Optional<Lead> lead) {
+  private void reconnect(long now, Optional<LeaderView> lead) {
     if (server.leader().isPresent()) {
       leaderSeenNanos = now;
     }
@@ -171,8 +172,8 @@ public final class Watchdog {
 
   /** Elsewhere, because connecting waits. */
   private void reconnectTo(MemberLink link) {
-    Thread thread =
-        new Thread(
+    Threads.daemon(
+            "leasehold-" + config.nodeId() + "-reconnect",
             () -> {
               try {
                 if (canConnect(link.member())) {
@@ -187,10 +188,8 @@ public final class Watchdog {
               } finally {
                 reconnecting.set(false);
               }
-            },
-            "leasehold-" + config.nodeId() + "-reconnect");
-    thread.setDaemon(true);
-    thread.start();
+            })
+        .start();
   }
 
   private static boolean canConnect(Member member) {

@@ -1,3 +1,7 @@
-/** What Ratis measures, told to Micrometer. */
-@org.jspecify.annotations.NullMarked
+/** Publishes Ratis' metrics through Micrometer. */
+@Internal
+@NullMarked
 package io.leasehold.store.meters;
+
+import io.leasehold.Internal;
+import org.jspecify.annotations.NullMarked;

@@ -60,7 +60,7 @@ final class ExpiryProposer {
 
   /** Which leadership this is; what belongs to an earlier one is ignored. */
   @GuardedBy("lock")
-  private long reign;
+  private long epoch;
 
   @GuardedBy("lock")
   private boolean leading;
@@ -115,7 +115,7 @@ final class ExpiryProposer {
         view.claimsUpTo(session.id(), Long.MAX_VALUE, 1).forEach(index::put);
       }
       view.revoked().forEach(revoked -> index.putRevoked(revoked.claim(), revoked.expiryNanos()));
-      reign++;
+      epoch++;
       leading = true;
       batchSize.reset();
       termStartNanos = view.state().leaseTimeNanos();
@@ -128,7 +128,7 @@ final class ExpiryProposer {
   /** This node leads no more. */
   void follow() {
     synchronized (lock) {
-      reign++;
+      epoch++;
       leading = false;
       underWay = false;
       index.clear();
@@ -158,7 +158,7 @@ final class ExpiryProposer {
    */
   void tick() {
     OptionalLong now;
-    long ofReign;
+    long ofEpoch;
     synchronized (lock) {
       now = clock.tick();
       if (!leading
@@ -170,9 +170,9 @@ final class ExpiryProposer {
       }
       cancelWake();
       underWay = true;
-      ofReign = reign;
+      ofEpoch = epoch;
     }
-    send(List.of(), now.getAsLong(), ofReign);
+    send(List.of(), now.getAsLong(), ofEpoch);
   }
 
   /** Sees to it that it wakes not later than anything can be due. */
@@ -193,7 +193,7 @@ final class ExpiryProposer {
   @GuardedBy("lock")
   private void wakeAt(long leaseTimeNanos, Duration delay) {
     cancelWake();
-    long current = reign;
+    long current = epoch;
     wakeAtNanos = leaseTimeNanos;
     wake = timer.schedule(delay, () -> look(current));
   }
@@ -206,12 +206,12 @@ final class ExpiryProposer {
     }
   }
 
-  private void look(long ofReign) {
+  private void look(long ofEpoch) {
     List<ExpiryIndex.Suspect> suspects;
     long now;
     int limit;
     synchronized (lock) {
-      if (reign != ofReign || !leading || underWay) {
+      if (epoch != ofEpoch || !leading || underWay) {
         return;
       }
       wake = null;
@@ -231,7 +231,7 @@ final class ExpiryProposer {
       LOG.debug("the table is closed or being replaced; whoever leads then looks again", e);
       due = List.of();
     }
-    proposeDue(due, now, ofReign);
+    proposeDue(due, now, ofEpoch);
   }
 
   private List<Command> due(
@@ -258,9 +258,9 @@ final class ExpiryProposer {
     }
   }
 
-  private void proposeDue(List<Command> due, long now, long ofReign) {
+  private void proposeDue(List<Command> due, long now, long ofEpoch) {
     synchronized (lock) {
-      if (reign != ofReign || !leading) {
+      if (epoch != ofEpoch || !leading) {
         return;
       }
       if (due.isEmpty()) {
@@ -269,19 +269,19 @@ final class ExpiryProposer {
       }
       underWay = true;
     }
-    send(due, now, ofReign);
+    send(due, now, ofEpoch);
   }
 
-  private void send(List<Command> due, long startNanos, long ofReign) {
+  private void send(List<Command> due, long startNanos, long ofEpoch) {
     var unused =
         propose
             .apply(Batch.ofStore(due))
-            .whenComplete((reply, failure) -> proposed(failure, due.size(), startNanos, ofReign));
+            .whenComplete((reply, failure) -> proposed(failure, due.size(), startNanos, ofEpoch));
   }
 
-  private void proposed(@Nullable Throwable failure, int commands, long startNanos, long ofReign) {
+  private void proposed(@Nullable Throwable failure, int commands, long startNanos, long ofEpoch) {
     synchronized (lock) {
-      if (reign != ofReign || !leading) {
+      if (epoch != ofEpoch || !leading) {
         return;
       }
       underWay = false;

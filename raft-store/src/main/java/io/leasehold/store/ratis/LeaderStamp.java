@@ -6,7 +6,7 @@ import io.leasehold.store.codec.MalformedBatchException;
 import io.leasehold.store.codec.Stamp;
 import io.leasehold.store.codec.StampedBatch;
 import io.leasehold.store.core.Batch;
-import io.leasehold.store.folder.NodeFolder;
+import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.TokenBase;
 import java.time.Clock;
 import java.util.function.IntSupplier;
@@ -21,7 +21,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  */
 final class LeaderStamp {
 
-  private final NodeFolder folder;
+  private final DataDirectory folder;
   private final BatchCodec batches;
   private final EntryCodec entries;
   private final LeaderClock clock;
@@ -35,7 +35,7 @@ final class LeaderStamp {
    * @param lastToken the newest token that the entries applied have granted, or 0
    */
   LeaderStamp(
-      NodeFolder folder,
+      DataDirectory folder,
       BatchCodec batches,
       EntryCodec entries,
       LeaderClock clock,

@@ -7,9 +7,10 @@ import io.leasehold.store.codec.StampedBatch;
 import io.leasehold.store.core.LeaseMachine;
 import io.leasehold.store.core.Outcome;
 import io.leasehold.store.core.StoreState;
-import io.leasehold.store.folder.NodeFolder;
+import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.folder.SnapshotFiles;
+import io.leasehold.store.folder.TableOpening;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.store.rocks.TableReader;
 import io.leasehold.time.Ticker;
@@ -50,12 +51,12 @@ final class LeaseStateMachine extends BaseStateMachine {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaseStateMachine.class);
 
-  private final NodeFolder folder;
+  private final DataDirectory folder;
   private final LeaseMachine machine;
   private final EntryCodec entries;
   private final LeaderClock clock;
   private final LeaderStamp stamp;
-  private final Departure departure;
+  private final FatalErrorHandler fatalErrors;
   private final Listener listener;
   private final SnapshotFiles snapshots;
 
@@ -69,7 +70,7 @@ final class LeaseStateMachine extends BaseStateMachine {
    * @param listener is told of what happens
    */
   LeaseStateMachine(
-      NodeFolder folder,
+      DataDirectory folder,
       LeaseMachine machine,
       BatchCodec batches,
       LeaderClock.Leadership leadership,
@@ -85,7 +86,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     this.stamp =
         new LeaderStamp(
             folder, batches, entries, clock, wallClock, sharedFormat, () -> applied.lastToken());
-    this.departure = new Departure(folder, listener::failed);
+    this.fatalErrors = new FatalErrorHandler(folder, listener::failed);
     this.listener = listener;
   }
 
@@ -130,8 +131,8 @@ final class LeaseStateMachine extends BaseStateMachine {
   }
 
   /** Whether this member has to leave its group. */
-  Departure departure() {
-    return departure;
+  FatalErrorHandler fatalErrors() {
+    return fatalErrors;
   }
 
   /** Opens a view of the table, which has to be closed. */
@@ -182,7 +183,7 @@ final class LeaseStateMachine extends BaseStateMachine {
   }
 
   private void openTable() throws IOException {
-    RocksLeaseTable opened = folder.openTable(snapshots);
+    RocksLeaseTable opened = new TableOpening(folder, snapshots).open();
     table = opened;
     applied = opened.state();
     // Ratis replays from the snapshot on; what the table has already is skipped.
@@ -215,7 +216,7 @@ final class LeaseStateMachine extends BaseStateMachine {
               },
               IOException.class);
     } catch (IOException | RuntimeException e) {
-      departure.fail("this member cannot install the leader's snapshot", e);
+      fatalErrors.fail("this member cannot install the leader's snapshot", e);
       throw e;
     }
     long index = table().appliedIndex();
@@ -276,7 +277,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     try {
       return CompletableFuture.completedFuture(apply(transaction, entry.getTerm(), index));
     } catch (RuntimeException | Error e) {
-      departure.fail("this member cannot apply entry " + index, e);
+      fatalErrors.fail("this member cannot apply entry " + index, e);
       throw e;
     }
   }
@@ -358,12 +359,12 @@ final class LeaseStateMachine extends BaseStateMachine {
   @Override
   public void notifyServerShutdown(RoleInfoProto role, boolean allServers) {
     if (!allServers) {
-      departure.dismissed();
+      fatalErrors.dismissed();
     }
   }
 
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-    departure.fail("this member cannot write its log", cause);
+    fatalErrors.fail("this member cannot write its log", cause);
   }
 }

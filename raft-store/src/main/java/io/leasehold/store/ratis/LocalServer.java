@@ -3,9 +3,12 @@ package io.leasehold.store.ratis;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.folder.SnapshotTaker;
-import io.leasehold.store.members.Lead;
+import io.leasehold.store.members.LeaderView;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.members.Watchdog;
+import io.leasehold.store.workaround.AtomicAppends;
+import io.leasehold.store.workaround.RatisInternals;
+import io.leasehold.store.workaround.ServerView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,7 +29,6 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
@@ -41,11 +43,12 @@ import org.slf4j.LoggerFactory;
  */
 final class LocalServer
     implements LeaderClock.Leadership,
-        AppendGuard.Server,
+        AtomicAppends.Server,
         SnapshotTaker.Log,
-        SlowDisk.Server,
+        DiskStallDetector.Server,
         Membership.Server,
         Watchdog.Server,
+        ServerView,
         RaftClientAsynchronousProtocol {
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalServer.class);
@@ -109,7 +112,7 @@ final class LocalServer
   /** Ratis' server is its own lock. */
   @Override
   public Object lock() {
-    return division();
+    return RatisInternals.lock(division());
   }
 
   @Override
@@ -142,7 +145,7 @@ final class LocalServer
   @Override
   public CompletableFuture<?> append(AppendEntriesRequestProto request) {
     try {
-      return ((RaftServerAsynchronousProtocol) division()).appendEntriesAsync(request);
+      return RatisInternals.append(division(), request);
     } catch (IOException | RuntimeException e) {
       LOG.debug("cannot append now; the leader will try again", e);
       return CompletableFuture.failedFuture(e);
@@ -156,7 +159,7 @@ final class LocalServer
 
   @Override
   public long lastIndex() {
-    TermIndex last = lastEntry(division());
+    TermIndex last = lastEntry();
     return last == null ? RaftLog.INVALID_LOG_INDEX : last.getIndex();
   }
 
@@ -196,8 +199,9 @@ final class LocalServer
   }
 
   /** How many entries of its log it has not applied. */
-  long entriesToApply() {
-    TermIndex last = lastEntry(division());
+  @Override
+  public long entriesToApply() {
+    TermIndex last = lastEntry();
     return last == null ? 0 : last.getIndex() - info().getLastAppliedIndex();
   }
 
@@ -229,7 +233,7 @@ final class LocalServer
   @Override
   public CompletableFuture<RaftClientReply> submitClientRequestAsync(RaftClientRequest request)
       throws IOException {
-    return ((RaftClientAsynchronousProtocol) division()).submitClientRequestAsync(request);
+    return RatisInternals.submit(division(), request);
   }
 
   /**
@@ -239,10 +243,10 @@ final class LocalServer
    * @param limit after which the attempt is given up
    * @return completes when it leads or the attempt has failed; at once if nobody can be asked
    */
-  CompletableFuture<Boolean> handOver(Duration heardWithin, Duration limit) {
+  CompletableFuture<Boolean> yieldLeadership(Duration heardWithin, Duration limit) {
     return lead()
-        .flatMap(lead -> lead.heir(heardWithin))
-        .map(heir -> transfer(heir, limit))
+        .flatMap(lead -> lead.transferee(heardWithin))
+        .map(transferee -> transfer(transferee, limit))
         .orElseGet(() -> CompletableFuture.completedFuture(false));
   }
 
@@ -296,7 +300,9 @@ final class LocalServer
   }
 
   /** Returns the last entry of its log; null without one, and once the log is closed. */
-  static @Nullable TermIndex lastEntry(RaftServer.Division self) {
+  @Override
+  public @Nullable TermIndex lastEntry() {
+    RaftServer.Division self = division();
     try {
       return self.getRaftLog().getLastEntryTermIndex();
     } catch (IllegalStateException e) {
@@ -311,12 +317,12 @@ final class LocalServer
    */
   void endStrays() {
     if (division != null) {
-      division().getThreadGroup().interrupt();
+      RatisInternals.interruptThreads(division());
     }
   }
 
   @Override
-  public Optional<Lead> lead() {
+  public Optional<LeaderView> lead() {
     if (!isBound() || !info().isLeader()) {
       return Optional.empty();
     }
@@ -324,7 +330,7 @@ final class LocalServer
     RoleInfoProto role = info().getRoleInfoProto();
     long[] matches = info().getFollowerMatchIndices();
     return role.hasLeaderInfo() && matches != null
-        ? Optional.of(Lead.of(role, matches, peer -> group.getPeer(peer) != null))
+        ? Optional.of(LeaderView.of(role, matches, peer -> group.getPeer(peer) != null))
         : Optional.empty();
   }
 
@@ -334,14 +340,6 @@ final class LocalServer
    */
   @Override
   public void dropConnection(String member) {
-    Thread.currentThread().interrupt();
-    try {
-      division()
-          .getRaftServer()
-          .getServerRpc()
-          .handleException(peers.apply(member), new IOException("the member was silent"), true);
-    } finally {
-      boolean unused = Thread.interrupted();
-    }
+    RatisInternals.dropConnection(division(), peers.apply(member));
   }
 }

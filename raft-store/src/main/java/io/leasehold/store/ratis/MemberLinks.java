@@ -1,9 +1,11 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.concurrent.Threads;
 import io.leasehold.store.Member;
 import io.leasehold.store.members.MemberLink;
 import io.leasehold.store.members.PortProbe;
 import io.leasehold.store.members.Roster;
+import io.leasehold.store.workaround.LeaderWatch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -26,10 +28,8 @@ record MemberLinks(Roster roster) implements LeaderWatch.Network {
   @Override
   public CompletableFuture<Boolean> refuses(Member member) {
     CompletableFuture<Boolean> refused = new CompletableFuture<>();
-    Thread looking =
-        new Thread(() -> refused.complete(refusesNow(member)), "leasehold-look-at-" + member.id());
-    looking.setDaemon(true);
-    looking.start();
+    Threads.daemon("leasehold-look-at-" + member.id(), () -> refused.complete(refusesNow(member)))
+        .start();
     return refused;
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.concurrent.Threads;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -32,8 +33,7 @@ final class NodeTimer implements Timer, Executor, AutoCloseable {
         new ScheduledThreadPoolExecutor(
             1,
             task -> {
-              Thread created = new Thread(task, name);
-              created.setDaemon(true);
+              Thread created = Threads.daemon(name, task);
               created.setUncaughtExceptionHandler((ended, e) -> fatal.accept(e));
               return created;
             });

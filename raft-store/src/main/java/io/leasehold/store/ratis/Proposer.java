@@ -1,6 +1,7 @@
 package io.leasehold.store.ratis;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.concurrent.Futures;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.MalformedReplyException;
@@ -115,7 +116,7 @@ final class Proposer {
     return reply.handle(
         (answer, failure) -> {
           if (failure != null) {
-            throw exception(unwrap(failure), message.mayBeInLog());
+            throw exception(Futures.unwrap(failure), message.mayBeInLog());
           }
           return result(answer, message.mayBeInLog());
         });
@@ -185,7 +186,7 @@ final class Proposer {
   private static ProposeException unanswered(String member, Throwable failure) {
     return new ProposeException(
         "member %s does not answer (%s): see that it and a majority of the members run and reach each other"
-            .formatted(member, unwrap(failure).getMessage()),
+            .formatted(member, Futures.unwrap(failure).getMessage()),
         true,
         failure);
   }
@@ -215,7 +216,7 @@ final class Proposer {
               if (failure == null) {
                 return result(answer, true);
               }
-              Throwable cause = unwrap(failure);
+              Throwable cause = Futures.unwrap(failure);
               boolean neverSent =
                   cause instanceof MemberLink.LinkException link && link.neverSent();
               throw exception(cause, !neverSent);
@@ -284,13 +285,5 @@ final class Proposer {
   private static ProposeException exception(Throwable cause, boolean mayBeInLog) {
     Refusal refusal = Refusal.of(cause);
     return new ProposeException(refusal.sentence(), refusal.beforeLog() || !mayBeInLog, cause);
-  }
-
-  private static Throwable unwrap(Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof java.util.concurrent.CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return cause;
   }
 }

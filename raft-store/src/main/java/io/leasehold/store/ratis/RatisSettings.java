@@ -1,10 +1,12 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.folder.StartFailures;
-import io.leasehold.store.guard.Entrance;
+import io.leasehold.store.disk.Layout;
+import io.leasehold.store.guard.CallerGuard;
+import io.leasehold.store.guard.ConnectionFilter;
 import io.leasehold.store.guard.MemberTls;
-import io.leasehold.store.members.CallerGuard;
+import io.leasehold.store.workaround.AtomicAppends;
+import io.leasehold.store.workaround.LiteralProperties;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -43,33 +45,34 @@ final class RatisSettings {
    * What cannot be said as a property.
    *
    * @param server this node's own
-   * @param introductions what it says of itself to whoever asks
+   * @param peerInfoService what it says of itself to whoever asks
    * @param callers refuses those that are none
-   * @param entrance refuses what is no call
+   * @param filter refuses what is no call
    * @param tls how the members speak; empty to speak in the clear
    */
   static Parameters parameters(
-      AppendGuard.Server server,
-      ServerServiceDefinition introductions,
+      AtomicAppends.Server server,
+      ServerServiceDefinition peerInfoService,
       CallerGuard callers,
-      Entrance entrance,
+      ConnectionFilter filter,
       Optional<MemberTls> tls) {
-    AppendGuard guard = new AppendGuard(server);
+    AtomicAppends guard = new AtomicAppends(server);
     Parameters parameters = new Parameters();
     tls.ifPresent(own -> GrpcConfigKeys.Server.setTlsConf(parameters, own.forRatis()));
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (builder, types) ->
             callers // before the other guard, as they are added later
-                .applyTo(entrance.applyTo(guard.customize(builder, types)))
-                .addService(introductions));
+                .applyTo(filter.applyTo(guard.customize(builder, types)))
+                .addService(peerInfoService));
     return parameters;
   }
 
   private static void network(RaftProperties properties, StoreConfig config) {
     GrpcConfigKeys.Server.setHost(properties, config.bindHost());
     GrpcConfigKeys.Server.setPort(properties, config.bindPort());
-    GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(Entrance.REQUEST_BYTES_MAX));
+    GrpcConfigKeys.setMessageSizeMax(
+        properties, SizeInBytes.valueOf(ConnectionFilter.REQUEST_BYTES_MAX));
     GrpcConfigKeys.setFlowControlWindow(properties, SizeInBytes.valueOf("1MB"));
     // Heartbeats do not queue behind entries or chunks of a snapshot.
     GrpcConfigKeys.Server.setHeartbeatChannel(properties, true);
@@ -106,7 +109,7 @@ final class RatisSettings {
   private static void log(RaftProperties properties, StoreConfig config, Path raftFolder) {
     RaftServerConfigKeys.setStorageDir(properties, List.of(raftFolder.toFile()));
     RaftServerConfigKeys.setStorageFreeSpaceMin(
-        properties, SizeInBytes.valueOf(StartFailures.FREE_BYTES_MIN));
+        properties, SizeInBytes.valueOf(Layout.FREE_BYTES_MIN));
     RaftServerConfigKeys.Log.setUseMemory(properties, false);
     // An acknowledged entry is on the disks of a majority: nothing is flushed later or not at all.
     RaftServerConfigKeys.Log.setForceSyncNum(properties, 128);
@@ -120,7 +123,8 @@ final class RatisSettings {
     // One entry less for each commit. What it would tell a follower comes with the next heartbeat.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
     // Otherwise an append that fails once, as one does that overtakes another when the leader has
-    // connected anew, makes all that follow fail until the next start; and AppendGuard would guard
+    // connected anew, makes all that follow fail until the next start; and AtomicAppends would
+    // guard
     // nothing, for it is in the log only later.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     // The log is dropped segment by segment.

@@ -1,5 +1,6 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.concurrent.Threads;
 import io.leasehold.store.LeaseReading;
 import io.leasehold.store.LeaseStore.Moment;
 import io.leasehold.store.LeaseStore.Reading;
@@ -56,7 +57,7 @@ final class ReplicaReads {
                         return view.digest();
                       }
                     }),
-            digest -> new Thread(digest, "leasehold-" + config.nodeId() + "-digest").start());
+            digest -> Threads.named("leasehold-" + config.nodeId() + "-digest", digest).start());
   }
 
   /** The index has been applied. On the thread that applies. */

@@ -23,7 +23,7 @@ final class ReplicaReport {
   private final LeaseStateMachine stateMachine;
   private final Roster roster;
   private final Membership membership;
-  private final SlowDisk slowDisk;
+  private final DiskStallDetector diskStalls;
   private final Optional<MemberTls> tls;
   private final SnapshotSchedule snapshotSchedule;
   private final SnapshotTaker snapshots;
@@ -40,7 +40,7 @@ final class ReplicaReport {
       LeaseStateMachine stateMachine,
       Roster roster,
       Membership membership,
-      SlowDisk slowDisk,
+      DiskStallDetector diskStalls,
       Optional<MemberTls> tls,
       SnapshotSchedule snapshotSchedule,
       SnapshotTaker snapshots,
@@ -52,7 +52,7 @@ final class ReplicaReport {
     this.stateMachine = stateMachine;
     this.roster = roster;
     this.membership = membership;
-    this.slowDisk = slowDisk;
+    this.diskStalls = diskStalls;
     this.tls = tls;
     this.snapshotSchedule = snapshotSchedule;
     this.snapshots = snapshots;
@@ -75,7 +75,7 @@ final class ReplicaReport {
   Optional<String> failure() {
     return closed.getAsBoolean()
         ? Optional.of("the node is closed")
-        : stateMachine.departure().reason().or(supervisor::failure);
+        : stateMachine.fatalErrors().reason().or(supervisor::failure);
   }
 
   /** Why it does not serve yet, or for a moment, and what to do; empty while it serves. */
@@ -100,7 +100,7 @@ final class ReplicaReport {
         warning(),
         isOver() ? Map.of() : membership.warnings(),
         failure(),
-        stateMachine.departure().isDismissal());
+        stateMachine.fatalErrors().isDismissal());
   }
 
   /** Once it has stopped there is its failure, and what was found before may not be so any more. */
@@ -112,7 +112,7 @@ final class ReplicaReport {
     var unused = diskMeasure.use(true);
     return snapshots
         .warning()
-        .or(slowDisk::warning)
+        .or(diskStalls::warning)
         .or(snapshots::lastFailure)
         .or(diskMeasure::warning)
         .or(() -> tls.flatMap(MemberTls::warning))
@@ -135,7 +135,7 @@ final class ReplicaReport {
         snapshotSchedule.age(),
         taken.count(),
         taken.took(),
-        over ? Duration.ZERO : slowDisk.stoodStill(),
+        over ? Duration.ZERO : diskStalls.stallDuration(),
         diskMeasure.use(!over));
   }
 }

@@ -3,10 +3,11 @@ package io.leasehold.store.ratis;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
-import io.leasehold.store.folder.NodeFolder;
+import io.leasehold.store.disk.Layout;
 import io.leasehold.store.folder.StartFailures;
-import io.leasehold.store.members.HostResolverProvider;
 import io.leasehold.store.rocks.NativeLibrary;
+import io.leasehold.store.workaround.HostResolverProvider;
+import io.leasehold.store.workaround.RatisVersion;
 import java.util.Optional;
 import org.apache.ratis.util.ReflectionUtils;
 
@@ -25,7 +26,7 @@ public final class StartChecks {
       StartFailures.requireFileDescriptors(config);
       RatisVersion.check(ReflectionUtils.class.getClassLoader(), config.allowUnsupportedRatis());
       pinRatisClassLoader();
-      NativeLibrary.load(NodeFolder.root(config));
+      NativeLibrary.load(Layout.root(config));
       HostResolverProvider.register();
       for (Member member : config.members()) {
         Optional<String> problem = HostResolverProvider.problem(member);

@@ -1,5 +1,6 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.concurrent.Threads;
 import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,7 +36,7 @@ final class Supervisor implements AutoCloseable {
   Supervisor(String nodeId, Runnable check, BiConsumer<String, Throwable> stop) {
     this.check = check;
     this.stop = stop;
-    thread = new Thread(this::run, "leasehold-" + nodeId + "-supervisor");
+    thread = Threads.named("leasehold-" + nodeId + "-supervisor", this::run);
   }
 
   void start() {

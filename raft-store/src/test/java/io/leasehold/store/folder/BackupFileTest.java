@@ -69,7 +69,7 @@ final class BackupFileTest {
   }
 
   private long floorOf(String id) {
-    try (NodeFolder folder = NodeFolder.open(config(id))) {
+    try (DataDirectory folder = DataDirectory.open(config(id))) {
       return folder.identity().origin().tokenFloor();
     }
   }

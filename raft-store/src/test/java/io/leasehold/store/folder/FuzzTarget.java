@@ -9,8 +9,16 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.core.Change;
 import io.leasehold.store.core.StoreState;
+import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.store.disk.IndexRecord;
+import io.leasehold.store.disk.Layout;
+import io.leasehold.store.disk.SnapshotNames;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.store.rocks.TableException;
+import io.leasehold.store.workaround.LogTail;
+import io.leasehold.store.workaround.LogTailTest;
+import io.leasehold.store.workaround.TermFile;
+import io.leasehold.store.workaround.VoteFile;
 import io.leasehold.time.DurationText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,7 +83,7 @@ enum FuzzTarget {
         assertThat(new FileTree(target).hashes()).isEmpty();
         return;
       }
-      assertState(NodeFolder.table(target));
+      assertState(Layout.table(target));
     }
   },
   BACKUP_MANIFEST(2_000) {
@@ -111,7 +119,7 @@ enum FuzzTarget {
     @Override
     void check(Path dir, byte[] input) throws IOException {
       Files.write(new FileTree(dir.resolve("sm")).find("MANIFEST-.*"), input);
-      FileTree table = new FileTree(NodeFolder.table(dir));
+      FileTree table = new FileTree(Layout.table(dir));
       Map<Path, Integer> before = table.hashes();
       SnapshotFiles snapshots = new SnapshotFiles(dir.resolve("snapshot.new"), () -> 0);
       snapshots.open(dir.resolve("sm"));
@@ -200,8 +208,8 @@ enum FuzzTarget {
 
     @Override
     void check(Path dir, byte[] input) throws IOException {
-      Path file = Files.write(dir.resolve(TermNote.FILE), input);
-      assertThat(TermNote.open(dir).read().term()).isNotNegative();
+      Path file = Files.write(dir.resolve(TermFile.FILE), input);
+      assertThat(TermFile.open(dir).read().term()).isNotNegative();
       assertThat(IndexRecord.read(file)).isNotNegative();
       assertThat(file).hasBinaryContent(input);
     }
@@ -266,7 +274,7 @@ enum FuzzTarget {
   }
 
   private static RocksLeaseTable table(Path dir) {
-    RocksLeaseTable table = RocksLeaseTable.open(NodeFolder.table(dir));
+    RocksLeaseTable table = RocksLeaseTable.open(Layout.table(dir));
     table.write(List.of(new Change.PutState(STATE)), 3, 12);
     return table;
   }

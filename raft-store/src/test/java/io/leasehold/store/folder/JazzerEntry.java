@@ -1,6 +1,6 @@
 package io.leasehold.store.folder;
 
-
+import io.leasehold.store.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

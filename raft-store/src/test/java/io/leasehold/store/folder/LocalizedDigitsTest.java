@@ -3,6 +3,7 @@ package io.leasehold.store.folder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.leasehold.store.workaround.TermFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,13 +28,13 @@ final class LocalizedDigitsTest {
       SnapshotFiles snapshots = open();
       Files.createDirectory(snapshots.begin());
       snapshots.publish(TermIndex.valueOf(2, 17));
-      TermNote.open(root).write(new TermNote.Noted(42, true));
+      TermFile.open(root).write(new TermFile.Noted(42, true));
     } finally {
       Locale.setDefault(Locale.Category.FORMAT, original);
     }
 
     assertThat(root.resolve("sm/snapshot.2_17")).isDirectory();
-    assertThat(root.resolve(TermNote.FILE)).hasContent("lost=0000000000000000042;");
+    assertThat(root.resolve(TermFile.FILE)).hasContent("lost=0000000000000000042;");
   }
 
   @Test

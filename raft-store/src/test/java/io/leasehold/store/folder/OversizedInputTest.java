@@ -8,6 +8,8 @@ import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreNode;
 import io.leasehold.store.StoreStartException;
+import io.leasehold.store.workaround.LogTail;
+import io.leasehold.store.workaround.VoteFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -70,7 +72,7 @@ final class OversizedInputTest {
     assertThatThrownBy(() -> NodeIdentity.read(root, config(root)))
         .hasMessageContaining("larger than 1048576 bytes");
     assertThatThrownBy(() -> LogTail.repair(root)).hasMessageContaining("exceeds the limit");
-    try (AppliedNote applied = AppliedNote.open(root, "n1")) {
+    try (AppliedIndexFile applied = AppliedIndexFile.open(root, "n1")) {
       assertThat(applied.index()).isZero();
     }
   }

@@ -90,12 +90,12 @@ final class FileWatchTest {
     await("it is read").atMost(LIMIT).until(() -> changes.get() == 1);
 
     time.advance(Duration.ofSeconds(10));
-    assertThat(watch.standsStill()).isFalse();
+    assertThat(watch.isStalled()).isFalse();
     time.advance(Duration.ofMillis(1));
-    assertThat(watch.standsStill()).isTrue();
+    assertThat(watch.isStalled()).isTrue();
 
     ends.countDown();
-    await("it has ended").atMost(LIMIT).until(() -> !watch.standsStill());
+    await("it has ended").atMost(LIMIT).until(() -> !watch.isStalled());
   }
 
   private static void awaitEnd(CountDownLatch ends) {

@@ -23,20 +23,20 @@ final class MemberWatchTest {
   private static final Duration QUESTIONS = Duration.ofSeconds(5);
 
   private final VirtualTime time = new VirtualTime();
-  private final Awake awake = new Awake("n1", time);
-  private final MemberWatch watch = new MemberWatch(awake, time, RaftPeerId::valueOf);
+  private final PauseDetector pauses = new PauseDetector("n1", time);
+  private final MemberWatch watch = new MemberWatch(pauses, time, RaftPeerId::valueOf);
 
-  private static Introduction introduction(String peer, Optional<RaftGroupId> group) {
-    return new Introduction(
+  private static PeerInfo peerInfo(String peer, Optional<RaftGroupId> group) {
+    return new PeerInfo(
         RaftPeerId.valueOf(peer), 1, false, 1, group.map(id -> RaftGroup.valueOf(id, List.of())));
   }
 
   private void answers(String member) {
-    watch.answered(member, introduction(member, Optional.of(GROUP)), GROUP);
+    watch.answered(member, peerInfo(member, Optional.of(GROUP)), GROUP);
   }
 
-  private static Optional<Lead> lead(Duration lasts, Lead.Follower... followers) {
-    return Optional.of(new Lead(lasts, List.of(followers)));
+  private static Optional<LeaderView> lead(Duration lasts, LeaderView.Follower... followers) {
+    return Optional.of(new LeaderView(lasts, List.of(followers)));
   }
 
   @Test
@@ -70,16 +70,16 @@ final class MemberWatchTest {
   void blamesNobodyForItsOwnBreak() {
     watch.asked(List.of("n2"));
     answers("n2");
-    awake.tick();
+    pauses.tick();
     time.advance(MemberWatch.SILENCE_MAX);
     assertThat(watch.warnings(Optional.empty(), 0)).hasSize(1);
-    awake.tick();
+    pauses.tick();
 
     assertThat(watch.warnings(Optional.empty(), 0)).isEmpty();
     for (Duration t = Duration.ZERO; t.compareTo(MemberWatch.SILENCE_MAX) < 0; ) {
       time.advance(Duration.ofSeconds(1));
       t = t.plusSeconds(1);
-      awake.tick();
+      pauses.tick();
     }
     assertThat(watch.warnings(Optional.empty(), 0)).containsOnlyKeys("n2");
   }
@@ -131,10 +131,10 @@ final class MemberWatchTest {
   @Test
   void saysWhoWaitsOrIsAnotherThanTheMember() {
     watch.asked(List.of("n2", "n3", "n4"));
-    watch.answered("n2", introduction("n2", Optional.empty()), GROUP);
-    watch.answered("n3", introduction("n3-anew", Optional.empty()), GROUP);
+    watch.answered("n2", peerInfo("n2", Optional.empty()), GROUP);
+    watch.answered("n3", peerInfo("n3-anew", Optional.empty()), GROUP);
     RaftGroupId other = RaftGroupId.valueOf(new UUID(2, 2));
-    watch.answered("n4", introduction("n4", Optional.of(other)), GROUP);
+    watch.answered("n4", peerInfo("n4", Optional.of(other)), GROUP);
 
     assertThat(watch.warnings(Optional.empty(), 0).values())
         .satisfiesExactly(
@@ -147,8 +147,8 @@ final class MemberWatchTest {
   void leaderSaysWhoIsFarBehind() {
     watch.asked(List.of("n2", "n3"));
     long last = MemberWatch.ENTRIES_BEHIND_MAX + 100;
-    Lead.Follower near = new Lead.Follower("n2", true, Duration.ZERO, 100);
-    Lead.Follower far = new Lead.Follower("n3", true, Duration.ZERO, 99);
+    LeaderView.Follower near = new LeaderView.Follower("n2", true, Duration.ZERO, 100);
+    LeaderView.Follower far = new LeaderView.Follower("n3", true, Duration.ZERO, 99);
 
     assertThat(watch.warnings(lead(Duration.ofSeconds(5), near, far), last))
         .containsOnlyKeys("n3")
@@ -159,7 +159,7 @@ final class MemberWatchTest {
   @Test
   void newLeaderDoesNotSayHowFarOthersAre() {
     watch.asked(List.of("n2"));
-    Lead.Follower unknown = new Lead.Follower("n2", true, Duration.ZERO, -1);
+    LeaderView.Follower unknown = new LeaderView.Follower("n2", true, Duration.ZERO, -1);
 
     assertThat(watch.warnings(lead(Duration.ofSeconds(4), unknown), 1_000_000)).isEmpty();
   }

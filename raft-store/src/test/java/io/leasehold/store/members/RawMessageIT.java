@@ -45,7 +45,7 @@ final class RawMessageIT {
     node = StoreNode.start(config);
     RaftPeerId peer;
     try (MemberLink stranger = link(member, "stranger")) {
-      peer = stranger.introduce(Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS).peer();
+      peer = stranger.fetchInfo(Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS).peer();
     }
     link = link(member, peer.toString()); // only members are served
     Batch opening =
@@ -107,7 +107,7 @@ final class RawMessageIT {
   }
 
   private RaftClientReply send(ByteString bytes) throws Exception {
-    Introduction node = link.introduce(Duration.ofSeconds(1)).get(10, TimeUnit.SECONDS);
+    PeerInfo node = link.fetchInfo(Duration.ofSeconds(1)).get(10, TimeUnit.SECONDS);
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
             .setClientId(ClientId.randomId())

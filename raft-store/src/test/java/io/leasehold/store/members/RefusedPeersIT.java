@@ -208,7 +208,7 @@ final class RefusedPeersIT {
       ManagedChannel channel = channel(tls);
       try {
         assertThatThrownBy(
-                () -> Introductions.ask(channel, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS))
+                () -> PeerInfoService.ask(channel, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS))
             .hasCauseInstanceOf(StatusRuntimeException.class);
       } finally {
         close(channel);
@@ -291,8 +291,8 @@ final class RefusedPeersIT {
     long term = node.status().term();
     ManagedChannel channel = channel(tls(second));
     try {
-      Introduction asked =
-          Introductions.ask(channel, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS);
+      PeerInfo asked =
+          PeerInfoService.ask(channel, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS);
       PeerIdentity own = PeerIdentity.of(asked.peer());
       String third =
           new PeerIdentity("n3", own.cluster(), own.beginning(), own.incarnation())
@@ -364,8 +364,8 @@ final class RefusedPeersIT {
     startInTheClear();
     ManagedChannel channel = channel(Optional.empty());
     try {
-      Introduction asked =
-          Introductions.ask(channel, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS);
+      PeerInfo asked =
+          PeerInfoService.ask(channel, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS);
       String self = asked.peer().toString();
       RaftGroupId group = asked.group().orElseThrow().getGroupId();
       var votes = RaftServerProtocolServiceGrpc.newBlockingStub(channel);
@@ -457,7 +457,7 @@ final class RefusedPeersIT {
     List<ManagedChannel> channels =
         Stream.generate(() -> channel(Optional.empty())).limit(5).toList();
     for (ManagedChannel channel : channels) { // a call that waits for one writes on gRPC's threads
-      Introductions.ask(channel, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS);
+      PeerInfoService.ask(channel, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS);
     }
     AtomicInteger unfinished = new AtomicInteger();
     try (BeginningsOfMessages beginnings = new BeginningsOfMessages()) {
@@ -468,7 +468,7 @@ final class RefusedPeersIT {
 
       await("all have begun").atMost(Duration.ofSeconds(10)).until(() -> beginnings.sent() == 60);
       for (ManagedChannel channel : channels) { // what has been written goes out with the next call
-        var unused = Introductions.ask(channel, Duration.ofSeconds(5));
+        var unused = PeerInfoService.ask(channel, Duration.ofSeconds(5));
       }
 
       await("what is left of them is little for a small JVM")
@@ -647,7 +647,7 @@ final class RefusedPeersIT {
     try (Stacks stacks = Stacks.listen()) {
       for (String method :
           List.of(
-              Introductions.method().getFullMethodName(),
+              PeerInfoService.method().getFullMethodName(),
               RaftServerProtocolServiceGrpc.getRequestVoteMethod().getFullMethodName(),
               RaftServerProtocolServiceGrpc.getAppendEntriesMethod().getFullMethodName(),
               RaftClientProtocolServiceGrpc.getUnorderedMethod().getFullMethodName())) {

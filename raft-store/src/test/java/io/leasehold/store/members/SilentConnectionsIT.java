@@ -47,7 +47,7 @@ final class SilentConnectionsIT {
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final int KEPT = 2_000;
 
-  /** See Entrance. */
+  /** See ConnectionFilter. */
   private static final int WAITING_MAX = 64;
 
   @TempDir static Path certificateFolder;
@@ -107,7 +107,7 @@ final class SilentConnectionsIT {
         await("a member gets in")
             .atMost(LIMIT)
             .ignoreExceptions()
-            .until(() -> introduced(config.self(), tls));
+            .until(() -> info(config.self(), tls));
       }
       BatchReply reply = propose(node, Batch.of(SESSION, 1_000, List.of()));
 
@@ -115,7 +115,7 @@ final class SilentConnectionsIT {
       stranger.stop();
       await("those that have had their moment are closed")
           .atMost(LIMIT)
-          .until(() -> introduced(config.self(), tls) && stranger.left() <= WAITING_MAX);
+          .until(() -> info(config.self(), tls) && stranger.left() <= WAITING_MAX);
       assertThat(PeerRefusal.values())
           .filteredOn(each -> node.refused(each) > 0)
           .containsExactly(PeerRefusal.TOO_MANY);
@@ -126,11 +126,11 @@ final class SilentConnectionsIT {
     return node.propose(batch, 0).toCompletableFuture().get(2, TimeUnit.SECONDS);
   }
 
-  private static boolean introduced(Member member, Optional<SslContext> tls) throws Exception {
+  private static boolean info(Member member, Optional<SslContext> tls) throws Exception {
     ManagedChannel channel = new MemberChannels("n2", tls).open(member);
     try {
       return PeerIdentity.of(
-              Introductions.ask(channel, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS).peer())
+              PeerInfoService.ask(channel, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS).peer())
           .name()
           .equals("n1");
     } finally {

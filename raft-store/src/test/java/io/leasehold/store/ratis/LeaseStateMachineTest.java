@@ -22,7 +22,7 @@ import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.Outcome;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.store.folder.NodeFolder;
+import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.SnapshotFiles;
 import io.leasehold.store.folder.SnapshotSchedule;
 import io.leasehold.store.folder.SnapshotTaker;
@@ -87,7 +87,7 @@ final class LeaseStateMachineTest {
   private final Leadership leadership = new Leadership();
   private final Told told = new Told();
   private final Log log = new Log();
-  private NodeFolder folder;
+  private DataDirectory folder;
   private LeaseStateMachine machine;
   private SnapshotTaker taker;
   private int sharedFormat = 1;
@@ -97,7 +97,7 @@ final class LeaseStateMachineTest {
   void start() throws IOException {
     StoreConfig config =
         StoreConfig.of("c", "n1", List.of(new Member("n1", "127.0.0.1", 1)), root.resolve("n1"));
-    folder = NodeFolder.open(config);
+    folder = DataDirectory.open(config);
     if (!folder.identity().hasGroup()) {
       RaftPeer self = RaftPeer.newBuilder().setId(folder.identity().peer()).build();
       folder.enter(RaftGroup.valueOf(RaftGroupId.randomId(), self), true);
@@ -123,7 +123,7 @@ final class LeaseStateMachineTest {
             machine.snapshots(),
             new SnapshotSchedule(1 << 20, Duration.ofHours(1), time),
             log,
-            machine.departure()::fail,
+            machine.fatalErrors()::fail,
             time);
   }
 
@@ -235,7 +235,7 @@ final class LeaseStateMachineTest {
     assertThat(reply(apply(1, acquire(2, "printer"))).status())
         .isEqualTo(BatchReply.Status.SESSION_UNKNOWN);
 
-    assertThat(machine.departure().reason()).isEmpty();
+    assertThat(machine.fatalErrors().reason()).isEmpty();
   }
 
   // What cannot be applied stops the member
@@ -251,7 +251,7 @@ final class LeaseStateMachineTest {
     assertThat(told.news.get(1))
         .startsWith("failed: this member cannot apply entry 2: log entry 2 is corrupt: ")
         .doesNotContain("disk");
-    assertThat(machine.departure().reason())
+    assertThat(machine.fatalErrors().reason())
         .contains(told.news.get(1).substring("failed: ".length()));
     assertThat(machine.appliedIndex()).as("nothing of it is applied").isEqualTo(1);
   }
@@ -262,7 +262,7 @@ final class LeaseStateMachineTest {
 
     assertThatThrownBy(() -> apply(1, newer)).isInstanceOf(UnreadableEntryException.class);
 
-    assertThat(machine.departure().reason().orElseThrow())
+    assertThat(machine.fatalErrors().reason().orElseThrow())
         .contains("entry 1")
         .contains("written by a newer version (format 99, this node reads 2): upgrade this node");
   }
@@ -361,7 +361,7 @@ final class LeaseStateMachineTest {
     assertThat(refusal(noise)).contains("not a batch of this version");
     assertThat(refusal(large)).contains("is over the limit of " + BatchCodec.BYTES_MAX);
     assertThat(refusal(stores)).contains("only the leader itself");
-    assertThat(machine.departure().reason()).isEmpty();
+    assertThat(machine.fatalErrors().reason()).isEmpty();
   }
 
   private String refusal(ByteString bytes) {
@@ -530,7 +530,7 @@ final class LeaseStateMachineTest {
             machine.snapshots(),
             new SnapshotSchedule(1 << 20, Duration.ofHours(1), time),
             log,
-            machine.departure()::fail,
+            machine.fatalErrors()::fail,
             time);
 
     for (int i = 0; i < 2; i++) {
@@ -790,7 +790,7 @@ final class LeaseStateMachineTest {
         .hasMessageContaining("the table of this member is damaged");
 
     assertThat(taker.warning()).get().asString().contains("empty its folder");
-    assertThat(machine.departure().reason())
+    assertThat(machine.fatalErrors().reason())
         .as("it serves as long as nobody needs that row")
         .isEmpty();
   }

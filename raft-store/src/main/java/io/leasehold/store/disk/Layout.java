@@ -1,0 +1,28 @@
+package io.leasehold.store.disk;
+
+import io.leasehold.store.StoreConfig;
+import java.nio.file.Path;
+
+/** Paths and space requirements of a data directory. */
+public final class Layout {
+
+  /** The free space that a node needs to start. */
+  public static final long FREE_BYTES_MIN = 8 << 20;
+
+  private Layout() {}
+
+  /** Returns the absolute path of a node's data directory. */
+  public static Path root(StoreConfig config) {
+    return config.folder().toAbsolutePath().normalize();
+  }
+
+  /** Returns the directory of the Raft log, vote and snapshots. */
+  public static Path raft(Path root) {
+    return root.resolve("raft");
+  }
+
+  /** Returns the directory of the lease table. */
+  public static Path table(Path root) {
+    return root.resolve("table");
+  }
+}

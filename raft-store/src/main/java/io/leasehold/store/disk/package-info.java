@@ -1,0 +1,9 @@
+/**
+ * File names, formats and durable writes shared by the data directory and the Ratis workarounds.
+ */
+@Internal
+@NullMarked
+package io.leasehold.store.disk;
+
+import io.leasehold.Internal;
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,444 @@
+package io.leasehold.store.folder;
+
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreStartException;
+import io.leasehold.store.codec.RowCodec;
+import io.leasehold.store.codec.UnreadableEntryException;
+import io.leasehold.store.disk.DurableFiles;
+import io.leasehold.store.disk.Layout;
+import io.leasehold.store.disk.Remedies;
+import io.leasehold.store.rocks.RocksLeaseTable;
+import io.leasehold.store.workaround.FlushedIndexFile;
+import io.leasehold.store.workaround.InstallLeftovers;
+import io.leasehold.store.workaround.LogTail;
+import io.leasehold.store.workaround.VoteFile;
+import io.leasehold.time.Ticker;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's data folder: whose it is, and that one process at a time uses it. Confined to the thread
+ * that starts and the one that closes the node, but for what it hands out.
+ *
+ * <pre>
+ * node.properties   whose folder this is, its format, and whether it has ever been in the group
+ * node.term         the term it was in when its vote on disk was empty or old
+ * node.applied      an entry that its log has had on disk
+ * node.flushed      the last log entry that it may have acknowledged
+ * node.lock         locked while a process uses the folder
+ * raft/             Ratis' log, votes and snapshots
+ * table/            the leases
+ * snapshot.new/     a snapshot that is being made
+ * backup.new/       copies of the table that are being put into backups
+ * </pre>
+ *
+ * <p>A member that has forgotten its vote can help to elect two leaders in one term. So a folder
+ * that says it has been in the group and has lost its {@code raft/} is refused, never formatted
+ * again.
+ */
+public final class DataDirectory implements AutoCloseable {
+
+  private static final String SNAPSHOTS = RaftStorageDirectory.STATE_MACHINE_DIR_NAME;
+
+  /** Entries that operating systems create on a new volume. */
+  private static final Set<String> SYSTEM_ENTRIES =
+      Set.of("lost+found", "System Volume Information", "$RECYCLE.BIN", "desktop.ini", "Thumbs.db");
+
+  private final Path root;
+  private final StoreConfig config;
+  private @Nullable FolderLock lock;
+  private @Nullable NodeIdentity identity;
+  private @Nullable VoteFile vote;
+  private @Nullable AppliedIndexFile applied;
+  private @Nullable FlushedIndexFile flushed;
+
+  private DataDirectory(Path root, StoreConfig config) {
+    this.root = root;
+    this.config = config;
+  }
+
+  /** Opens the folder for this process alone; makes it if it is not there. */
+  public static DataDirectory open(StoreConfig config) {
+    return open(config, DataDirectory::identify);
+  }
+
+  /**
+   * Opens an empty folder, to be given a table from a backup. It becomes this node's at last, by
+   * {@link #begin}.
+   */
+  static DataDirectory openEmpty(StoreConfig config) {
+    return open(config, DataDirectory::requireEmpty);
+  }
+
+  private interface Opening {
+    void of(DataDirectory folder) throws IOException;
+  }
+
+  private static DataDirectory open(StoreConfig config, Opening opening) {
+    Path root = Layout.root(config);
+    DataDirectory folder = new DataDirectory(root, config);
+    try {
+      if (!Files.isDirectory(root)) { // Older JDKs reject a symbolic link in createDirectories.
+        Files.createDirectories(root);
+      }
+      folder.lock();
+    } catch (IOException e) {
+      throw folder.cannotOpen(
+          "folder %s cannot be written (%s): give this node a folder of its own that it may write"
+              .formatted(root, reason(e)),
+          e);
+    }
+    try {
+      opening.of(folder);
+      return folder;
+    } catch (IOException e) {
+      folder.close();
+      throw folder.cannotOpen(
+          "folder %s cannot be read or written (%s): check its disk and permissions"
+              .formatted(root, reason(e)),
+          e);
+    } catch (RuntimeException e) {
+      folder.close();
+      throw e;
+    } catch (LinkageError e) {
+      folder.close();
+      throw StartFailures.explain(config, e);
+    }
+  }
+
+  private StoreStartException cannotOpen(String defaultMessage, IOException cause) {
+    return FailureKind.of(cause, root) == FailureKind.OTHER_IO
+        ? new StoreStartException(defaultMessage, cause)
+        : StartFailures.explain(config, cause);
+  }
+
+  public Path root() {
+    return root;
+  }
+
+  /** Where Ratis keeps what it must not forget. */
+  public Path raft() {
+    return Layout.raft(root);
+  }
+
+  /** Where the leases are. */
+  public Path table() {
+    return Layout.table(root);
+  }
+
+  /** Returns the snapshots of the table, which are not open yet. */
+  public SnapshotFiles snapshots(Ticker ticker) {
+    return new SnapshotFiles(root.resolve("snapshot.new"), ticker);
+  }
+
+  private Path backups() {
+    return root.resolve("backup.new");
+  }
+
+  /** Returns where a copy of the table may be made for a backup; nobody else gets the same. */
+  public Path unfinishedBackup() throws IOException {
+    Files.createDirectories(backups());
+    return backups().resolve(UUID.randomUUID().toString());
+  }
+
+  private void lock() throws IOException {
+    lock = FolderLock.take(root).orElseThrow(() -> inUse(root));
+  }
+
+  private static StoreStartException inUse(Path root) {
+    return new StoreStartException(
+        "folder %s is in use by another node: stop that one, or give this one another folder"
+            .formatted(root),
+        null);
+  }
+
+  /**
+   * Sees to it that nobody else can use the folder while this node does.
+   *
+   * @return false if somebody does
+   */
+  public boolean isStillOwn() throws IOException {
+    return opened(lock).keep();
+  }
+
+  /** Returns what is noted for ever of this folder. */
+  public NodeIdentity identity() {
+    return opened(identity);
+  }
+
+  /** The file of this member's vote; there is none before there is a group. */
+  private VoteFile vote() {
+    return opened(vote);
+  }
+
+  /**
+   * Looks after this member's vote while its server runs.
+   *
+   * @param term reads in which one the member is
+   * @return whether the vote cannot be written, and could not the last time
+   */
+  public boolean isVoteLost(LongSupplier term) throws IOException {
+    return vote().isLost(term);
+  }
+
+  /** Notes in which term the server has stopped, if its vote does not say so. */
+  public void keepTerm(long term) throws IOException {
+    vote().keep(term);
+  }
+
+  private static <T> T opened(@Nullable T part) {
+    if (part == null) {
+      throw new IllegalStateException("the folder is not open yet");
+    }
+    return part;
+  }
+
+  private void identify() throws IOException {
+    if (Files.exists(root.resolve(NodeIdentity.FILE))) {
+      identity = NodeIdentity.read(root, config);
+    } else {
+      requireEmpty("is not empty and not a node's");
+      identity = NodeIdentity.create(root, config);
+    }
+    applied = AppliedIndexFile.open(root, config.nodeId());
+    flushed = new FlushedIndexFile(root);
+    DurableFiles.deleteTree(backups());
+    Files.createDirectories(raft());
+    if (!identity().hasGroup()) {
+      return;
+    }
+    requireReadable(raftGroup());
+    requireReadable(table());
+    InstallLeftovers.repair(raftGroup().resolve(SNAPSHOTS));
+    opened(flushed).requireCompleteLog(raftGroup());
+    LogTail.repair(raftGroup());
+    vote = new VoteFile(root, raftGroup(), identity().peer().toString());
+    vote().restore(identity().hasJoined());
+    requireRaftState();
+  }
+
+  private void requireEmpty() throws IOException {
+    requireEmpty("is not empty, as a restore requires");
+  }
+
+  private void requireEmpty(String problem) throws IOException {
+    for (Path entry : contents()) {
+      if (!entry.endsWith(NodeIdentity.FILE + ".new")) {
+        throw new StoreStartException(
+            "folder %s %s (it contains %s): configure another data directory"
+                .formatted(root, problem, entry.getFileName()),
+            null);
+      }
+    }
+  }
+
+  /**
+   * Makes this the folder of a member of a cluster that is to begin with the table that is here.
+   *
+   * @param origin what its cluster begins with
+   */
+  void begin(NodeIdentity.Origin origin) throws IOException {
+    identity = NodeIdentity.restored(root, config, origin);
+  }
+
+  /**
+   * Makes this the folder of a group, of which it has nothing yet; for ever.
+   *
+   * @param founds whether the group begins with this node. Then it begins with the table that is
+   *     here, as if this member had stopped right after a snapshot; otherwise with the others'
+   */
+  public void enter(RaftGroup group, boolean founds) throws IOException {
+    Path files = raft().resolve(group.getGroupId().getUuid().toString());
+    DurableFiles.deleteTree(raft()); // of an attempt that was broken off
+    Files.createDirectories(raft());
+    VoteFile votes = new VoteFile(root, files, identity().peer().toString());
+    if (founds && !identity().origin().equals(NodeIdentity.Origin.NOTHING)) {
+      if (!Files.exists(table())) {
+        throw new StoreStartException(
+            "folder %s has lost the table that was restored into it: empty it, and restore it again"
+                .formatted(root),
+            null);
+      }
+      SnapshotFiles snapshots = snapshots(System::nanoTime);
+      snapshots.open(files.resolve(SNAPSHOTS));
+      RowCodec.Applied at;
+      try (RocksLeaseTable table = RocksLeaseTable.open(table())) {
+        at = table.checkpoint(snapshots.begin());
+      }
+      snapshots.publish(TermIndex.valueOf(at.term(), at.index()));
+      votes.make(at.term());
+    } else {
+      DurableFiles.deleteTree(table());
+    }
+    identity().enter(group, founds);
+    vote = votes;
+  }
+
+  /** Undoes a failed restore. Hidden and system entries stay. */
+  void clear() throws IOException {
+    for (Path entry : contents()) {
+      DurableFiles.deleteTree(entry);
+    }
+  }
+
+  private void requireRaftState() {
+    if (identity().hasJoined() && !vote().exists()) {
+      throw new StoreStartException(
+          "folder %s has been in the group and has lost its Raft state: %s"
+              .formatted(root, Remedies.LOST_STATE),
+          null);
+    }
+  }
+
+  /** Lists the data directory without the lock file and hidden or system entries. */
+  private List<Path> contents() throws IOException {
+    try (Stream<Path> entries = Files.list(root)) {
+      return entries
+          .filter(entry -> !isIgnored(String.valueOf(entry.getFileName())))
+          .sorted()
+          .toList();
+    }
+  }
+
+  private static boolean isIgnored(String name) {
+    return name.equals(FolderLock.FILE) || name.startsWith(".") || SYSTEM_ENTRIES.contains(name);
+  }
+
+  /**
+   * Fails if anything in a tree is inaccessible. Later checks would report a file behind wrong
+   * permissions or a dangling link as lost, and advise emptying the data directory.
+   */
+  private static void requireReadable(Path path) throws IOException {
+    if (isIgnored(String.valueOf(path.getFileName()))
+        || Files.notExists(path, LinkOption.NOFOLLOW_LINKS)) {
+      return;
+    }
+    path.getFileSystem().provider().checkAccess(path, AccessMode.READ);
+    if (Files.isDirectory(path)) {
+      try (Stream<Path> entries = Files.list(path)) {
+        for (Path entry : entries.toList()) {
+          requireReadable(entry);
+        }
+      }
+    }
+  }
+
+  /**
+   * Refuses a folder whose log cannot make the table by itself.
+   *
+   * @throws StoreStartException if the log does not begin at its beginning
+   */
+  void requireWholeLog() throws IOException {
+    OptionalLong first = LogTail.firstIndex(raftGroup());
+    if (first.isPresent() && first.getAsLong() > 0) {
+      throw new StoreStartException(
+          "folder %s has lost its snapshots, and its log only begins at entry %s: %s"
+              .formatted(root, first.getAsLong(), Remedies.LOST_STATE),
+          null);
+    }
+  }
+
+  /** Returns the callbacks through which Ratis reports log syncs and truncations. */
+  public StateMachine.DataApi logEvents() {
+    return opened(flushed);
+  }
+
+  /** Has it noted that an entry is applied, and on disk in the log. For any thread; never waits. */
+  public void noteApplied(long index) {
+    opened(applied).advanceTo(index);
+  }
+
+  /**
+   * Refuses a folder whose log ends before what it has applied: it has voted for what it lost, and
+   * would help to elect a leader that lacks it. An entry is applied only when it is in the log.
+   *
+   * @param tableIndex the last entry that the table has on disk
+   * @param snapshotIndex the last entry of the newest snapshot, -1 without one; the log before it
+   *     may have been purged
+   */
+  void requireLogUpTo(long tableIndex, long snapshotIndex) throws IOException {
+    long last = Math.max(snapshotIndex, LogTail.lastIndex(raftGroup()).orElse(-1));
+    long had = Math.max(tableIndex, opened(applied).index());
+    if (had > Math.max(0, last)) {
+      throw new StoreStartException(
+          "folder %s has lost the end of its log, which had entry %s and %s: %s"
+              .formatted(
+                  root, had, last < 0 ? "is not there" : "ends at " + last, Remedies.LOST_STATE),
+          null);
+    }
+  }
+
+  private Path raftGroup() {
+    return raft().resolve(identity().groupId().getUuid().toString());
+  }
+
+  /**
+   * Says what has failed and what to do about it.
+   *
+   * @param what could not be done, as a sentence without an end
+   */
+  public String explain(String what, Throwable cause) {
+    if (cause instanceof UnreadableEntryException unreadable) {
+      return what + ": " + unreadable.getMessage(); // no disk is to blame: Ratis has checksums
+    }
+    Throwable rootCause = Throwables.getRootCause(cause);
+    String remedy =
+        switch (FailureKind.of(cause, root)) {
+          case NO_FILE_DESCRIPTORS -> ": " + FileDescriptors.EXHAUSTED;
+          case DISK_FULL ->
+              ": the disk of %s is full, make room on it and start this node again".formatted(root);
+          case LINKAGE -> ": " + StartFailures.CHECK_DEPENDENCIES;
+          case CORRUPT_TABLE ->
+              ": check the disk of %s, delete the folder %s, from whose snapshot and log the table is made anew, and start this node again"
+                  .formatted(root, table());
+          case CORRUPT_LOG -> ": check the disk of %s and start this node again".formatted(root);
+          case OTHER_IO -> ": fix this I/O error in %s and start this node again".formatted(root);
+          case UNKNOWN -> "";
+        };
+    return what + " (" + reason(rootCause) + ")" + remedy;
+  }
+
+  private static String reason(Throwable e) {
+    if (e instanceof AccessDeniedException denied) {
+      return "access denied to " + denied.getFile(); // The message is the path alone.
+    } else if (e instanceof FileAlreadyExistsException file) {
+      return file.getFile() + " is a file";
+    } else if (e instanceof NoSuchFileException missing) {
+      return missing.getFile() + " is not there";
+    }
+    String message = e.getMessage();
+    return message == null || e instanceof Error ? e.toString() : message;
+  }
+
+  /** Lets another process use the folder; idempotent. */
+  @Override
+  public void close() {
+    if (applied != null) {
+      applied.close();
+    }
+    if (flushed != null) {
+      flushed.close();
+    }
+    if (lock != null) {
+      lock.close();
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package io.leasehold.store.folder;
+
+import io.leasehold.store.codec.RowCodec;
+import io.leasehold.store.rocks.RocksLeaseTable;
+import io.leasehold.store.rocks.TableException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.ratis.server.protocol.TermIndex;
+
+/** Verifies copies of the table. */
+final class SnapshotCheck {
+
+  private SnapshotCheck() {}
+
+  /**
+   * Reads all of a copy of the table.
+   *
+   * @throws TableException unless it is as it was written, and of this entry
+   */
+  static void verify(Path copy, TermIndex at) {
+    if (Files.notExists(copy.resolve("CURRENT"))) {
+      throw TableException.corrupt("its file CURRENT is missing", null);
+    }
+    RowCodec.Applied found = RocksLeaseTable.verifyCopy(copy);
+    if (!isOf(at, found)) {
+      throw TableException.corrupt("it has what there was at entry " + found.index(), null);
+    }
+  }
+
+  /** Whether what a table shows is what this entry has left. */
+  static boolean isOf(TermIndex at, RowCodec.Applied applied) {
+    return at.getIndex() == applied.index() && at.getTerm() == applied.term();
+  }
+}

@@ -1,0 +1,43 @@
+package io.leasehold.store.guard;
+
+import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiationEvent;
+import org.apache.ratis.thirdparty.io.grpc.netty.ProtocolNegotiationEvent;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
+
+/**
+ * Stands before all other handlers: tells gRPC which connection it is, for its calls, and hears
+ * when there is no memory to read from it. Confined to its connection's event loop.
+ */
+final class ConnectionTagger extends ChannelInboundHandlerAdapter {
+
+  private final Connection connection;
+  private final OutOfMemoryLog memory;
+
+  ConnectionTagger(Connection connection, OutOfMemoryLog memory) {
+    this.connection = connection;
+    this.memory = memory;
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    context.fireUserEventTriggered(
+        event instanceof ProtocolNegotiationEvent negotiation ? named(negotiation) : event);
+  }
+
+  private ProtocolNegotiationEvent named(ProtocolNegotiationEvent event) {
+    return InternalProtocolNegotiationEvent.withAttributes(
+        event,
+        InternalProtocolNegotiationEvent.getAttributes(event).toBuilder()
+            .set(Connection.ATTRIBUTE, connection)
+            .build());
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+    if (failure instanceof OutOfMemoryError) {
+      memory.isOut(failure);
+    }
+    context.fireExceptionCaught(failure);
+  }
+}

@@ -1,0 +1,37 @@
+package io.leasehold.store.guard;
+
+import io.leasehold.text.Quoted;
+import io.leasehold.time.Ticker;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Says, once in a minute, that there is no memory for connections. Safe for many threads. */
+final class OutOfMemoryLog {
+
+  private static final Logger LOG = LoggerFactory.getLogger(OutOfMemoryLog.class);
+  private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
+
+  private final String node;
+  private final Ticker ticker;
+  private final AtomicLong toldNanos;
+
+  OutOfMemoryLog(String node, Ticker ticker) {
+    this.node = node;
+    this.ticker = ticker;
+    this.toldNanos = new AtomicLong(ticker.nanos() - QUIET_NANOS);
+  }
+
+  /** A connection could not be read for want of memory. */
+  void isOut(Throwable failure) {
+    long now = ticker.nanos();
+    long told = toldNanos.get();
+    if (now - told >= QUIET_NANOS && toldNanos.compareAndSet(told, now)) {
+      LOG.error(
+          "node {} has no memory to read what comes from members ({}): connections break, and it cannot go on leading; give its JVM more with -XX:MaxDirectMemorySize or -Xmx",
+          node,
+          Quoted.line(String.valueOf(failure.getMessage())));
+    }
+  }
+}

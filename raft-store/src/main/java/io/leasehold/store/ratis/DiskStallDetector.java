@@ -1,0 +1,127 @@
+package io.leasehold.store.ratis;
+
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.members.LeaderView;
+import io.leasehold.time.DurationText;
+import io.leasehold.time.Ticker;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has a leader hand over whose disk stands still. It goes on leading as long as the others hear of
+ * it, and nobody is answered, however well their disks work. Those whose disks do are known by
+ * their logs, which have got further than its own is on disk.
+ *
+ * <p>Confined to the node's timer, which calls {@link #tick} several times a second.
+ */
+final class DiskStallDetector {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DiskStallDetector.class);
+
+  private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(5);
+
+  private final String nodeId;
+  private final Server server;
+  private final Ticker ticker;
+  private final Duration limit;
+
+  private long flushed = -1;
+  private volatile long movedNanos;
+  private volatile boolean stands;
+  private long transferNanos;
+  private volatile Optional<String> warning = Optional.empty();
+
+  DiskStallDetector(StoreConfig config, Server server, Ticker ticker) {
+    this.nodeId = config.nodeId();
+    this.server = server;
+    this.ticker = ticker;
+    this.limit = config.electionTimeoutMax();
+    this.movedNanos = ticker.nanos();
+    this.transferNanos = ticker.nanos() - TRANSFER_INTERVAL.toNanos();
+  }
+
+  /** What it needs of this member's server. */
+  interface Server {
+
+    /** Returns the last entry of the log, on disk or not; -1 without one. */
+    long lastIndex();
+
+    /** Returns the last entry of the log that is on disk. */
+    long flushedIndex();
+
+    /** Returns what it knows as a leader; empty if it does not lead. */
+    Optional<LeaderView> lead();
+
+    /** Asks another member to lead instead. */
+    CompletableFuture<Boolean> transfer(String to, Duration limit);
+  }
+
+  void tick() {
+    long now = ticker.nanos();
+    long nowFlushed = server.flushedIndex();
+    if (nowFlushed != flushed || server.lastIndex() <= nowFlushed) {
+      reportRecovery(now);
+      flushed = nowFlushed;
+      movedNanos = now;
+      stands = false;
+    } else {
+      stands = true;
+      if (now - movedNanos >= limit.toNanos()) {
+        reportStall(now);
+        yieldLeadership(now);
+      }
+    }
+  }
+
+  /** For how long nothing has come to the disk that was to; zero while it works. Any thread. */
+  Duration stallDuration() {
+    return stands ? Duration.ofNanos(ticker.nanos() - movedNanos) : Duration.ZERO;
+  }
+
+  /** What is wrong with the disk at the moment, and what to do; empty while it works. */
+  Optional<String> warning() {
+    return warning;
+  }
+
+  private void reportStall(long now) {
+    boolean told = warning.isPresent();
+    warning =
+        Optional.of(
+            "nothing of its log came to its disk for %s: see to that disk, which stands still or is very slow"
+                .formatted(stalledFor(now)));
+    if (!told) {
+      LOG.warn("node {}: {}", nodeId, warning.get());
+    }
+  }
+
+  private void reportRecovery(long now) {
+    if (warning.isPresent()) {
+      warning = Optional.empty();
+      LOG.info("the disk of node {} goes on, after {}", nodeId, stalledFor(now));
+    }
+  }
+
+  private String stalledFor(long now) {
+    return DurationText.of(Duration.ofMillis((now - movedNanos) / 1_000_000));
+  }
+
+  private void yieldLeadership(long now) {
+    if (now - transferNanos < TRANSFER_INTERVAL.toNanos()) {
+      return;
+    }
+    server
+        .lead()
+        .flatMap(lead -> lead.transfereeBeyond(flushed, limit))
+        .ifPresent(
+            transferee -> {
+              transferNanos = now;
+              LOG.warn(
+                  "node {} hands the leadership over to {}, whose disk works", nodeId, transferee);
+              var unused = server.transfer(transferee, TRANSFER_TIMEOUT);
+            });
+  }
+}

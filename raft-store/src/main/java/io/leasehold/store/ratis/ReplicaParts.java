@@ -1,0 +1,303 @@
+package io.leasehold.store.ratis;
+
+import io.leasehold.Subscription;
+import io.leasehold.store.Member;
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.ExpiryView;
+import io.leasehold.store.core.LeaseMachine;
+import io.leasehold.store.core.Limits;
+import io.leasehold.store.folder.DataDirectory;
+import io.leasehold.store.folder.DiskMeasure;
+import io.leasehold.store.folder.NodeIdentity;
+import io.leasehold.store.folder.SnapshotSchedule;
+import io.leasehold.store.folder.SnapshotTaker;
+import io.leasehold.store.guard.AddressBook;
+import io.leasehold.store.guard.CallerGuard;
+import io.leasehold.store.guard.ConnectionFilter;
+import io.leasehold.store.guard.MemberTls;
+import io.leasehold.store.guard.RefusalLog;
+import io.leasehold.store.members.Admission;
+import io.leasehold.store.members.LeaderView;
+import io.leasehold.store.members.MemberChannels;
+import io.leasehold.store.members.MemberLink;
+import io.leasehold.store.members.Membership;
+import io.leasehold.store.members.MembershipChange;
+import io.leasehold.store.members.PauseDetector;
+import io.leasehold.store.members.Roster;
+import io.leasehold.store.members.Watchdog;
+import io.leasehold.store.meters.MicrometerRegistries;
+import io.leasehold.store.rocks.TableReader;
+import io.leasehold.store.workaround.ElectionTrigger;
+import io.leasehold.store.workaround.EventLoops;
+import io.leasehold.store.workaround.LeaderWatch;
+import io.leasehold.store.workaround.LogAppenders;
+import io.leasehold.store.workaround.RatisThreads;
+import io.leasehold.store.workaround.ServerStart;
+import io.leasehold.store.workaround.UnreadableLog;
+import io.leasehold.time.Ticker;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachine;
+
+/** Creates and connects the components of a replica. */
+final class ReplicaParts {
+
+  /** The longest time between snapshots, unless the log is idle. */
+  private static final Duration SNAPSHOT_INTERVAL = Duration.ofHours(1);
+
+  final StoreConfig config;
+  final DataDirectory folder;
+  final Supervisor supervisor;
+  final EventLoops eventLoops = new EventLoops();
+  final RatisThreads ratisThreads;
+  final NodeTimer timer;
+  final Roster roster;
+  final LocalServer local;
+  final Membership membership;
+  final WatchHub watchers = new WatchHub();
+  final ReplicaReads reads;
+  final LogAppenders appenders;
+  final LeaseStateMachine stateMachine;
+  final ExpiryProposer expiry;
+  final ExpiryLog expiryLog;
+  final Proposer proposer;
+  final Operations operations;
+  final MembershipChange membershipChange;
+  final SnapshotSchedule snapshotSchedule;
+  final SnapshotTaker snapshots;
+  final PauseDetector pauses;
+  final Watchdog watchdog;
+  final LeaderWatch leaderWatch;
+  final DiskStallDetector diskStalls;
+  final CorruptionStepDown corruptionStepDown;
+  final RefusalLog refusals;
+  final Optional<MemberTls> tls;
+  final ReplicaReport report;
+  final Subscription ratisMeters;
+  private final AddressBook addresses;
+
+  /**
+   * @param opened collects the steps that undo a construction that fails halfway
+   */
+  ReplicaParts(
+      StoreConfig config,
+      DataDirectory folder,
+      Ticker ticker,
+      Clock wallClock,
+      Supervisor supervisor,
+      LeaseStateMachine.Listener logEvents,
+      Membership.Listener memberEvents,
+      BooleanSupplier closed,
+      Deque<Runnable> opened) {
+    this.config = config;
+    this.folder = folder;
+    this.supervisor = supervisor;
+    this.timer = new NodeTimer("leasehold-" + config.nodeId(), supervisor::abort);
+    opened.push(timer::close);
+    this.snapshotSchedule =
+        new SnapshotSchedule(config.snapshotLogBytes(), SNAPSHOT_INTERVAL, ticker);
+    RaftPeerId self = folder.identity().peer();
+    this.ratisMeters = MicrometerRegistries.retainGlobally(self.toString());
+    opened.push(ratisMeters::close);
+    this.refusals = new RefusalLog(config.nodeId(), ticker);
+    this.addresses = new AddressBook(this::groupMembers);
+    this.tls =
+        config
+            .tls()
+            .map(files -> MemberTls.open(config, files, addresses, refusals, ticker, wallClock));
+    tls.ifPresent(own -> opened.push(own::close));
+    MemberChannels channels = new MemberChannels(self.toString(), tls.map(MemberTls::forCalling));
+    Function<Member, MemberLink> connect =
+        member -> {
+          addresses.add(member);
+          return new MemberLink(member, channels, ticker, timer);
+        };
+    this.roster = new Roster(config, self, folder.identity()::addressOf, connect);
+    opened.push(roster::close);
+    this.local = new LocalServer(roster::peer);
+    this.ratisThreads = new RatisThreads(local);
+    this.pauses = new PauseDetector(config.nodeId(), ticker);
+    this.membership =
+        new Membership(config, folder, local, roster, pauses, ticker, timer, memberEvents);
+    Limits limits = Limits.DEFAULT;
+    BatchCodec batches = new BatchCodec(limits);
+    this.stateMachine =
+        new LeaseStateMachine(
+            folder,
+            new LeaseMachine(limits),
+            batches,
+            local,
+            ticker,
+            wallClock,
+            membership::sharedFormat,
+            logEvents);
+    this.proposer =
+        new Proposer(
+            config.nodeId(), folder.identity()::groupId, local, local::leader, roster, batches);
+    this.operations = new Operations(config, local, roster, proposer, ticker, timer);
+    this.membershipChange =
+        new MembershipChange(
+            membership,
+            local,
+            roster,
+            operations,
+            new Admission(config, membership, connect, timer),
+            ticker,
+            timer);
+    this.reads = new ReplicaReads(config, stateMachine::reader, timer);
+    this.snapshots =
+        new SnapshotTaker(
+            config.nodeId(),
+            stateMachine::table,
+            stateMachine.snapshots(),
+            snapshotSchedule,
+            local,
+            stateMachine.fatalErrors()::fail,
+            timer);
+    this.expiryLog = new ExpiryLog(config.nodeId());
+    this.expiry =
+        new ExpiryProposer(stateMachine.clock(), this::look, proposer::proposeHere, timer);
+    // A leader with a corrupt log cannot catch followers up, so it must stop.
+    this.appenders =
+        new LogAppenders(
+            new UnreadableLog(
+                ticker, e -> stateMachine.fatalErrors().fail("this member cannot read its log", e)),
+            supervisor::abort);
+    ElectionTrigger elections = new ElectionTrigger(local, roster::peer);
+    this.leaderWatch =
+        new LeaderWatch(
+            config.nodeId(), roster::voters, elections, new MemberLinks(roster), timer, ticker);
+    this.diskStalls = new DiskStallDetector(config, local, ticker);
+    this.corruptionStepDown =
+        new CorruptionStepDown(
+            config,
+            () -> snapshots.warning().isPresent(),
+            new Leadership(local, elections),
+            ticker);
+    this.report =
+        new ReplicaReport(
+            config,
+            local,
+            stateMachine,
+            roster,
+            membership,
+            diskStalls,
+            tls,
+            snapshotSchedule,
+            snapshots,
+            new DiskMeasure(config.nodeId(), folder, ticker),
+            supervisor,
+            closed);
+    this.watchdog = new Watchdog(config, local, roster, pauses, ticker, timer);
+  }
+
+  private List<Command> look(Function<ExpiryView, List<Command>> question) {
+    try (TableReader view = stateMachine.reader()) {
+      return question.apply(view);
+    }
+  }
+
+  /** Builds the Raft server, which the caller must start and close. */
+  RaftServer newServer(Ticker ticker) throws IOException {
+    NodeIdentity identity = folder.identity();
+    CallerGuard callers =
+        new CallerGuard(
+            config, identity.peer(), new KnownGroup(identity, local, roster, addresses), refusals);
+    RaftProperties properties = RatisSettings.properties(config, folder.raft());
+    Parameters parameters =
+        RatisSettings.parameters(
+            local,
+            membership.peerInfoService(),
+            callers,
+            new ConnectionFilter(config.nodeId(), tls, refusals, ticker),
+            tls);
+    appenders.addTo(properties, parameters);
+    RaftServer.Builder builder =
+        RaftServer.newBuilder()
+            .setServerId(identity.peer())
+            .setProperties(properties)
+            .setParameters(parameters)
+            // Formats an unused directory. DataDirectory has rejected a used one that lost its
+            // state.
+            .setOption(RaftStorage.StartupOption.RECOVER)
+            .setStateMachineRegistry(this::stateMachine);
+    if (identity.hasGroup()) {
+      builder.setGroup(identity.groupToStart());
+    }
+    return ServerStart.asDaemon(config.nodeId(), builder::build);
+  }
+
+  /** Ratis lets callers add further groups to a server; reject them. */
+  private StateMachine stateMachine(RaftGroupId group) {
+    NodeIdentity identity = folder.identity();
+    if (!identity.hasGroup() || !identity.groupId().equals(group)) {
+      throw new IllegalArgumentException("this node is in one group, and not in " + group);
+    }
+    return stateMachine;
+  }
+
+  private List<Member> groupMembers() {
+    return local.isBound() ? roster.membersOf(local.division().getRaftConf()) : List.of();
+  }
+
+  private record KnownGroup(
+      NodeIdentity identity, LocalServer local, Roster roster, AddressBook addresses)
+      implements CallerGuard.Group {
+
+    @Override
+    public Optional<RaftGroupId> id() {
+      return identity.hasGroup() ? Optional.of(identity.groupId()) : Optional.empty();
+    }
+
+    @Override
+    public boolean has(String name) {
+      List<Member> members =
+          local.isBound() ? roster.membersOf(local.division().getRaftConf()) : roster.members();
+      return members.stream().anyMatch(member -> member.id().equals(name));
+    }
+
+    @Override
+    public boolean serves(RaftPeerId peer) {
+      return !local.isBound() || !local.info().isLeader() || local.hasInGroup(peer);
+    }
+
+    @Override
+    public void expect(Member member) {
+      addresses.add(member);
+    }
+  }
+
+  private record Leadership(LocalServer server, ElectionTrigger elections)
+      implements CorruptionStepDown.Server {
+
+    @Override
+    public Optional<LeaderView> lead() {
+      return server.lead();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> transfer(String to, Duration limit) {
+      return server.transfer(to, limit);
+    }
+
+    @Override
+    public void requestCampaign(String other) {
+      elections.requestCampaign(other);
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.leasehold.store.workaround;
+
+import io.leasehold.Subscription;
+import java.lang.reflect.Field;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.apache.ratis.util.ExitUtils;
+import org.apache.ratis.util.MemoizedSupplier;
+import org.apache.ratis.util.TimeoutTimer;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Configures Ratis' global state for use inside an application, and releases it when the last node
+ * closes so that the class loader can be collected. Thread-safe.
+ */
+public final class RatisGlobals {
+
+  private static final org.slf4j.Logger LOG = LoggerFactory.getLogger(RatisGlobals.class);
+
+  /** Logs at every start. The reference keeps its level from being garbage collected. */
+  private static final Logger TCP_METRICS =
+      Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty.TcpMetrics");
+
+  private static final Set<Object> OPEN_NODES = new HashSet<>();
+
+  private RatisGlobals() {}
+
+  /** Applies the settings for a node, which closes the result after its server. */
+  public static synchronized Subscription open() {
+    if (TCP_METRICS.getLevel() == null
+        && TCP_METRICS.isLoggable(Level.INFO)
+        && !TCP_METRICS.isLoggable(Level.CONFIG)) {
+      TCP_METRICS.setLevel(Level.WARNING);
+    }
+    disableExit();
+    UnreadableMessages.leaveOutOfLog();
+    Object node = new Object();
+    OPEN_NODES.add(node);
+    return () -> close(node);
+  }
+
+  /** Ratis would exit the process if a port is in use or any thread has an uncaught exception. */
+  private static void disableExit() {
+    Thread.UncaughtExceptionHandler ofApplication = Thread.getDefaultUncaughtExceptionHandler();
+    ExitUtils.setTerminateOnUncaughtException(false);
+    ExitUtils.disableSystemExit();
+    Thread.setDefaultUncaughtExceptionHandler(ofApplication);
+  }
+
+  private static synchronized void close(Object node) {
+    if (OPEN_NODES.remove(node) && OPEN_NODES.isEmpty()) {
+      UnreadableMessages.restoreLog();
+      releaseTimers();
+    }
+  }
+
+  /**
+   * Ratis never stops its request timers. Dropping its references is safe for other Ratis servers
+   * in the JVM: a collected timer runs its pending tasks before its thread ends, and Ratis creates
+   * new timers on demand.
+   */
+  private static void releaseTimers() {
+    try {
+      Field timers = TimeoutTimer.class.getDeclaredField("timers");
+      Field value = MemoizedSupplier.class.getSuperclass().getDeclaredField("value");
+      timers.setAccessible(true);
+      value.setAccessible(true);
+      for (Object supplier : (List<?>) timers.get(TimeoutTimer.getInstance())) {
+        synchronized (supplier) {
+          value.set(supplier, null);
+        }
+      }
+    } catch (ReflectiveOperationException | RuntimeException e) {
+      LOG.debug("Cannot release Ratis' timers; their daemon threads keep running", e);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.leasehold.store.workaround;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.ServerImplUtils;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+
+/** Calls that rely on Ratis' implementation rather than its API. Review each on an upgrade. */
+public final class RatisInternals {
+
+  private RatisInternals() {}
+
+  /** Returns the monitor under which terms and roles change. Raft safety depends on this. */
+  public static Object lock(RaftServer.Division division) {
+    return division;
+  }
+
+  /** Appends on the calling thread, which may hold {@link #lock}. */
+  public static CompletableFuture<?> append(
+      RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
+    return ((RaftServerAsynchronousProtocol) division).appendEntriesAsync(request);
+  }
+
+  /** Submits directly; the public entry point would switch to another thread and wait for it. */
+  public static CompletableFuture<RaftClientReply> submit(
+      RaftServer.Division division, RaftClientRequest request) throws IOException {
+    return ((RaftClientAsynchronousProtocol) division).submitClientRequestAsync(request);
+  }
+
+  /** Ends the election thread that a server leaks if it changes role while closing. */
+  public static void interruptThreads(RaftServer.Division division) {
+    division.getThreadGroup().interrupt();
+  }
+
+  /** Drops the connections to a peer. The interrupt skips a graceful wait of 3 s for each. */
+  public static void dropConnection(RaftServer.Division division, RaftPeerId peer) {
+    Thread.currentThread().interrupt();
+    try {
+      division
+          .getRaftServer()
+          .getServerRpc()
+          .handleException(peer, new IOException("the member is unresponsive"), true);
+    } finally {
+      boolean unused = Thread.interrupted();
+    }
+  }
+
+  /** Creates a configuration, for which Ratis has no public factory. */
+  public static RaftConfiguration configuration(
+      List<RaftPeer> voters, List<RaftPeer> listeners, long index) {
+    return ServerImplUtils.newRaftConfiguration(voters, listeners, index, List.of(), List.of());
+  }
+}

@@ -1,0 +1,99 @@
+package io.leasehold.store.workaround;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadPoolExecutor;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.LifeCycle;
+
+/**
+ * Checks that a running Raft server has the threads it needs. Confined to the supervisor's thread.
+ *
+ * <p>Ratis neither restarts these threads nor reports their end. An uncaught exception handler
+ * would not be enough: some return normally when interrupted, and the log worker's failure is
+ * stored in a future that is never read. They are found by name, which starts with the member id.
+ */
+public final class RatisThreads {
+
+  /** A role change briefly leaves no role thread. Counting checks makes JVM pauses harmless. */
+  private static final int MISSES_MAX = 6;
+
+  /** A starting server reports that it runs before it has started all of its threads. */
+  private static final int MISSES_AT_START_MAX = 120;
+
+  static final String CACHE_EVICTION = "-cacheEviction";
+  private static final String LOG_WORKER = "-SegmentedRaftLogWorker";
+  private static final List<String> PERMANENT =
+      List.of(LOG_WORKER, "-StateMachineUpdater", CACHE_EVICTION);
+  private static final List<String> OF_ROLES =
+      List.of("-FollowerState", "-LeaderElection", "-LeaderStateImpl");
+
+  private final ServerView local;
+  private int missesLeft = MISSES_AT_START_MAX;
+
+  public RatisThreads(ServerView local) {
+    this.local = local;
+  }
+
+  /** Throws {@link IllegalStateException} if a thread was missing in several checks in a row. */
+  public void check() {
+    if (!local.isBound() || !local.isAlive()) {
+      return;
+    }
+    Optional<String> missing = missing();
+    if (missing.isEmpty()) {
+      missesLeft = MISSES_MAX;
+    } else if (--missesLeft <= 0) {
+      throw new IllegalStateException("Ratis thread " + missing.get() + " has ended");
+    }
+  }
+
+  private Optional<String> missing() {
+    RaftGroupMemberId member = local.division().getMemberId();
+    List<String> running =
+        of(member).stream().filter(thread -> !hasLeftLogLoop(thread)).map(Thread::getName).toList();
+    for (String name : PERMANENT) {
+      if (count(running, name) == 0) {
+        return Optional.of(member + name);
+      }
+    }
+    DivisionInfo info = local.division().getInfo();
+    // A node that waits to be added is still STARTING, and has no role thread.
+    if (info.getLifeCycleState() == LifeCycle.State.RUNNING
+        && OF_ROLES.stream().allMatch(name -> count(running, name) == 0)) {
+      return Optional.of("for the role " + info.getCurrentRole());
+    }
+    long[] followers = info.isLeaderReady() ? info.getFollowerMatchIndices() : null;
+    return followers != null && count(running, "-LogAppenderDaemon") < followers.length
+        ? Optional.of("LogAppenderDaemon")
+        : Optional.empty();
+  }
+
+  private static long count(List<String> names, String part) {
+    return names.stream().filter(name -> name.contains(part)).count();
+  }
+
+  /** The log worker's loop is one task of an executor, whose thread outlives it. */
+  private static boolean hasLeftLogLoop(Thread thread) {
+    return thread.getName().endsWith(LOG_WORKER)
+        && thread.getState() == Thread.State.WAITING
+        && Arrays.stream(thread.getStackTrace())
+            .anyMatch(
+                frame ->
+                    frame.getClassName().equals(ThreadPoolExecutor.class.getName())
+                        && frame.getMethodName().equals("getTask"));
+  }
+
+  /** Returns the live threads that Ratis has named after a member. */
+  public static List<Thread> of(RaftGroupMemberId member) {
+    ThreadGroup root = JavaUtils.getRootThreadGroup();
+    Thread[] threads = new Thread[2 * root.activeCount()];
+    String prefix = member + "-";
+    return Arrays.stream(threads, 0, root.enumerate(threads))
+        .filter(thread -> thread.getName().startsWith(prefix))
+        .toList();
+  }
+}

@@ -1,0 +1,54 @@
+package io.leasehold.store.workaround;
+
+import io.leasehold.time.Ticker;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * Tells a log that cannot be read for good, whatever has happened to its files, from a read that
+ * fails by bad luck, as that of a segment that is being purged. Safe for many threads.
+ */
+public final class UnreadableLog {
+
+  /** Ratis tries again at once: failures further apart are of different bursts. */
+  private static final Duration APART_MAX = Duration.ofSeconds(1);
+
+  private static final Duration FAILING_MAX = Duration.ofSeconds(3);
+
+  /** A disk may take many seconds to fail a read, which is a burst of its own then. */
+  private static final int BURSTS_MAX = 10;
+
+  private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(1);
+
+  private final Ticker ticker;
+  private final Consumer<Throwable> onPermanentFailure;
+  private long firstNanos;
+  private long lastNanos;
+  private int bursts;
+
+  /**
+   * @param onPermanentFailure is told of each failure once they have gone on for too long
+   */
+  public UnreadableLog(Ticker ticker, Consumer<Throwable> onPermanentFailure) {
+    this.ticker = ticker;
+    this.onPermanentFailure = onPermanentFailure;
+    this.firstNanos = ticker.nanos();
+    this.lastNanos = firstNanos;
+  }
+
+  void readFailed(Throwable cause) {
+    if (hasGoneOn()) {
+      onPermanentFailure.accept(cause);
+    }
+  }
+
+  private synchronized boolean hasGoneOn() {
+    long now = ticker.nanos();
+    if (now - lastNanos > APART_MAX.toNanos()) {
+      firstNanos = now;
+      bursts = now - lastNanos > FORGOTTEN_AFTER.toNanos() ? 1 : bursts + 1;
+    }
+    lastNanos = now;
+    return bursts >= BURSTS_MAX || now - firstNanos >= FAILING_MAX.toNanos();
+  }
+}

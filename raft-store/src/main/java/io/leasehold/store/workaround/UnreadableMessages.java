@@ -1,0 +1,103 @@
+package io.leasehold.store.workaround;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.logging.Filter;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.apache.ratis.thirdparty.io.grpc.internal.SerializingExecutor;
+import org.jspecify.annotations.Nullable;
+
+/** What gRPC's frames may have in them that is no message of a member. Thread-safe. */
+public final class UnreadableMessages {
+
+  /** What gRPC says of frames that it cannot read; all else of that code comes from a member. */
+  private static final List<String> OF_FRAMES =
+      List.of(
+          "gRPC frame header malformed",
+          "Can't decode compressed gRPC message",
+          "Encountered end-of-stream mid-frame");
+
+  /** Log a stack for each such message; kept, or their filters were lost. */
+  private static final List<Logger> NOISY =
+      List.of(
+          Logger.getLogger(SerializingExecutor.class.getName()),
+          Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty.NettyServerStream"));
+
+  private static volatile boolean filtering;
+
+  private UnreadableMessages() {}
+
+  /** What cannot be read, if that is why a call has ended so. */
+  public static Optional<String> in(Status status) {
+    for (Throwable each = status.getCause(); each != null; each = each.getCause()) {
+      if (each instanceof InvalidProtocolBufferException) {
+        return Optional.of(String.valueOf(each.getMessage()));
+      }
+    }
+    String description = String.valueOf(status.getDescription());
+    return status.getCode() == Status.Code.INTERNAL
+            && OF_FRAMES.stream().anyMatch(description::startsWith)
+        ? Optional.of(description)
+        : Optional.empty();
+  }
+
+  /** Has gRPC log no stacks of them: they are counted and told as all that is refused. */
+  public static synchronized void leaveOutOfLog() {
+    if (!filtering) {
+      filtering = true;
+      for (Logger noisy : NOISY) {
+        synchronized (noisy) {
+          noisy.setFilter(new LeftOut(noisy.getFilter()));
+        }
+      }
+    }
+  }
+
+  /** Removes the filters, which would keep this class loader reachable from the JVM's loggers. */
+  public static synchronized void restoreLog() {
+    filtering = false;
+    for (Logger noisy : NOISY) {
+      synchronized (noisy) {
+        noisy.setFilter(pruned(noisy.getFilter()));
+      }
+    }
+  }
+
+  /** The chain may have filters of other class loaders, with which only JDK types are shared. */
+  private static @Nullable Filter pruned(@Nullable Filter chain) {
+    return chain instanceof Supplier<?> link
+            && chain.getClass().getName().equals(LeftOut.class.getName())
+        ? (Filter) link.get()
+        : chain;
+  }
+
+  private record LeftOut(@Nullable Filter others) implements Filter, Supplier<@Nullable Filter> {
+
+    /** Returns this chain without the filters that are no longer in use. */
+    @Override
+    public @Nullable Filter get() {
+      return filtering ? new LeftOut(pruned(others)) : pruned(others);
+    }
+
+    @Override
+    public boolean isLoggable(LogRecord line) {
+      return !isOfStranger(line.getThrown()) && (others == null || others.isLoggable(line));
+    }
+
+    private static boolean isOfStranger(@Nullable Throwable thrown) {
+      if (thrown == null) {
+        return false;
+      }
+      Status told =
+          thrown instanceof StatusRuntimeException failure
+              ? failure.getStatus()
+              : Status.UNKNOWN.withCause(thrown);
+      return told.getCode() == Status.Code.RESOURCE_EXHAUSTED || in(told).isPresent();
+    }
+  }
+}

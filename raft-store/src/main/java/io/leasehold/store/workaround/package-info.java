@@ -1,0 +1,10 @@
+/**
+ * Workarounds for defects and gaps in Apache Ratis. docs/ratis.md lists each one with its test and
+ * the condition for removing it.
+ */
+@Internal
+@NullMarked
+package io.leasehold.store.workaround;
+
+import io.leasehold.Internal;
+import org.jspecify.annotations.NullMarked;

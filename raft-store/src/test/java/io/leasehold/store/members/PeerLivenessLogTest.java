@@ -1,0 +1,89 @@
+package io.leasehold.store.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class PeerLivenessLogTest {
+
+  private static final Duration LONG = Duration.ofMinutes(1);
+
+  private final VirtualTime time = new VirtualTime();
+  private final PauseDetector pauses = new PauseDetector("n1", time);
+  private final PeerLivenessLog news = new PeerLivenessLog(pauses);
+
+  @BeforeEach
+  void runForAWhile() {
+    pauses.tick();
+    time.advance(PeerLivenessLog.SILENT);
+  }
+
+  private static LeaderView.Follower follower(String id, Duration silence) {
+    return new LeaderView.Follower(id, true, silence, 7);
+  }
+
+  private List<String> since(LeaderView.Follower... followers) {
+    return since(LONG, followers);
+  }
+
+  private List<String> since(Duration leads, LeaderView.Follower... followers) {
+    return news.since(Optional.of(new LeaderView(leads, List.of(followers)))).stream()
+        .map(PeerLivenessLog.Item::text)
+        .toList();
+  }
+
+  @Test
+  void silenceIsToldOnceAndItsEndOnce() {
+    assertThat(since(follower("n2", Duration.ZERO), follower("n3", LONG)))
+        .singleElement()
+        .asString()
+        .startsWith("n3 does not answer: ");
+    assertThat(since(follower("n2", Duration.ZERO), follower("n3", LONG))).isEmpty();
+    assertThat(since(follower("n2", Duration.ZERO), follower("n3", Duration.ZERO)))
+        .containsExactly("n3 answers again");
+    assertThat(since(follower("n2", Duration.ZERO), follower("n3", Duration.ZERO))).isEmpty();
+  }
+
+  @Test
+  void nobodyIsSilentToWhoStoodStill() {
+    pauses.tick();
+
+    assertThat(since(follower("n2", LONG))).isEmpty();
+
+    for (int i = 0; i < 3; i++) {
+      time.advance(Duration.ofSeconds(1));
+      pauses.tick();
+    }
+    assertThat(since(follower("n2", LONG))).hasSize(1);
+  }
+
+  @Test
+  void shortSilenceIsNoNews() {
+    assertThat(since(follower("n2", PeerLivenessLog.SILENT.minusMillis(1)))).isEmpty();
+  }
+
+  @Test
+  void newLeaderHasOnlyJustAsked() {
+    assertThat(since(PeerLivenessLog.SILENT.minusMillis(1), follower("n2", LONG))).isEmpty();
+    assertThat(since(PeerLivenessLog.SILENT, follower("n2", LONG))).hasSize(1);
+  }
+
+  @Test
+  void memberThatIsTakenOutDoesNotAnswerAgain() {
+    assertThat(since(follower("n2", Duration.ZERO), follower("n3", LONG))).hasSize(1);
+    assertThat(since(follower("n2", Duration.ZERO))).isEmpty();
+  }
+
+  @Test
+  void whoeverLeadsAgainTellsAgain() {
+    assertThat(since(follower("n2", LONG))).hasSize(1);
+    assertThat(news.since(Optional.empty())).isEmpty();
+    assertThat(Stream.of(since(follower("n2", LONG))).flatMap(List::stream)).hasSize(1);
+  }
+}
