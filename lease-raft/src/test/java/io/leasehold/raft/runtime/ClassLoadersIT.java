@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.raft.RaftLeases;
 import java.io.File;
+import java.io.ObjectStreamClass;
 import java.lang.ref.WeakReference;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -39,6 +40,8 @@ final class ClassLoadersIT {
           .pollInterval(Duration.ofMillis(500))
           .untilAsserted(
               () -> {
+                // The serialization cache drops its stale entries only when it is used.
+                var unused = ObjectStreamClass.lookup(ArrayList.class);
                 System.gc();
                 assertThat(loaders)
                     .filteredOn(loader -> !loader.refersTo(null))
