@@ -160,7 +160,7 @@ final class BackupIT {
       old.leader();
       assertThatThrownBy(() -> get(old.leader().backup(file), LIMIT))
           .hasCauseInstanceOf(ProposeException.class)
-          .hasMessageContaining("is there already");
+          .hasMessageContaining("already exists");
     }
     assertThat(file).hasBinaryContent(before);
   }

@@ -76,7 +76,11 @@ final class DiskFailureIT {
       StoreNode full = cluster.node("n1");
       await("a warning while there is room")
           .until(
-              () -> full.status().warning().filter(text -> text.contains("make room")).isPresent());
+              () ->
+                  full.status()
+                      .warning()
+                      .filter(text -> text.contains("free some space"))
+                      .isPresent());
       Path ballast = disk.folder().resolve("ballast");
       fill(ballast);
 
@@ -97,7 +101,7 @@ final class DiskFailureIT {
 
       assertHasLeft(cluster, full, "this member cannot");
       assertThat(full.status().failure().orElseThrow())
-          .contains("is full, make room on it and start this node again");
+          .contains("is full; free some space and start this node again");
       assertThat(full.status().warning()).as("how much room there was before").isEmpty();
       cluster.stop("n1");
       assertThatThrownBy(() -> cluster.start("n1"))

@@ -142,7 +142,7 @@ final class MembershipIT {
                         .leader()
                         .addMember(new Member(member.id(), "localhost", member.port()))))
         .cause()
-        .hasMessageContaining(member.id() + " is a member already, at " + member.address());
+        .hasMessageContaining(member.id() + " is already a member at " + member.address());
   }
 
   /** It would be listed as one that votes, and then hear that it was taken out. */
@@ -158,7 +158,7 @@ final class MembershipIT {
     assertThatThrownBy(() -> change(leader.addMember(cluster.member(id))))
         .cause()
         .isInstanceOf(ProposeException.class)
-        .hasMessageContaining(id + " was taken out of this cluster")
+        .hasMessageContaining(id + " was removed from this cluster")
         .hasMessageContaining("new data directory");
     assertThat(leader.status().members()).hasSize(2);
   }
@@ -185,10 +185,7 @@ final class MembershipIT {
             });
     assertThat(former.status().failure())
         .hasValueSatisfying(
-            why ->
-                assertThat(why)
-                    .contains("not a member of its cluster any more")
-                    .contains("add it"));
+            why -> assertThat(why).contains("was removed from its cluster").contains("add it"));
     assertThat(former.status().dismissed()).as("another start does not help").isTrue();
   }
 
@@ -323,7 +320,7 @@ final class MembershipIT {
         StoreNode gone = cluster.node(leaves);
         await(leaves + " says that it is no member any more")
             .atMost(StoreCluster.LIMIT)
-            .until(() -> gone.status().failure().orElse("").contains("not a member"));
+            .until(() -> gone.status().failure().orElse("").contains("was removed"));
         cluster.stop(leaves);
       }
 
@@ -418,7 +415,7 @@ final class MembershipIT {
               why ->
                   assertThat(why)
                       .contains("the table of this member is damaged")
-                      .contains("empty its folder"));
+                      .contains("replace this member (docs/operations.md"));
     }
   }
 
@@ -438,7 +435,7 @@ final class MembershipIT {
       change(cluster.leader().removeMember("n4"));
       await("it hears that it was taken out")
           .atMost(CHANGE_LIMIT)
-          .until(() -> listener.status().failure().orElse("").contains("not a member"));
+          .until(() -> listener.status().failure().orElse("").contains("was removed"));
     }
   }
 
@@ -462,20 +459,20 @@ final class MembershipIT {
 
     assertThatThrownBy(() -> change(cluster.leader().addMember(nobody)))
         .cause()
-        .hasMessageContaining("n9 does not answer at");
+        .hasMessageContaining("n9 does not respond at");
     assertThatThrownBy(() -> cluster.leader().removeMember("n9"))
         .isInstanceOf(InvalidLeaseArgumentException.class);
     Member first = cluster.members().get(0);
     assertThatThrownBy(
             () -> change(cluster.leader().addMember(new Member("n9", first.host(), first.port()))))
         .cause()
-        .hasMessageContaining("answers a node n1, not n9");
+        .hasMessageContaining("is n1, not n9");
 
     cluster.stop(cluster.follower().node());
     String other = cluster.follower().node();
     assertThatThrownBy(() -> change(cluster.leader().removeMember(other)))
         .cause()
-        .hasMessageContaining("no majority");
+        .hasMessageContaining("not a majority");
     assertThat(client.call(cluster.leader()).status()).isEqualTo(BatchReply.Status.APPLIED);
   }
 }

@@ -48,11 +48,11 @@ final class StoreConfigTest {
         refusal(
             "null for the members",
             () -> StoreConfig.of("c", "n1", absent(), FOLDER),
-            "members must not be null, nor any of them: null"),
+            "members must not be null or contain null: null"),
         refusal(
             "null among the members",
             () -> StoreConfig.of("c", "n1", Arrays.asList(N1, absent()), FOLDER),
-            "members must not be null, nor any of them: [Member["),
+            "members must not be null or contain null: [Member["),
         refusal(
             "null for the cluster",
             () -> StoreConfig.of(absent(), "n1", List.of(N1), FOLDER),

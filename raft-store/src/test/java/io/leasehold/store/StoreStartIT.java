@@ -124,7 +124,7 @@ final class StoreStartIT {
 
     assertThatThrownBy(() -> StoreNode.start(config("c", "n1")))
         .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("is not empty and not a node's");
+        .hasMessageContaining("is not empty and does not belong to a node");
   }
 
   @Test
@@ -216,7 +216,7 @@ final class StoreStartIT {
     assertThatThrownBy(() -> StoreNode.start(alone))
         .isInstanceOf(StoreStartException.class)
         .hasMessage(
-            "node n1 cannot use its table (the table in %s has lost its file CURRENT): delete the folder %s, and the table is made anew from the snapshot and the log"
+            "node n1 cannot use its table (the table in %s is missing the file CURRENT): delete the directory %s; the table is rebuilt from the snapshot and the log"
                 .formatted(table, table));
 
     StoreCluster.delete(table);

@@ -111,8 +111,7 @@ final class TlsIT {
       await("it has stopped")
           .atMost(StoreCluster.LIMIT)
           .until(() -> former.status().failure().isPresent());
-      assertThat(former.status().failure().orElseThrow())
-          .contains("not a member of its cluster any more");
+      assertThat(former.status().failure().orElseThrow()).contains("was removed from its cluster");
     }
   }
 
@@ -234,7 +233,7 @@ final class TlsIT {
 
     assertThatExceptionOfType(StoreStartException.class)
         .isThrownBy(() -> StoreNode.start(config.withTls(files(FILES, "n2"))))
-        .withMessageContaining("node n1 cannot speak TLS")
+        .withMessageContaining("node n1 cannot set up TLS")
         .withMessageContaining("needs the subject alternative name URI:leasehold:test/n1");
   }
 
@@ -248,8 +247,8 @@ final class TlsIT {
 
     assertThatExceptionOfType(StoreStartException.class)
         .isThrownBy(() -> StoreNode.start(config.withTls(files)))
-        .withMessageContaining("node n1 cannot speak TLS")
-        .withMessageContaining("would be refused by members that trust what is in");
+        .withMessageContaining("node n1 cannot set up TLS")
+        .withMessageContaining("would be rejected by members that trust");
   }
 
   @Test
@@ -279,7 +278,7 @@ final class TlsIT {
                     config.withTls(
                         new TlsFiles(
                             files(FILES, "n2").key(), files.certificates(), files.trusted()))))
-        .withMessageContaining("is not that of the certificate");
+        .withMessageContaining("does not match the certificate");
   }
 
   private static TlsFiles copy(TlsFiles files, Path folder, Path trusted) throws Exception {

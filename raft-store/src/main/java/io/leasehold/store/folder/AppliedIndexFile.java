@@ -71,7 +71,7 @@ final class AppliedIndexFile implements AutoCloseable {
       Files.write(file, bytes, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       index = entry;
     } catch (IOException e) {
-      LOG.debug("cannot write {}; the log will tell what is wrong with the disk", file, e);
+      LOG.debug("Cannot write {}; the previous index remains valid", file, e);
     }
   }
 

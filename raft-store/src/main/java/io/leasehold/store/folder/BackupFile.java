@@ -85,7 +85,7 @@ public final class BackupFile {
       // Verify now: by the time of a restore, the old cluster is gone.
       RowCodec.Applied at = RocksLeaseTable.verifyCopy(copy);
       if (at.index() == 0) {
-        throw new IOException("this node has nothing of any cluster yet");
+        throw new IOException("this node has no cluster data yet");
       }
       long leases = replay.table().state().leases();
       return new BackupManifest(
@@ -110,7 +110,7 @@ public final class BackupFile {
   }
 
   private IOException alreadyExists(@Nullable Throwable cause) {
-    return new IOException(file + " is there already", cause);
+    return new IOException(file + " already exists", cause);
   }
 
   /** See {@link BackupReport#read}. */

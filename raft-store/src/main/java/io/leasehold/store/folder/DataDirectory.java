@@ -102,7 +102,7 @@ public final class DataDirectory implements AutoCloseable {
       folder.lock();
     } catch (IOException e) {
       throw folder.cannotOpen(
-          "folder %s cannot be written (%s): give this node a folder of its own that it may write"
+          "data directory %s cannot be written (%s): configure a writable directory for this node"
               .formatted(root, reason(e)),
           e);
     }
@@ -112,7 +112,7 @@ public final class DataDirectory implements AutoCloseable {
     } catch (IOException e) {
       folder.close();
       throw folder.cannotOpen(
-          "folder %s cannot be read or written (%s): check its disk and permissions"
+          "data directory %s cannot be read or written (%s): check its disk and permissions"
               .formatted(root, reason(e)),
           e);
     } catch (RuntimeException e) {
@@ -165,7 +165,7 @@ public final class DataDirectory implements AutoCloseable {
 
   private static StoreStartException inUse(Path root) {
     return new StoreStartException(
-        "folder %s is in use by another node: stop that one, or give this one another folder"
+        "data directory %s is in use by another node: stop that node, or configure another directory"
             .formatted(root),
         null);
   }
@@ -206,7 +206,7 @@ public final class DataDirectory implements AutoCloseable {
 
   private static <T> T opened(@Nullable T part) {
     if (part == null) {
-      throw new IllegalStateException("the folder is not open yet");
+      throw new IllegalStateException("the data directory is not open yet");
     }
     return part;
   }
@@ -215,7 +215,7 @@ public final class DataDirectory implements AutoCloseable {
     if (Files.exists(root.resolve(NodeIdentity.FILE))) {
       identity = NodeIdentity.read(root, config);
     } else {
-      requireEmpty("is not empty and not a node's");
+      requireEmpty("is not empty and does not belong to a node");
       identity = NodeIdentity.create(root, config);
     }
     applied = AppliedIndexFile.open(root, config.nodeId());
@@ -243,7 +243,7 @@ public final class DataDirectory implements AutoCloseable {
     for (Path entry : contents()) {
       if (!entry.endsWith(NodeIdentity.FILE + ".new")) {
         throw new StoreStartException(
-            "folder %s %s (it contains %s): configure another data directory"
+            "data directory %s %s (it contains %s): configure another data directory"
                 .formatted(root, problem, entry.getFileName()),
             null);
       }
@@ -273,7 +273,7 @@ public final class DataDirectory implements AutoCloseable {
     if (founds && !identity().origin().equals(NodeIdentity.Origin.NOTHING)) {
       if (!Files.exists(table())) {
         throw new StoreStartException(
-            "folder %s has lost the table that was restored into it: empty it, and restore it again"
+            "data directory %s has lost the table that was restored into it: restore again into a new directory"
                 .formatted(root),
             null);
       }
@@ -302,7 +302,7 @@ public final class DataDirectory implements AutoCloseable {
   private void requireRaftState() {
     if (identity().hasJoined() && !vote().exists()) {
       throw new StoreStartException(
-          "folder %s has been in the group and has lost its Raft state: %s"
+          "data directory %s belongs to a member but has lost its Raft state: %s"
               .formatted(root, Remedies.LOST_STATE),
           null);
     }
@@ -350,7 +350,7 @@ public final class DataDirectory implements AutoCloseable {
     OptionalLong first = LogTail.firstIndex(raftGroup());
     if (first.isPresent() && first.getAsLong() > 0) {
       throw new StoreStartException(
-          "folder %s has lost its snapshots, and its log only begins at entry %s: %s"
+          "data directory %s has lost its snapshots, and its log only begins at entry %s: %s"
               .formatted(root, first.getAsLong(), Remedies.LOST_STATE),
           null);
     }
@@ -379,9 +379,9 @@ public final class DataDirectory implements AutoCloseable {
     long had = Math.max(tableIndex, opened(applied).index());
     if (had > Math.max(0, last)) {
       throw new StoreStartException(
-          "folder %s has lost the end of its log, which had entry %s and %s: %s"
+          "data directory %s has lost the end of its log, which had entry %s and %s: %s"
               .formatted(
-                  root, had, last < 0 ? "is not there" : "ends at " + last, Remedies.LOST_STATE),
+                  root, had, last < 0 ? "is missing" : "ends at " + last, Remedies.LOST_STATE),
           null);
     }
   }
@@ -404,10 +404,10 @@ public final class DataDirectory implements AutoCloseable {
         switch (FailureKind.of(cause, root)) {
           case NO_FILE_DESCRIPTORS -> ": " + FileDescriptors.EXHAUSTED;
           case DISK_FULL ->
-              ": the disk of %s is full, make room on it and start this node again".formatted(root);
+              ": the disk of %s is full; free some space and start this node again".formatted(root);
           case LINKAGE -> ": " + StartFailures.CHECK_DEPENDENCIES;
           case CORRUPT_TABLE ->
-              ": check the disk of %s, delete the folder %s, from whose snapshot and log the table is made anew, and start this node again"
+              ": check the disk of %s, delete the directory %s and start this node again; the table is rebuilt from the snapshot and the log"
                   .formatted(root, table());
           case CORRUPT_LOG -> ": check the disk of %s and start this node again".formatted(root);
           case OTHER_IO -> ": fix this I/O error in %s and start this node again".formatted(root);
@@ -422,7 +422,7 @@ public final class DataDirectory implements AutoCloseable {
     } else if (e instanceof FileAlreadyExistsException file) {
       return file.getFile() + " is a file";
     } else if (e instanceof NoSuchFileException missing) {
-      return missing.getFile() + " is not there";
+      return missing.getFile() + " does not exist";
     }
     String message = e.getMessage();
     return message == null || e instanceof Error ? e.toString() : message;

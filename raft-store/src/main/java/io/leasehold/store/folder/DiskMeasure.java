@@ -64,7 +64,7 @@ public final class DiskMeasure {
     double free = found.free();
     return free < BYTES_WANTED // not where it is not known
         ? Optional.of(
-            "the disk of %s has %s MiB left, and this node stops when they are used up: make room"
+            "the disk of %s has %s MiB left, and this node stops when it is full: free some space"
                 .formatted(folder.root(), (long) (free / (1 << 20))))
         : Optional.empty();
   }
@@ -84,7 +84,7 @@ public final class DiskMeasure {
         warning().ifPresent(warning -> LOG.warn("node {}: {}", node, warning));
       }
     } catch (IOException e) {
-      LOG.debug("the disk of node {} cannot be measured now", node, e);
+      LOG.debug("Cannot measure the disk usage of node {}", node, e);
     } finally {
       lookedNanos = ticker.nanos();
       looking.set(false);

@@ -132,8 +132,7 @@ final class FolderLock implements AutoCloseable {
     channel = again;
     fileKey = fileKey(folder);
     LOG.warn(
-        "{} was deleted while a node uses the folder, and is back: it is never left over, for it"
-            + " locks nothing once the node has ended",
+        "{} was deleted while its node was running and has been recreated; it never needs removing, because the lock ends with the process",
         folder.resolve(FILE));
     return true;
   }
@@ -155,7 +154,7 @@ final class FolderLock implements AutoCloseable {
     try {
       channel.close();
     } catch (IOException e) {
-      throw new IllegalStateException("a lock that is held can be given up", e);
+      throw new IllegalStateException("cannot release the data directory lock", e);
     } finally {
       TAKEN.remove(folder);
     }

@@ -196,7 +196,7 @@ public final class NodeIdentity {
    */
   synchronized void enter(RaftGroup entered, boolean founds) throws IOException {
     if (hasGroup()) {
-      throw new IllegalStateException("a folder is in one group for ever");
+      throw new IllegalStateException("the data directory already belongs to a group");
     }
     if (!founds) {
       origin = Origin.NOTHING;
@@ -332,7 +332,7 @@ public final class NodeIdentity {
     }
     if (!isOfNames(identity) && !format.equals(Integer.toString(FORMAT))) {
       throw new StoreStartException(
-          "folder %s has format '%s' and this version reads %s: start the version that wrote it, or a newer one"
+          "data directory %s has format '%s' and this version reads %s: start the version that wrote it, or a newer one"
               .formatted(root, format, FORMAT),
           null);
     }
@@ -400,7 +400,7 @@ public final class NodeIdentity {
     List<String> names = List.of(found.split(",", -1));
     if (!listed.containsAll(names)) {
       throw new StoreStartException(
-          "folder %s is of a cluster of members %s, and this node was started with %s: name all of them"
+          "data directory %s belongs to a cluster of members %s, but this node was started with %s: list all members"
               .formatted(root, Quoted.line(found), String.join(",", listed)),
           null);
     }
@@ -460,7 +460,7 @@ public final class NodeIdentity {
   private void checkOwner(String what, String wanted, String found) {
     if (!found.equals(wanted)) {
       throw new StoreStartException(
-          "folder %s belongs to %s '%s' and not to '%s': start it with that name, or give this node its own folder"
+          "data directory %s belongs to %s '%s' and not to '%s': use that name, or configure another directory"
               .formatted(root, what, Quoted.line(found), wanted),
           null);
     }

@@ -54,7 +54,7 @@ public final class Peers {
   private static RaftPeer parseOne(String part) {
     String[] idAndAddress = part.split("=", 2);
     if (idAndAddress.length < 2) {
-      throw new IllegalArgumentException(part + " is no member with its address");
+      throw new IllegalArgumentException(part + " is not of the form id=address");
     }
     return RaftPeer.newBuilder()
         .setId(RaftPeerId.valueOf(idAndAddress[0]))

@@ -78,13 +78,10 @@ final class SentSnapshot implements SnapshotInfo {
       return sound().get(WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
       throw new NotSentException(
-          this
-              + (damaged
-                  ? " is damaged, and another one is needed"
-                  : " is read before it is sent"));
+          this + (damaged ? " is damaged and must be replaced" : " is still being verified"));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new NotSentException(this + " is not needed any more");
+      throw new NotSentException(this + " is no longer needed");
     }
   }
 

@@ -23,7 +23,7 @@ final class SnapshotCheck {
     }
     RowCodec.Applied found = RocksLeaseTable.verifyCopy(copy);
     if (!isOf(at, found)) {
-      throw TableException.corrupt("it has what there was at entry " + found.index(), null);
+      throw TableException.corrupt("it ends at entry " + found.index(), null);
     }
   }
 

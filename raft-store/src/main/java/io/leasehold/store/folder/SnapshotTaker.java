@@ -167,7 +167,7 @@ public final class SnapshotTaker implements AutoCloseable {
       if (index > 0) {
         taken.complete(index);
       } else {
-        refuse(taken, "there is nothing yet to take a snapshot of", null);
+        refuse(taken, "there is no data to snapshot yet", null);
       }
     } catch (ProposeException e) {
       boolean unused = end();
@@ -176,14 +176,14 @@ public final class SnapshotTaker implements AutoCloseable {
       boolean stopping = end();
       if (stopping || files.replacements() != replacements) {
         lastFailure = Optional.empty();
-        LOG.debug("the table that was to be copied is gone", e);
+        LOG.debug("The table was closed or replaced during a snapshot", e);
         refuse(taken, "no snapshot can be taken now", e);
       } else {
         // Ratis would go on, with a log that grows on a disk that fails.
         failure.failed("this member cannot take a snapshot", e);
         refuse(
             taken,
-            "this member cannot take a snapshot and stops: its health says why and what to do",
+            "this member cannot take a snapshot and is stopping; see its health for the cause and remedy",
             e);
       }
     }
@@ -257,7 +257,7 @@ public final class SnapshotTaker implements AutoCloseable {
         throw e;
       }
       String why =
-          "the table of this member is damaged (%s), and cannot be sent to who needs it: if a majority runs without this member, stop it, empty its folder, start it, and add it on another member (docs/operations.md, A lost disk)"
+          "the table of this member is damaged (%s) and cannot be sent to other members: if the others form a majority, replace this member (docs/operations.md, A lost disk)"
               .formatted(e.getMessage());
       warning = Optional.of(why);
       LOG.error("node {}: {}", nodeId, why, e);

@@ -55,7 +55,7 @@ public final class StartFailures {
           cause);
     }
     return new StoreStartException(
-        "node %s cannot listen on %s, which is no address of this machine (%s): correct the member's host, or set bindHost to an address that this machine has"
+        "node %s cannot listen on %s, which is not an address of this machine (%s): correct the member's host, or set bindHost to a local address"
             .formatted(config.nodeId(), config.bindHost(), cause.getMessage()),
         cause);
   }
@@ -85,7 +85,7 @@ public final class StartFailures {
           case DISK_FULL -> fullDisk(config);
           case LINKAGE -> "cannot start (%s): %s".formatted(cause, CHECK_DEPENDENCIES);
           case CORRUPT_TABLE ->
-              "cannot use its table (%s): delete the folder %s, and the table is made anew from the snapshot and the log"
+              "cannot use its table (%s): delete the directory %s; the table is rebuilt from the snapshot and the log"
                   .formatted(cause.getMessage(), Layout.table(root));
           case CORRUPT_LOG ->
               "cannot read its Raft state in %s (%s): %s"
@@ -97,7 +97,7 @@ public final class StartFailures {
   }
 
   private static String fullDisk(StoreConfig config) {
-    return "cannot start because the disk of %s is full: make room and start it again"
+    return "cannot start because the disk of %s is full: free some space and start it again"
         .formatted(config.folder());
   }
 

@@ -65,7 +65,7 @@ public record TableOpening(DataDirectory folder, SnapshotFiles snapshots) {
   private void requireUpToDate(RocksLeaseTable opened, long snapshotIndex) throws IOException {
     if (opened.appliedIndex() < snapshotIndex) {
       throw new StoreStartException(
-          "the snapshot of entry %s in %s is damaged, it only has what there was at entry %s: %s"
+          "the snapshot of entry %s in %s is damaged (it ends at entry %s): %s"
               .formatted(snapshotIndex, folder.raft(), opened.appliedIndex(), Remedies.LOST_STATE),
           null);
     }

@@ -164,10 +164,11 @@ public final class CallerGuard implements ServerInterceptor {
         }
         if (message instanceof RaftClientRequestProto request
             && request.getTypeCase() == RaftClientRequestProto.TypeCase.TYPE_NOT_SET) {
-          return refused(PeerRefusal.UNREADABLE, "it is no request, for it has no type");
+          return refused(PeerRefusal.UNREADABLE, "the request has no type");
         }
         if (message instanceof RaftClientRequestProto && !group.serves(caller)) {
-          return refused(PeerRefusal.NOT_OFFERED, "batches are for members: " + quoted(caller));
+          return refused(
+              PeerRefusal.NOT_OFFERED, "only members may send batches: " + quoted(caller));
         }
         Optional<RaftRpcRequestProto> between = PeerGuard.betweenMembers(message);
         if (between.isEmpty() || between.get().getRequestorId().equals(accepted)) {
@@ -217,7 +218,8 @@ public final class CallerGuard implements ServerInterceptor {
     if (called.equals(PROPOSE)) {
       return certified.isEmpty() || certified.get().stream().anyMatch(group::has)
           ? Optional.empty()
-          : refused(PeerRefusal.NOT_OFFERED, called + " is for members: " + certified.get());
+          : refused(
+              PeerRefusal.NOT_OFFERED, called + " is restricted to members: " + certified.get());
     }
     if (called.equals(PEER_INFO_METHOD) || OFFERED.contains(called)) {
       return Optional.empty();
@@ -227,7 +229,8 @@ public final class CallerGuard implements ServerInterceptor {
     }
     PeerIdentity caller = PeerIdentity.of(caller(headers));
     if (!caller.isNear(self) || !group.has(caller.name())) {
-      return refused(PeerRefusal.NOT_OFFERED, called + " is for members: " + quoted(caller.peer()));
+      return refused(
+          PeerRefusal.NOT_OFFERED, called + " is restricted to members: " + quoted(caller.peer()));
     }
     return mayBe(caller.name(), certified);
   }
@@ -252,7 +255,7 @@ public final class CallerGuard implements ServerInterceptor {
     ByteString asked = request.getRaftGroupId().getId();
     if (own.isPresent() && !asked.isEmpty() && !own.get().toByteString().equals(asked)) {
       return refused(
-          PeerRefusal.OTHER_CLUSTER, Quoted.text(from) + " asks a member of another group");
+          PeerRefusal.OTHER_CLUSTER, Quoted.text(from) + " belongs to another Raft group");
     }
     return mayBe(caller.name(), certified);
   }
@@ -261,7 +264,7 @@ public final class CallerGuard implements ServerInterceptor {
     if (certified.isEmpty() || certified.get().contains(name)) {
       return Optional.empty();
     }
-    return refused(PeerRefusal.IDENTITY, "it says that it is " + Quoted.text(name));
+    return refused(PeerRefusal.IDENTITY, "the caller claims to be " + Quoted.text(name));
   }
 
   private void expect(RaftPeerProto peer) {

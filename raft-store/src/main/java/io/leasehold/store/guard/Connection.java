@@ -37,8 +37,8 @@ final class Connection {
       each.evict(
           PeerRefusal.TOO_MANY,
           each == this
-              ? "there is no room beside those that have said who they are"
-              : "it makes room for one that has come later");
+              ? "established connections have reached the limit"
+              : "evicted for a newer connection");
     }
     var unused = channel.closeFuture().addListener(closed -> limits.closed(this, isKnown));
     return !isEvicted;

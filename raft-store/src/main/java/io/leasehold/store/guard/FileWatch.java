@@ -74,7 +74,7 @@ final class FileWatch implements AutoCloseable {
       try {
         lookOnce(changed);
       } catch (RuntimeException | Error e) {
-        LOG.error("thread {} goes on after a failure", name, e);
+        LOG.error("Thread {} continues after a failure", name, e);
       } finally {
         look = new Look(false, 0);
       }

@@ -88,7 +88,7 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
 
   private static String text(Throwable cause) {
     return cause instanceof NotSslRecordException
-        ? "it does not begin as TLS does"
+        ? "the first bytes are not a TLS record"
         : String.valueOf(cause.getMessage());
   }
 }

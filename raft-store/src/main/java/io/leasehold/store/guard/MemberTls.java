@@ -101,7 +101,7 @@ public final class MemberTls implements AutoCloseable {
       return new MemberTls(config, files, addresses, refusals, ticker, wallClock);
     } catch (IOException e) {
       throw new StoreStartException(
-          "node %s cannot speak TLS: %s".formatted(config.nodeId(), e.getMessage()), e);
+          "node %s cannot set up TLS: %s".formatted(config.nodeId(), e.getMessage()), e);
     }
   }
 
@@ -141,12 +141,12 @@ public final class MemberTls implements AutoCloseable {
       keys.updateIdentityCredentials(pem.chain().toArray(X509Certificate[]::new), pem.key());
       expires = expiry(pem);
       LOG.info(
-          "node {} has read its TLS files anew: its certificate is valid until {}",
+          "node {} reloaded its TLS files: its certificate is valid until {}",
           config.nodeId(),
           expires);
     } catch (IOException | RuntimeException e) {
       LOG.warn(
-          "node {} goes on with the TLS files of before: {}",
+          "node {} cannot reload its TLS files and keeps the previous ones: {}",
           config.nodeId(),
           Quoted.line(String.valueOf(e.getMessage())));
     }
@@ -156,14 +156,14 @@ public final class MemberTls implements AutoCloseable {
   public Optional<String> warning() {
     if (watch.isStalled()) {
       return Optional.of(
-          "reading the TLS files (%s, %s, %s) stands still, and what is renewed there is not noticed: look at the file system that they are on"
+          "reading the TLS files (%s, %s, %s) is stalled, so renewed files are not loaded: check their file system"
               .formatted(files.key(), files.certificates(), files.trusted()));
     }
     Instant until = expires;
     return wallClock.instant().isBefore(until.minus(WARNED_BEFORE))
         ? Optional.empty()
         : Optional.of(
-            "the certificate in %s is valid until %s, and then no member speaks with this node any more: renew it"
+            "the certificate in %s is valid until %s, after which other members reject this node: renew it"
                 .formatted(files.certificates(), until));
   }
 
@@ -214,7 +214,7 @@ public final class MemberTls implements AutoCloseable {
     try {
       return GrpcSslContexts.configure(builder, SslProvider.JDK).protocols(TLS_1_3).build();
     } catch (SSLException e) {
-      throw new IllegalStateException("this JVM does not speak " + TLS_1_3, e);
+      throw new IllegalStateException("this JVM does not support " + TLS_1_3, e);
     }
   }
 }

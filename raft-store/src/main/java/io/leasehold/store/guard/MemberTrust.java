@@ -58,12 +58,11 @@ final class MemberTrust extends X509ExtendedTrustManager {
       Set<String> expected = addresses.at(host, engine.getPeerPort());
       if (Collections.disjoint(nodes, expected)) {
         throw new CertificateException(
-            "at %s:%s a node %s is expected, and the certificate names %s"
+            "expected the node at %s:%s to be %s, but the certificate names %s"
                 .formatted(host, engine.getPeerPort(), expected, nodes));
       }
     } catch (CertificateException e) {
-      refusals.refused(
-          PeerRefusal.CERTIFICATE, host, "it was called, and answered: " + e.getMessage());
+      refusals.refused(PeerRefusal.CERTIFICATE, host, "outgoing connection: " + e.getMessage());
       throw e;
     }
   }
@@ -85,24 +84,24 @@ final class MemberTrust extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    throw new CertificateException("members are connected by engines, not by sockets");
+    throw new CertificateException("only SSLEngine connections are supported");
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    throw new CertificateException("members are connected by engines, not by sockets");
+    throw new CertificateException("only SSLEngine connections are supported");
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    throw new CertificateException("members are connected by engines, not by sockets");
+    throw new CertificateException("only SSLEngine connections are supported");
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    throw new CertificateException("members are connected by engines, not by sockets");
+    throw new CertificateException("only SSLEngine connections are supported");
   }
 }

@@ -29,7 +29,7 @@ final class OutOfMemoryLog {
     long told = toldNanos.get();
     if (now - told >= QUIET_NANOS && toldNanos.compareAndSet(told, now)) {
       LOG.error(
-          "node {} has no memory to read what comes from members ({}): connections break, and it cannot go on leading; give its JVM more with -XX:MaxDirectMemorySize or -Xmx",
+          "node {} is out of memory for network buffers ({}), so connections fail and it cannot lead; raise -XX:MaxDirectMemorySize or -Xmx",
           node,
           Quoted.line(String.valueOf(failure.getMessage())));
     }

@@ -74,12 +74,12 @@ final class PeerGuard implements ServerInterceptor {
 
   private void refuse(ServerCall<?, ?> call, RaftRpcRequestProto request) {
     LOG.debug(
-        "{} is asked for what is meant for {}",
+        "{} received a request addressed to {}",
         self,
         Quoted.text(request.getReplyId().toStringUtf8()));
     StatusRuntimeException failure =
         GrpcUtil.wrapException(
-            new IOException("this is " + self + ", another node than was asked"),
+            new IOException("this is " + self + ", but the request is addressed to another node"),
             request.getCallId());
     call.close(failure.getStatus(), failure.getTrailers());
   }

@@ -56,7 +56,7 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
       }
     }
     throw new IOException(
-        "the key in %s is not that of the certificate in %s"
+        "the key in %s does not match the certificate in %s"
             .formatted(files.key(), files.certificates()));
   }
 
@@ -79,7 +79,7 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
     } catch (InvalidKeyException | SignatureException e) {
       return false; // of another kind
     } catch (NoSuchAlgorithmException e) {
-      throw new IOException("this JVM has no signatures of " + key.getAlgorithm(), e);
+      throw new IOException("this JVM has no signature algorithm for " + key.getAlgorithm(), e);
     }
   }
 
@@ -117,7 +117,7 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
       authorities.checkClientTrusted(own, own[0].getPublicKey().getAlgorithm());
     } catch (CertificateException e) {
       throw new IOException(
-          "the certificate in %s would be refused by members that trust what is in %s (%s): have it signed by an authority in there, for calling and for being called, or add its authority there and at the other members"
+          "the certificate in %s would be rejected by members that trust %s (%s): have one of those CAs sign it for client and server authentication, or add its CA on every member"
               .formatted(files.certificates(), files.trusted(), e.getMessage()),
           e);
     }
@@ -127,13 +127,14 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
   private static byte[] content(Path file) throws IOException {
     try {
       if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
-        throw new IOException(file + " is no regular file: put the content itself there");
+        throw new IOException(
+            file + " is not a regular file: pipes, devices and directories are not supported");
       }
       try (InputStream in = Files.newInputStream(file)) {
         byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
         if (bytes.length > FILE_BYTES_MAX) {
           throw new IOException(
-              "%s is larger than 1 MiB, which no key or certificates are: put the right file there"
+              "%s is larger than 1 MiB: check that it is the key or certificate file"
                   .formatted(file));
         }
         return bytes;

@@ -14,7 +14,7 @@ import java.util.Optional;
 public final class PlaintextCheck {
 
   private static final String REMEDY =
-      "give every node its TLS files (StoreConfig.withTls; --tls-key, …; leasehold.tls.key, …), or say that only members can reach that network (StoreConfig.withInsecureNetwork; --insecure; leasehold.insecure-network)";
+      "give every node its TLS files (StoreConfig.withTls; --tls-key, …; leasehold.tls.key, …), or allow plaintext if only members can reach the network (StoreConfig.withInsecureNetwork; --insecure; leasehold.insecure-network)";
 
   private PlaintextCheck() {}
 
@@ -25,7 +25,7 @@ public final class PlaintextCheck {
     }
     if (!isLoopback(config.bindHost())) {
       return Optional.of(
-          "node %s would listen without TLS on %s, which others than this machine may reach: %s"
+          "node %s would listen without TLS on %s, which is not a loopback address: %s"
               .formatted(config.nodeId(), config.bindHost(), REMEDY));
     }
     return config.members().stream().flatMap(member -> of(config, member).stream()).findFirst();
@@ -37,7 +37,7 @@ public final class PlaintextCheck {
       return Optional.empty();
     }
     return Optional.of(
-        "node %s would speak without TLS with %s at %s, which is not this machine: %s"
+        "node %s would connect without TLS to %s at %s, which is not a loopback address: %s"
             .formatted(config.nodeId(), member.id(), member.address(), REMEDY));
   }
 

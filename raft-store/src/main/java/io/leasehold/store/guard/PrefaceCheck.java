@@ -38,7 +38,7 @@ final class PrefaceCheck extends ChannelInboundHandlerAdapter {
       if (isTls) {
         connection.refused(PeerRefusal.TLS, "it begins with a TLS handshake");
       } else {
-        connection.refused(PeerRefusal.UNREADABLE, "it does not begin as HTTP/2 does");
+        connection.refused(PeerRefusal.UNREADABLE, "the first bytes are not the HTTP/2 preface");
       }
       var unused = context.close();
       return;

@@ -72,7 +72,7 @@ public final class RefusalLog {
     counts.computeIfAbsent(kind, any -> new LongAdder()).increment();
     if (isToBeLogged(kind, from)) {
       LOG.warn(
-          "node {} refuses {}: {} ({}); more of the kind from there is only counted for a minute",
+          "node {} rejected {}: {} ({}); repeats from this address are counted but not logged for a minute",
           node,
           from,
           kind.meaning(),

@@ -97,17 +97,16 @@ public final class Admission {
     String id = member.id();
     if (answer == null) {
       return Judgement.passing(
-          "%s does not answer at %s: start it there, with an empty folder and with the names of the other members, or correct the address"
+          "%s does not respond at %s: start it there with a new data directory and the member list, or correct the address"
               .formatted(id, member.address()));
     }
     PeerInfo self = membership.peerInfo();
     PeerIdentity own = PeerIdentity.of(self.peer());
     PeerIdentity other = PeerIdentity.of(answer.peer());
     if (!other.isNear(own) || !other.name().equals(id)) {
-      String who = other.isNear(own) ? other.name() : "of another cluster";
+      String who = other.isNear(own) ? other.name() : "in another cluster";
       return Judgement.lasting(
-          "at %s answers a node %s, not %s: correct the address"
-              .formatted(member.address(), who, id));
+          "the node at %s is %s, not %s: correct the address".formatted(member.address(), who, id));
     }
     if (answer.group().isEmpty()) {
       return Judgement.passing(
@@ -124,7 +123,7 @@ public final class Admission {
     }
     if (answer.isFormerMemberFor(self)) {
       return Judgement.lasting(
-          "%s was taken out of this cluster, and its folder does not know that: start %s with a new data directory, then add it"
+          "%s was removed from this cluster, and its data directory predates the removal: start %s with a new data directory, then add it"
               .formatted(id, id));
     }
     return new Judgement(Optional.of(answer), "", true);

@@ -66,11 +66,11 @@ final class ClusterBootstrap {
         PeerIdentity identity = PeerIdentity.of(answer.peer());
         if (!identity.name().equals(other.id()) || !identity.isNear(own)) {
           return new Wait(
-              "at the address of %s, %s, answers a node %s: correct the list of members"
+              "expected %s at %s, but the node there is %s: correct the list of members"
                   .formatted(
                       other.id(),
                       other.address(),
-                      identity.isNear(own) ? identity.name() : "of another cluster"));
+                      identity.isNear(own) ? identity.name() : "in another cluster"));
         }
       }
     }
@@ -88,7 +88,7 @@ final class ClusterBootstrap {
     List<RaftGroup> choice = naming.isEmpty() ? groups : naming;
     if (choice.size() > 1) {
       return new Wait(
-          "the other members are of different clusters that have the same name: start each with the members of its own");
+          "the other members belong to different clusters with the same name: correct the list of members on each node");
     }
     return new Enter(choice.get(0), !naming.isEmpty());
   }
@@ -102,14 +102,14 @@ final class ClusterBootstrap {
             .collect(joining(", "));
     if (!missing.isEmpty()) {
       return new Wait(
-          "a new cluster begins when all of its members are there once, and these are not there yet: "
+          "bootstrapping a new cluster needs all members running at once; not yet reachable: "
               + missing);
     }
     PeerIdentity own = PeerIdentity.of(self);
     String listening = namesOf(answers, PeerInfo::listener);
     if (!listening.isEmpty()) {
       return new Wait(
-          "a new cluster begins without listeners, which are added later: start its members without %s in their lists"
+          "a new cluster bootstraps without listeners, which are added later: start its members without %s in their lists"
               .formatted(listening));
     }
     String different =
@@ -117,7 +117,7 @@ final class ClusterBootstrap {
             answers, answer -> !PeerIdentity.of(answer.peer()).beginning().equals(own.beginning()));
     if (!different.isEmpty()) {
       return new Wait(
-          "a new cluster begins when all of its members were started with the same list of members and the same backup, and with others than this one were "
+          "bootstrapping a new cluster needs the same list of members and the same backup on every node; these differ from this node: "
               + different);
     }
     List<RaftPeer> peers = new ArrayList<>();

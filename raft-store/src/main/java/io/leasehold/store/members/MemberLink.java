@@ -298,7 +298,8 @@ public final class MemberLink implements AutoCloseable {
 
           @Override
           public void onCompleted() {
-            done.completeExceptionally(new IllegalStateException("it has not answered"));
+            done.completeExceptionally(
+                new IllegalStateException("the call ended without a response"));
           }
         });
     return done;
@@ -407,7 +408,7 @@ public final class MemberLink implements AutoCloseable {
         decoded = ClientProtoUtils.toRaftClientReply(ReplySanitizer.of(proto));
       } catch (RuntimeException e) {
         reply.completeExceptionally(
-            new LinkException("member " + member.id() + " has sent a broken reply", false, e));
+            new LinkException("member " + member.id() + " sent a malformed reply", false, e));
         return;
       }
       reply.complete(decoded);
@@ -432,7 +433,7 @@ public final class MemberLink implements AutoCloseable {
     }
 
     void abandon() {
-      failUnanswered(new IllegalStateException("another member leads"));
+      failUnanswered(new IllegalStateException("the leader has changed"));
     }
 
     private void failUnanswered(Throwable cause) {

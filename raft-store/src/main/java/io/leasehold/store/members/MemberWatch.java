@@ -90,25 +90,27 @@ final class MemberWatch {
     Throwable cause = Throwables.getRootCause(failure);
     String text = Quoted.line(String.valueOf(cause.getMessage()));
     if (cause instanceof NotSslRecordException) {
-      return Optional.of("it does not speak TLS: give it its TLS files");
+      return Optional.of("it uses plaintext: configure its TLS files");
     } else if (!(cause instanceof GeneralSecurityException || cause instanceof SSLException)) {
       return Optional.empty();
     } else if (text.startsWith("Received fatal alert")) {
       return Optional.of(
-          "it refuses this node's certificate (%s): see the TLS files of both".formatted(text));
+          "it rejects this node's certificate (%s): check the TLS files of both nodes"
+              .formatted(text));
     }
-    return Optional.of("its certificate is refused (%s): see its TLS files".formatted(text));
+    return Optional.of("its certificate is rejected (%s): check its TLS files".formatted(text));
   }
 
   private Optional<String> wrong(String member, PeerInfo answer, RaftGroupId group) {
     Optional<RaftGroupId> its = answer.group().map(RaftGroup::getGroupId);
     if (its.isPresent() && !its.get().equals(group)) {
-      return Optional.of("belongs to another cluster: start it with this one's folder and members");
+      return Optional.of(
+          "belongs to another cluster: start it with this cluster's data directory and members");
     } else if (!answer.peer().equals(peers.apply(member))) {
       return Optional.of(
-          "waits, with a folder that is not this member's: give it that folder back, or have it added in the member's place (docs/operations.md, A lost disk)");
+          "runs with a different data directory: reattach the original one, or add the node again (docs/operations.md, A lost disk)");
     } else if (its.isEmpty()) {
-      return Optional.of("is not in the cluster yet: its own status says what it waits for");
+      return Optional.of("is not in the cluster yet: see its own status for the reason");
     }
     return Optional.empty();
   }
@@ -144,15 +146,15 @@ final class MemberWatch {
   }
 
   private static String silent(Duration silence, Optional<String> obstacle) {
-    return "has not answered for %s: %s"
+    return "has not responded for %s: %s"
         .formatted(
             DurationText.of(Duration.ofSeconds(silence.toSeconds())),
-            obstacle.orElse("see that it runs and can be reached"));
+            obstacle.orElse("check that it is running and reachable"));
   }
 
   /** Of this member or another one. */
   static String behind(long entries) {
-    return "is %s log entries behind: it catches up by itself; if that does not shrink, see to its disk and network"
+    return "is %s log entries behind: if the lag does not shrink, check its disk and network"
         .formatted(entries);
   }
 }

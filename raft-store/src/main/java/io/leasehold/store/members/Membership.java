@@ -183,7 +183,7 @@ public final class Membership implements AutoCloseable {
               GroupManagementRequest.newAdd(
                   ClientId.randomId(), server.getId(), 0, entered, false));
       if (!reply.isSuccess()) {
-        throw new IOException("the Raft server does not begin", reply.getException());
+        throw new IOException("the Raft server cannot join its group", reply.getException());
       }
     }
 
@@ -212,7 +212,7 @@ public final class Membership implements AutoCloseable {
     if (roster.isMember()) {
       tellMembers();
     } else if (!before) {
-      LOG.warn("node {} waits: {}", config.nodeId(), notAMember());
+      LOG.warn("node {} is waiting: {}", config.nodeId(), notAMember());
     } else if (!local.division().getInfo().isLeader() && !local.isToStay()) {
       listener.dismissed();
     }
@@ -311,7 +311,7 @@ public final class Membership implements AutoCloseable {
     try {
       folder.identity().know(local.division()::getRaftConf);
     } catch (IOException e) {
-      LOG.warn("node {} cannot note who the members are", config.nodeId(), e);
+      LOG.warn("node {} cannot save the member list", config.nodeId(), e);
     }
   }
 
@@ -321,7 +321,7 @@ public final class Membership implements AutoCloseable {
   }
 
   private String notAMember() {
-    return "its folder is not that of a member, for it is new, or the member was taken out: have another member add it, with 'members add %s=%s --http …' (docs/operations.md, A lost disk)"
+    return "this node is not a member, because its data directory is new or it was removed: add it on another member with 'members add %s=%s --http …' (docs/operations.md, A lost disk)"
         .formatted(config.nodeId(), config.self().address());
   }
 

@@ -105,8 +105,7 @@ public final class MembershipChange {
                 throw refused(
                     "%s %s: to change its role, remove it, start it with a new data directory, and add it again"
                         .formatted(
-                            member.id(),
-                            votes ? "is a listener already" : "is a member that votes already"));
+                            member.id(), votes ? "is already a listener" : "is already a voter"));
               }
               requireSameAddress(member, info);
               return change(Change.adding(peer, votes));
@@ -124,7 +123,7 @@ public final class MembershipChange {
         .ifPresent(
             known -> {
               throw refused(
-                  "%s is a member already, at %s: to move it to %s, start every node with a list that has it there"
+                  "%s is already a member at %s: to move it to %s, restart every node with the new address in its member list"
                       .formatted(member.id(), known.address(), member.address()));
             });
   }
@@ -142,7 +141,7 @@ public final class MembershipChange {
             (answer, failure) -> {
               if (answer != null && answer.peer().equals(former)) {
                 throw refused(
-                    "%s is a member and runs at %s: stop it first, or give the new node a name of its own"
+                    "%s is a member and runs at %s: stop it first, or give the new node another name"
                         .formatted(member.id(), link.get().member().address()));
               }
               return info;
@@ -161,7 +160,7 @@ public final class MembershipChange {
     Members after = now.without(name);
     if (after.voters().isEmpty()) {
       throw new InvalidLeaseArgumentException(
-          "member", "must not be the last one that votes: '%s'".formatted(name));
+          "member", "must not be the last voter: '%s'".formatted(name));
     }
     List<String> staying =
         after.voters().stream().map(peer -> PeerIdentity.nameOf(peer.getId())).toList();
@@ -202,7 +201,7 @@ public final class MembershipChange {
             () -> {
               if (answered.get() <= voters.size() / 2) {
                 throw refused(
-                    "without it only %s of the members %s would be there, which is no majority: start or replace the others first"
+                    "only %s of the remaining members %s are reachable, which is not a majority: start or replace the others first"
                         .formatted(answered.get(), voters));
               }
             });
@@ -282,7 +281,7 @@ public final class MembershipChange {
         now.isPresent()
             ? propose(now.get(), change.from(now.get()))
             : CompletableFuture.failedFuture(
-                refused("another change of the members is under way: try again when it is done"));
+                refused("another membership change is in progress: retry when it has finished"));
     return proposed
         .handle(
             (reply, failure) ->
@@ -324,15 +323,14 @@ public final class MembershipChange {
   private static ProposeException notChanged(Throwable cause, boolean mayStill) {
     if (cause instanceof ReconfigurationTimeoutException && !mayStill) {
       return refused(
-          "the leader does not reach the new member, which has to run and be reached at the address"
-              + " given: nothing has changed");
+          "the leader cannot reach the new member, so nothing has changed: check that it is running and reachable at the given address");
     }
     if (cause instanceof ProposeException known && !mayStill) {
       return known;
     }
     return new ProposeException(
-        "the members have not changed%s: look who they are and try again (%s)"
-            .formatted(mayStill ? ", or will only do so shortly" : "", cause.getMessage()),
+        "the membership change failed%s (%s): check the member list and retry"
+            .formatted(mayStill ? ", but may still take effect" : "", cause.getMessage()),
         !mayStill,
         cause);
   }
@@ -342,9 +340,7 @@ public final class MembershipChange {
     if (leader.isEmpty()) {
       return CompletableFuture.failedFuture(
           refused(
-              "no leader is known: see that a majority of the members runs; if most of them have"
-                  + " lost their data permanently, run 'recover' on a survivor's data directory"
-                  + " (docs/operations.md, Recovering from a lost majority)"));
+              "no leader is known: check that a majority of the members is running; if most of them have lost their data permanently, run 'recover' on a survivor's data directory (docs/operations.md, Recovering from a lost majority)"));
     }
     RaftServer.Division self = local.division();
     SetConfigurationRequest request =

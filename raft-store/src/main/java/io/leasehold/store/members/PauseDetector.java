@@ -39,7 +39,7 @@ public final class PauseDetector {
     if (stood.compareTo(BREAK) >= 0) {
       sinceNanos = now;
       LOG.warn(
-          "node {}: it stood still for {}, the process or its disk; leases whose time was up meanwhile are lost",
+          "node {}: process or disk stalled for {}; leases whose deadline passed are lost",
           node,
           DurationText.of(Duration.ofMillis(stood.toMillis())));
     }

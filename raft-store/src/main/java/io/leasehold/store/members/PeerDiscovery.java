@@ -51,7 +51,7 @@ final class PeerDiscovery implements AutoCloseable {
     this.roster = roster;
     this.timer = timer;
     this.waitsFor =
-        "it asks the other members %s whether the cluster has begun".formatted(roster.others());
+        "contacting the other members %s to discover the cluster".formatted(roster.others());
   }
 
   /** Why there is no group yet, in a sentence. */
@@ -85,7 +85,8 @@ final class PeerDiscovery implements AutoCloseable {
                         .thenAccept(answer -> answers.put(link.member().id(), answer))
                         .exceptionally(
                             failure -> {
-                              LOG.debug("{} does not say who it is", link.member().id(), failure);
+                              LOG.debug(
+                                  "Peer info request to {} failed", link.member().id(), failure);
                               return null;
                             }))
             .toArray(CompletableFuture[]::new);
@@ -94,7 +95,7 @@ final class PeerDiscovery implements AutoCloseable {
             .thenRun(() -> decide(Map.copyOf(answers), found))
             .exceptionally(
                 failure -> {
-                  LOG.error("node {} cannot tell which group it is in", config.nodeId(), failure);
+                  LOG.error("node {} cannot determine its Raft group", config.nodeId(), failure);
                   again(found);
                   return null;
                 });
@@ -108,7 +109,7 @@ final class PeerDiscovery implements AutoCloseable {
     if (config.listener() && step instanceof ClusterBootstrap.Enter enter && enter.founds()) {
       step =
           new ClusterBootstrap.Wait(
-              "a listener cannot begin a cluster: start the members that vote");
+              "a listener cannot bootstrap a cluster: start the voters first");
     }
     if (step instanceof ClusterBootstrap.Enter enter) {
       // Elsewhere, for it is written down, and this is a thread of the connections.
@@ -116,7 +117,7 @@ final class PeerDiscovery implements AutoCloseable {
     } else if (step instanceof ClusterBootstrap.Wait wait) {
       if (!wait.why().equals(waitsFor)) {
         waitsFor = wait.why();
-        LOG.info("node {} waits: {}", config.nodeId(), waitsFor);
+        LOG.info("node {} is waiting: {}", config.nodeId(), waitsFor);
       }
       again(found);
     }

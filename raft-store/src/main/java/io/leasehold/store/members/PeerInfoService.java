@@ -131,7 +131,8 @@ final class PeerInfoService {
 
           @Override
           public void onCompleted() {
-            info.completeExceptionally(new IllegalStateException("it has said nothing"));
+            info.completeExceptionally(
+                new IllegalStateException("the call ended without a response"));
           }
         });
     return info;

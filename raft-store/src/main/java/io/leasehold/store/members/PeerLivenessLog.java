@@ -53,7 +53,7 @@ final class PeerLivenessLog {
           } else if (now.contains(member)) {
             return false;
           }
-          news.add(new Item(member + " answers again", true));
+          news.add(new Item(member + " is responding again", true));
           return true;
         });
     for (String member : now) {
@@ -61,7 +61,7 @@ final class PeerLivenessLog {
         news.add(
             new Item(
                 member
-                    + " does not answer: see that it runs and can be reached; the others serve while they are a majority",
+                    + " does not respond: check that it is running and reachable; the cluster stays available while it has a majority",
                 false));
       }
     }

@@ -135,7 +135,7 @@ public final class Watchdog {
   private void stepDownAlone(Optional<LeaderView> lead) {
     boolean alone = lead.filter(this::isAlone).isPresent();
     if (alone && suspectsItself) {
-      LOG.warn("node {} has not heard of a majority and stops leading", config.nodeId());
+      LOG.warn("node {} lost contact with the majority and steps down", config.nodeId());
       var unused = server.stepDown(STEP_DOWN_LIMIT);
       suspectsItself = false;
     } else {
@@ -177,7 +177,7 @@ public final class Watchdog {
             () -> {
               try {
                 if (canConnect(link.member())) {
-                  LOG.debug("node {} connects to {} anew", config.nodeId(), link.member().id());
+                  LOG.debug("node {} reconnects to {}", config.nodeId(), link.member().id());
                   server.dropConnection(link.member().id());
                   link.disconnect();
                   timer.execute(

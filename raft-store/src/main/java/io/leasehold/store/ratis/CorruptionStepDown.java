@@ -69,7 +69,7 @@ final class CorruptionStepDown {
               Duration doubled = pause.multipliedBy(2);
               pause = doubled.compareTo(PAUSE_MAX) < 0 ? doubled : PAUSE_MAX;
               LOG.warn(
-                  "node {} gives the leadership up to {}, for its table is damaged",
+                  "node {} transfers leadership to {} because its own table is damaged",
                   config.nodeId(),
                   transferee);
               // Ratis transfers nothing while somebody is being added, who may be waiting for this.

@@ -91,7 +91,7 @@ final class DiskStallDetector {
     boolean told = warning.isPresent();
     warning =
         Optional.of(
-            "nothing of its log came to its disk for %s: see to that disk, which stands still or is very slow"
+            "Raft log not flushed for %s; check the disk for stalls or high latency"
                 .formatted(stalledFor(now)));
     if (!told) {
       LOG.warn("node {}: {}", nodeId, warning.get());
@@ -101,7 +101,7 @@ final class DiskStallDetector {
   private void reportRecovery(long now) {
     if (warning.isPresent()) {
       warning = Optional.empty();
-      LOG.info("the disk of node {} goes on, after {}", nodeId, stalledFor(now));
+      LOG.info("the disk of node {} recovered after {}", nodeId, stalledFor(now));
     }
   }
 
@@ -120,7 +120,9 @@ final class DiskStallDetector {
             transferee -> {
               transferNanos = now;
               LOG.warn(
-                  "node {} hands the leadership over to {}, whose disk works", nodeId, transferee);
+                  "node {} transfers leadership to {} because its own disk is stalled",
+                  nodeId,
+                  transferee);
               var unused = server.transfer(transferee, TRANSFER_TIMEOUT);
             });
   }

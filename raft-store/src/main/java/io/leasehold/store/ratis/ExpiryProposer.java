@@ -228,7 +228,7 @@ final class ExpiryProposer {
     try {
       due = table.look(view -> due(view, suspects, now, limit));
     } catch (TableException e) {
-      LOG.debug("the table is closed or being replaced; whoever leads then looks again", e);
+      LOG.debug("Skipping an expiry scan: the table is closed or being replaced", e);
       due = List.of();
     }
     proposeDue(due, now, ofEpoch);

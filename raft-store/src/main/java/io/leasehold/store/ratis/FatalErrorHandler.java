@@ -58,7 +58,7 @@ final class FatalErrorHandler {
     because(
         () -> {
           dismissed = true;
-          return "it is not a member of its cluster any more, for it was taken out: stop it; to rejoin, start it with a new data directory and add it on another member";
+          return "this node was removed from its cluster: stop it; to rejoin, start it with a new data directory and add it on another member";
         });
   }
 

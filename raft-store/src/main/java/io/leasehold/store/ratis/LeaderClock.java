@@ -106,12 +106,12 @@ final class LeaderClock {
   @GuardedBy("lock")
   private void anchor(long term) {
     if (!leadership.isReady()) {
-      throw new NotLeadingException("this node does not lead, or is not ready to");
+      throw new NotLeadingException("this node is not the leader, or is not ready yet");
     }
     long leaseTime = appliedLeaseTime.getAsLong();
     long nanos = ticker.nanos();
     if (leadership.term() != term) {
-      throw new NotLeadingException("leadership has changed just now");
+      throw new NotLeadingException("leadership has just changed");
     }
     anchoredTerm = term;
     leaseTimeNanos = leaseTime;

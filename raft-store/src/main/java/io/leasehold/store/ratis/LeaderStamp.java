@@ -90,7 +90,7 @@ final class LeaderStamp {
     int format = batches.format(batch);
     if (format > sharedFormat.getAsInt()) {
       throw new RefusedBatchException(
-          "not every member understands it (it needs format %s, and one reads %s): upgrade all nodes, or wait until they have been asked"
+          "not every member supports this batch (it needs format %s, and one reads %s): upgrade all nodes, or retry once the leader has learned their versions"
               .formatted(format, sharedFormat.getAsInt()));
     }
     return format;

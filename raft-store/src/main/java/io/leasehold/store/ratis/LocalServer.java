@@ -53,7 +53,7 @@ final class LocalServer
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalServer.class);
 
-  private static final String LOG_CLOSED = "the log is closed: this server is being closed itself";
+  private static final String LOG_CLOSED = "the log is closed because the server is shutting down";
 
   /** A member that has been silent for longer may be away, and the log does not wait for it. */
   private static final Duration HEARD_WITHIN = Duration.ofSeconds(5);
@@ -85,7 +85,7 @@ final class LocalServer
   public RaftServer.Division division() {
     RaftServer.Division bound = division;
     if (bound == null) {
-      throw new IllegalStateException("the server is not there yet");
+      throw new IllegalStateException("the server has not joined a group yet");
     }
     return bound;
   }

@@ -89,7 +89,7 @@ final class NodeTimer implements Timer, Executor, AutoCloseable {
     try {
       task.run();
     } catch (RuntimeException e) {
-      LOG.error("a task of the node has failed", e);
+      LOG.error("Timer task failed", e);
     }
   }
 

@@ -56,7 +56,7 @@ final class Operations implements MembershipChange.Leading {
     Optional<String> leader = local.leader();
     if (leader.isEmpty()) {
       throw new ProposeException(
-          "no leader is known that could hand over: see that a majority of the members runs",
+          "no leader is known, so leadership cannot be transferred: check that a majority of the members is running",
           true,
           null);
     }
@@ -85,7 +85,9 @@ final class Operations implements MembershipChange.Leading {
             () ->
                 answer.completeExceptionally(
                     new ProposeException(
-                        "member " + member + " is silent: see that it runs and can be reached",
+                        "member "
+                            + member
+                            + " does not respond: check that it is running and reachable",
                         true,
                         null)));
     var unused = answer.whenComplete((done, failure) -> limit.cancel());

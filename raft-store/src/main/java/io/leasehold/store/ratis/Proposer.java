@@ -185,7 +185,7 @@ final class Proposer {
 
   private static ProposeException unanswered(String member, Throwable failure) {
     return new ProposeException(
-        "member %s does not answer (%s): see that it and a majority of the members run and reach each other"
+        "member %s does not respond (%s): check that it and a majority of the members are running and can reach each other"
             .formatted(member, Futures.unwrap(failure).getMessage()),
         true,
         failure);
@@ -278,7 +278,7 @@ final class Proposer {
     }
     Throwable cause = answer.getException();
     return exception(
-        cause == null ? new IllegalStateException("a failure without a reason") : cause,
+        cause == null ? new IllegalStateException("the request failed without a cause") : cause,
         mayBeInLog);
   }
 

@@ -18,19 +18,19 @@ record Refusal(String sentence, boolean beforeLog) {
   static Refusal of(Throwable cause) {
     if (cause instanceof NotLeaderException) {
       // Also what becomes of a request that a deposed leader had appended.
-      return new Refusal("the member that was asked does not lead: try again", false);
+      return new Refusal("the contacted member is not the leader: try again", false);
     } else if (cause instanceof LeaderNotReadyException
         || cause instanceof LeaderSteppingDownException
         || cause instanceof ServerNotReadyException) {
       return new Refusal("leadership is changing: try again shortly", true);
     } else if (cause instanceof GroupMismatchException) {
       return new Refusal(
-          "the member that was asked belongs to another cluster: check names and addresses", true);
+          "the contacted member belongs to another cluster: check names and addresses", true);
     } else if (cause instanceof StateMachineException) {
       // Thrown by our own startTransaction; what is applied answers with values only.
-      return new Refusal("the leader has refused the batch: " + reason(cause), true);
+      return new Refusal("the leader rejected the batch: " + reason(cause), true);
     }
-    return new Refusal("the attempt has failed: " + cause.getMessage(), false);
+    return new Refusal("the request failed: " + cause.getMessage(), false);
   }
 
   private static String reason(Throwable cause) {

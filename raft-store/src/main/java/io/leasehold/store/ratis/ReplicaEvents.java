@@ -66,7 +66,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener, Membership.List
 
   @Override
   public void failed(Exception cause) {
-    parts().stateMachine.fatalErrors().fail("this node cannot take part in its group", cause);
+    parts().stateMachine.fatalErrors().fail("this node cannot join its Raft group", cause);
   }
 
   @Override

@@ -83,17 +83,17 @@ final class ReplicaMonitor {
         Math.min(parts.stateMachine.appliedIndex(), parts.local.flushedIndex()));
     try {
       if (parts.folder.isVoteLost(parts.local::term)) {
-        throw new IOException("its file was left empty, as on a full disk");
+        throw new IOException("the vote file is empty, possibly because the disk is full");
       }
     } catch (IOException e) {
       parts.stateMachine.fatalErrors().fail("this member cannot write its vote", e);
     }
     try {
       if (!parts.folder.isStillOwn()) {
-        throw new IOException("its node.lock was deleted, and another process has made a new one");
+        throw new IOException("node.lock was deleted, and another process has locked a new one");
       }
     } catch (IOException e) {
-      parts.stateMachine.fatalErrors().fail("this member cannot keep others off its folder", e);
+      parts.stateMachine.fatalErrors().fail("this member cannot keep its data directory locked", e);
     }
   }
 }

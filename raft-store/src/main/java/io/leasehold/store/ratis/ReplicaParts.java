@@ -246,7 +246,8 @@ final class ReplicaParts {
   private StateMachine stateMachine(RaftGroupId group) {
     NodeIdentity identity = folder.identity();
     if (!identity.hasGroup() || !identity.groupId().equals(group)) {
-      throw new IllegalArgumentException("this node is in one group, and not in " + group);
+      throw new IllegalArgumentException(
+          "this node hosts a single Raft group and cannot join " + group);
     }
     return stateMachine;
   }

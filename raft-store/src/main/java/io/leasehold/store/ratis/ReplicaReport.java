@@ -82,7 +82,8 @@ final class ReplicaReport {
   Optional<String> waitsFor() {
     return local.isAlive()
         ? membership.waitsFor()
-        : Optional.of("its Raft server has stopped: the other members are asked why");
+        : Optional.of(
+            "the Raft server has stopped; asking the other members whether this node was removed");
   }
 
   /** See {@link io.leasehold.store.LeaseStore#status}. */

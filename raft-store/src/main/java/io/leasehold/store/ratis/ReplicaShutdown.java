@@ -51,7 +51,7 @@ final class ReplicaShutdown {
       return;
     }
     try {
-      LOG.error("node {} leaves its group: {}", parts.config.nodeId(), why);
+      LOG.error("node {} stops serving: {}", parts.config.nodeId(), why);
       parts.reads.close(why);
       parts.watchers.stopped(why);
       Threads.daemon("leasehold-" + parts.config.nodeId() + "-stop", this::stopServer).start();
@@ -89,11 +89,13 @@ final class ReplicaShutdown {
               .local
               .yieldLeadership(parts.config.electionTimeoutMax(), parts.config.closeTimeout())
               .get(parts.config.closeTimeout().toMillis(), TimeUnit.MILLISECONDS);
-      LOG.debug("node {}: leadership handed over: {}", parts.config.nodeId(), done);
+      LOG.debug("node {}: leadership transferred: {}", parts.config.nodeId(), done);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      LOG.info("node {}: nobody has taken the leadership over in time", parts.config.nodeId());
+      LOG.info(
+          "node {}: leadership was not transferred before the close timeout",
+          parts.config.nodeId());
     }
   }
 
@@ -112,7 +114,7 @@ final class ReplicaShutdown {
           parts.folder.keepTerm(parts.local.term());
         }
       } catch (IOException | RuntimeException | Error e) {
-        LOG.warn("the Raft server of node {} has not closed cleanly", parts.config.nodeId(), e);
+        LOG.warn("the Raft server of node {} did not close cleanly", parts.config.nodeId(), e);
       }
       parts.local.endStrays();
       if (!parts.local.isBound() && parts.folder.identity().hasGroup()) {
@@ -128,7 +130,7 @@ final class ReplicaShutdown {
     try {
       parts.stateMachine.close();
     } catch (IOException | RuntimeException e) {
-      LOG.warn("the table of node {} has not closed cleanly", parts.config.nodeId(), e);
+      LOG.warn("the table of node {} did not close cleanly", parts.config.nodeId(), e);
     }
   }
 

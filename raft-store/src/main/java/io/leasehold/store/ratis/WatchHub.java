@@ -76,7 +76,7 @@ final class WatchHub {
       try {
         news.accept(watcher);
       } catch (RuntimeException | Error e) {
-        LOG.error("a watcher has thrown; it may have missed something", e);
+        LOG.error("A watcher threw an exception and may have missed events", e);
       }
     }
   }

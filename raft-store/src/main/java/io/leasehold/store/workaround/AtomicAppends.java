@@ -157,7 +157,7 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
           if (request.getEntriesCount() == 0 || !server.isBound()) {
             super.onMessage(cast(request));
           } else if (!append(request, () -> super.onMessage(cast(request)))) {
-            breakOff("this member does not follow", request.getServerRequest().getCallId());
+            breakOff("this member is not a follower", request.getServerRequest().getCallId());
           }
         }
       };
@@ -205,7 +205,7 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
 
     /** Has the leader connect and ask again, from this call on. */
     private void breakOff(String why, long callId) {
-      LOG.info("appends are broken off: {}", why);
+      LOG.info("Closing the append stream: {}", why);
       over = true;
       StatusRuntimeException failure = GrpcUtil.wrapException(new IOException(why), callId);
       super.close(failure.getStatus(), failure.getTrailers());

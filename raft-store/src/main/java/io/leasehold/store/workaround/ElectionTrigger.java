@@ -85,9 +85,9 @@ public final class ElectionTrigger implements LeaderWatch.Server {
         () -> {
           try {
             boolean stands = asked.startLeaderElection(request).getServerReply().getSuccess();
-            LOG.debug("{} stands for election: {}", candidate, stands);
+            LOG.debug("{} starts an election: {}", candidate, stands);
           } catch (IOException | RuntimeException e) {
-            LOG.info("{} cannot stand for election now", candidate, e);
+            LOG.info("{} cannot start an election now", candidate, e);
           }
         });
   }
@@ -152,7 +152,7 @@ public final class ElectionTrigger implements LeaderWatch.Server {
           || (answer.hasLastEntry()
               && TermIndex.valueOf(answer.getLastEntry()).compareTo(last) > 0);
     } catch (IOException | RuntimeException e) {
-      LOG.debug("member {} does not say where its log ends", other, e);
+      LOG.debug("Cannot fetch the last log entry of member {}", other, e);
       return false;
     }
   }

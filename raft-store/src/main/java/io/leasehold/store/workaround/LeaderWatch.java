@@ -156,7 +156,7 @@ public final class LeaderWatch {
 
   private void ended(Member leader) {
     LOG.info(
-        "node {}: leader {} takes no part any more: its process or its store has ended",
+        "node {}: leader {} refuses connections; its process or store has stopped",
         node,
         leader.id());
     List<String> followers = followersOf(leader);

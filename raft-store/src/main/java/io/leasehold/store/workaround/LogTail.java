@@ -235,10 +235,7 @@ public final class LogTail {
 
   private static void cut(Path file, long length) throws IOException {
     LOG.warn(
-        "the end of {} is torn, as when the machine stops while it is written:"
-            + " it is cut off at byte {}",
-        file,
-        length);
+        "{} ends with a torn write, probably from a crash; truncating it at byte {}", file, length);
     try (RandomAccessFile access = new RandomAccessFile(file.toFile(), "rw")) {
       access.setLength(length);
       access.getFD().sync();

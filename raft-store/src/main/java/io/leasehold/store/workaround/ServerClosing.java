@@ -54,7 +54,7 @@ public final class ServerClosing {
       Thread.currentThread().interrupt();
     }
     if (thread.isAlive()) {
-      LOG.warn("{} goes on in the background", thread.getName());
+      LOG.warn("{} continues in the background", thread.getName());
     }
   }
 

@@ -118,7 +118,8 @@ public final class VoteFile {
     latest = Vote.later(latest, forItself(LogTail.lastTerm(group)).orElse(latest));
     if (!written.equals(Optional.of(latest))) {
       write(latest);
-      LOG.info("node {} goes on in term {}, which it had not noted yet", node, latest.term);
+      LOG.info(
+          "node {} recovered term {}, which was missing from its vote file", node, latest.term);
     }
     if (found.term() != 0) {
       note.write(Noted.NOTHING); // Votes will follow of which it knows nothing.
@@ -132,7 +133,7 @@ public final class VoteFile {
 
   private StoreStartException lost() {
     return new StoreStartException(
-        "folder %s has lost its vote, as on a full disk, and nothing says which it was: %s"
+        "data directory %s has lost its vote, possibly on a full disk, and it cannot be reconstructed: %s"
             .formatted(root, Remedies.LOST_STATE),
         null);
   }

@@ -201,7 +201,7 @@ final class BackupFileTest {
     try (RocksLeaseTable empty = RocksLeaseTable.open(root.resolve("empty"))) {
       Path scratch = root.resolve("scratch-of-nothing");
       assertThatThrownBy(() -> new BackupFile(file).write(source(empty), scratch, at(BACKUP)))
-          .hasMessageContaining("has nothing of any cluster yet");
+          .hasMessageContaining("has no cluster data yet");
     }
     assertThat(file).doesNotExist();
   }

@@ -39,7 +39,7 @@ final class StartFailuresTest {
   void addressOfAnotherMachineIsToBeCorrected() {
     assertThatThrownBy(() -> StartFailures.requireFreePort(config("192.0.2.1", 7_101)))
         .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("192.0.2.1, which is no address of this machine")
+        .hasMessageContaining("192.0.2.1, which is not an address of this machine")
         .hasMessageNotContaining("stop the process using the port");
   }
 
@@ -70,9 +70,9 @@ final class StartFailuresTest {
     StoreConfig config = config("127.0.0.1", 1);
 
     assertThat(StartFailures.explain(config, new ChecksumException("mismatch", 8)))
-        .hasMessageContaining("empty the folder");
+        .hasMessageContaining("empty the data directory");
     assertThat(StartFailures.explain(config, TableException.corrupt("bad row", null)))
-        .hasMessageContainingAll("bad row", "delete the folder");
+        .hasMessageContainingAll("bad row", "delete the directory");
   }
 
   @Test

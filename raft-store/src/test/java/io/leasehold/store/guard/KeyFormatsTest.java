@@ -96,7 +96,7 @@ final class KeyFormatsTest {
     "ec-scrypt.key, ec.crt, other than PBKDF2",
     "ec.crt, ec.crt, no usable private key",
     "ec-sec1.key, ec-sec1.key, contains no certificate",
-    "ed25519.key, rsa.crt, is not that of the certificate"
+    "ed25519.key, rsa.crt, does not match the certificate"
   })
   void rejectionNamesFileAndCause(String key, String certificates, String cause) {
     assertThatThrownBy(

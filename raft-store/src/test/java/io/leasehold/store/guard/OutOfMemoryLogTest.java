@@ -48,7 +48,7 @@ final class OutOfMemoryLogTest {
             line -> {
               assertThat(line.getLevel()).isEqualTo(Level.ERROR);
               assertThat(line.getFormattedMessage())
-                  .startsWith("node n1 has no memory")
+                  .startsWith("node n1 is out of memory")
                   .contains("(Cannot reserve 2097152 bytes)", "-XX:MaxDirectMemorySize");
             });
     time.advance(Duration.ofSeconds(1));

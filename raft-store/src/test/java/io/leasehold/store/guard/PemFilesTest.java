@@ -60,10 +60,10 @@ final class PemFilesTest {
   void whatIsNoRegularFileIsNotRead() {
     assertThatThrownBy(() -> PemFiles.read(trusting(folder)))
         .isInstanceOf(IOException.class)
-        .hasMessageStartingWith(folder + " is no regular file");
+        .hasMessageStartingWith(folder + " is not a regular file");
     assertThatThrownBy(() -> PemFiles.read(new TlsFiles(folder, own.certificates(), own.trusted())))
         .isInstanceOf(IOException.class)
-        .hasMessageStartingWith(folder + " is no regular file");
+        .hasMessageStartingWith(folder + " is not a regular file");
   }
 
   @Test
@@ -80,7 +80,7 @@ final class PemFilesTest {
       assertThatThrownBy(() -> read.requireTrusted(refused))
           .isInstanceOf(IOException.class)
           .hasMessageStartingWith(
-              "the certificate in %s would be refused by members that trust what is in %s ("
+              "the certificate in %s would be rejected by members that trust %s ("
                   .formatted(refused.certificates(), refused.trusted()));
     }
   }

@@ -48,8 +48,7 @@ final class PlaintextCheckTest {
             why ->
                 assertThat(why)
                     .startsWith(
-                        "node n1 would speak without TLS with n2 at 10.0.0.2:7101, which is not"
-                            + " this machine: "));
+                        "node n1 would connect without TLS to n2 at 10.0.0.2:7101, which is not a loopback address: "));
   }
 
   @Test

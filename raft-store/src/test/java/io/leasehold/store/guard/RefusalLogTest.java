@@ -62,9 +62,7 @@ final class RefusalLogTest {
 
     assertThat(lines())
         .containsExactly(
-            "node n1 refuses 10.0.0.9: it speaks for a node that its certificate does not name:"
-                + " find out who that is (says it is n3); more of the kind from there is only"
-                + " counted for a minute");
+            "node n1 rejected 10.0.0.9: the peer claims a node id that its certificate does not name; investigate the peer (says it is n3); repeats from this address are counted but not logged for a minute");
   }
 
   @Test

@@ -91,7 +91,7 @@ final class ClusterBootstrapTest {
   void nobodyBeginsBeforeEverybodyWasThere() {
     Step step = ClusterBootstrap.next(peer("n1"), MEMBERS, answers(groupless(peer("n3"))));
 
-    assertThat(why(step)).contains("not there yet: n2 (h:2)").doesNotContain("n3");
+    assertThat(why(step)).contains("not yet reachable: n2 (h:2)").doesNotContain("n3");
   }
 
   /** A folder that was lost has forgotten its votes. */
@@ -136,7 +136,7 @@ final class ClusterBootstrapTest {
         Map.of("n2", groupless(peer("n3")), "n3", groupless(peer("n2")));
 
     assertThat(why(ClusterBootstrap.next(peer("n1"), MEMBERS, swapped)))
-        .contains("at the address of n2, h:2, answers a node n3");
+        .contains("expected n2 at h:2, but the node there is n3");
   }
 
   @ParameterizedTest
@@ -148,7 +148,7 @@ final class ClusterBootstrapTest {
         ClusterBootstrap.next(
             peer("n1"), MEMBERS, answers(groupless(other), groupless(peer("n3"))));
 
-    assertThat(why(step)).contains("same list of members").endsWith("were n2");
+    assertThat(why(step)).contains("same list of members").endsWith("differ from this node: n2");
   }
 
   @Test
@@ -159,7 +159,7 @@ final class ClusterBootstrapTest {
         ClusterBootstrap.next(
             peer("n1"), MEMBERS, answers(groupless(peer("n2")), groupless(other)));
 
-    assertThat(why(step)).contains("same backup").endsWith("were n3");
+    assertThat(why(step)).contains("same backup").endsWith("differ from this node: n3");
   }
 
   @Test
@@ -169,7 +169,7 @@ final class ClusterBootstrapTest {
     Step step =
         ClusterBootstrap.next(peer("n1"), MEMBERS, answers(groupless(peer("n2")), listener));
 
-    assertThat(why(step)).contains("begins without listeners", "without n3");
+    assertThat(why(step)).contains("bootstraps without listeners", "without n3");
   }
 
   @Test

@@ -63,7 +63,7 @@ final class MemberWatchTest {
 
     assertThat(watch.warnings(Optional.empty(), 0))
         .containsOnlyKeys("n3")
-        .containsEntry("n3", "has not answered for 11 s: see that it runs and can be reached");
+        .containsEntry("n3", "has not responded for 11 s: check that it is running and reachable");
   }
 
   @Test
@@ -97,16 +97,16 @@ final class MemberWatchTest {
     assertThat(watch.warnings(Optional.empty(), 0))
         .containsEntry(
             "n2",
-            "has not answered for 11 s: it refuses this node's certificate (Received fatal alert: unknown_ca): see the TLS files of both")
+            "has not responded for 11 s: it rejects this node's certificate (Received fatal alert: unknown_ca): check the TLS files of both nodes")
         .containsEntry(
             "n3",
-            "has not answered for 11 s: its certificate is refused (no path\\u202e): see its TLS files")
+            "has not responded for 11 s: its certificate is rejected (no path\\u202e): check its TLS files")
         .containsEntry(
-            "n4", "has not answered for 11 s: it does not speak TLS: give it its TLS files")
-        .containsEntry("n5", "has not answered for 11 s: see that it runs and can be reached");
+            "n4", "has not responded for 11 s: it uses plaintext: configure its TLS files")
+        .containsEntry("n5", "has not responded for 11 s: check that it is running and reachable");
     answers("n2");
     time.advance(MemberWatch.SILENCE_MAX);
-    assertThat(watch.warnings(Optional.empty(), 0).get("n2")).endsWith("can be reached");
+    assertThat(watch.warnings(Optional.empty(), 0).get("n2")).endsWith("and reachable");
   }
 
   @Test
@@ -139,7 +139,7 @@ final class MemberWatchTest {
     assertThat(watch.warnings(Optional.empty(), 0).values())
         .satisfiesExactly(
             n2 -> assertThat(n2).startsWith("is not in the cluster yet"),
-            n3 -> assertThat(n3).startsWith("waits, with a folder that is not this member's"),
+            n3 -> assertThat(n3).startsWith("runs with a different data directory"),
             n4 -> assertThat(n4).startsWith("belongs to another cluster"));
   }
 

@@ -43,10 +43,10 @@ final class PeerLivenessLogTest {
     assertThat(since(follower("n2", Duration.ZERO), follower("n3", LONG)))
         .singleElement()
         .asString()
-        .startsWith("n3 does not answer: ");
+        .startsWith("n3 does not respond: ");
     assertThat(since(follower("n2", Duration.ZERO), follower("n3", LONG))).isEmpty();
     assertThat(since(follower("n2", Duration.ZERO), follower("n3", Duration.ZERO)))
-        .containsExactly("n3 answers again");
+        .containsExactly("n3 is responding again");
     assertThat(since(follower("n2", Duration.ZERO), follower("n3", Duration.ZERO))).isEmpty();
   }
 

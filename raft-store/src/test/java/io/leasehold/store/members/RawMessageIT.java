@@ -76,7 +76,7 @@ final class RawMessageIT {
     RaftClientReply reply = send(ByteString.copyFromUtf8("not a batch"));
 
     assertThat(reply.isSuccess()).isFalse();
-    assertThat(reply.getException()).hasMessageContaining("not a batch of this version");
+    assertThat(reply.getException()).hasMessageContaining("malformed or unsupported batch");
     assertThat(node.status().appliedIndex()).isEqualTo(before);
     assertThat(node.status().failure()).isEmpty();
   }

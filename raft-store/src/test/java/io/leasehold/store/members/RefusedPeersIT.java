@@ -169,7 +169,7 @@ final class RefusedPeersIT {
     assertThat(refusals())
         .singleElement()
         .asString()
-        .startsWith("node " + NODE + " refuses 127.0.0.1: " + kind.meaning())
+        .startsWith("node " + NODE + " rejected 127.0.0.1: " + kind.meaning())
         .doesNotContainPattern("\\p{Cntrl}");
     requireThatHoldersAreServed();
   }
@@ -308,7 +308,7 @@ final class RefusedPeersIT {
                             third,
                             asked.peer().toString(),
                             asked.group().orElseThrow().getGroupId())))
-            .hasMessageContaining("it says that it is \"n3\"");
+            .hasMessageContaining("the caller claims to be \"n3\"");
       }
     } finally {
       close(channel);
@@ -328,7 +328,8 @@ final class RefusedPeersIT {
           .unordered(new Ending(ended))
           .onNext(RaftClientRequestProto.getDefaultInstance());
 
-      assertThat(ended.get(10, TimeUnit.SECONDS)).hasMessageContaining("is for members: [n2]");
+      assertThat(ended.get(10, TimeUnit.SECONDS))
+          .hasMessageContaining("is restricted to members: [n2]");
     } finally {
       close(channel);
     }
@@ -351,7 +352,7 @@ final class RefusedPeersIT {
                   .build());
 
       assertThat(ended.get(10, TimeUnit.SECONDS))
-          .hasMessageContaining("batches are for members: \"n2\"");
+          .hasMessageContaining("only members may send batches: \"n2\"");
     } finally {
       close(channel);
     }
@@ -415,10 +416,10 @@ final class RefusedPeersIT {
           .hasMessageContaining("PERMISSION_DENIED");
       assertThatThrownBy(
               () -> admin.transferLeadership(TransferLeadershipRequestProto.getDefaultInstance()))
-          .hasMessageContaining("is for members: \"n2\"");
+          .hasMessageContaining("is restricted to members: \"n2\"");
       assertThatThrownBy(
               () -> admin.setConfiguration(SetConfigurationRequestProto.getDefaultInstance()))
-          .hasMessageContaining("is for members: \"n2\"");
+          .hasMessageContaining("is restricted to members: \"n2\"");
     } finally {
       close(channel);
     }
@@ -659,7 +660,7 @@ final class RefusedPeersIT {
                   channel,
                   RaftClientProtocolServiceGrpc.getUnorderedMethod().getFullMethodName(),
                   new byte[0]))
-          .hasMessageContaining("it is no request");
+          .hasMessageContaining("the request has no type");
 
       assertRefused(PeerRefusal.UNREADABLE, 5);
       assertThat(stacks.lines).isEmpty();

@@ -125,7 +125,7 @@ final class DiskStallDetectorTest {
     assertThat(disk.warning())
         .get()
         .asString()
-        .contains("came to its disk for", "see to that disk");
+        .contains("Raft log not flushed for", "check the disk");
 
     server.flushed = 12;
     pass(TICK);

@@ -327,7 +327,7 @@ final class LeaseStateMachineTest {
 
     TransactionContext refused = machine.startTransaction(request(acquire(2, "printer")));
 
-    assertThat(refused.getException()).hasMessageContaining("not every member understands it");
+    assertThat(refused.getException()).hasMessageContaining("not every member supports this batch");
     sharedFormat = 1;
     assertThat(machine.startTransaction(request(acquire(2, "printer"))).getException()).isNull();
   }
@@ -358,7 +358,7 @@ final class LeaseStateMachineTest {
     ByteString stores =
         ByteString.copyFrom(batches.encode(Batch.ofStore(List.of(new Command.ExpireSession(A)))));
 
-    assertThat(refusal(noise)).contains("not a batch of this version");
+    assertThat(refusal(noise)).contains("malformed or unsupported batch");
     assertThat(refusal(large)).contains("is over the limit of " + BatchCodec.BYTES_MAX);
     assertThat(refusal(stores)).contains("only the leader itself");
     assertThat(machine.fatalErrors().reason()).isEmpty();
@@ -428,7 +428,7 @@ final class LeaseStateMachineTest {
   void thereIsNoSnapshotOfNothing() {
     assertThatThrownBy(this::snapshot)
         .hasCauseInstanceOf(ProposeException.class)
-        .hasMessageContaining("there is nothing yet");
+        .hasMessageContaining("there is no data to snapshot yet");
     assertThat(machine.takeSnapshot()).as("as Ratis is told").isEqualTo(-1);
   }
 
@@ -624,7 +624,7 @@ final class LeaseStateMachineTest {
     assertThatThrownBy(this::start)
         .isInstanceOf(TableException.class)
         .hasMessage(
-            "the table in %s has lost its file %s".formatted(folder.table(), gone.getFileName()));
+            "the table in %s is missing the file %s".formatted(folder.table(), gone.getFileName()));
 
     folder.close();
     FileUtils.deleteFully(folder.table());
@@ -669,7 +669,7 @@ final class LeaseStateMachineTest {
 
     assertThatThrownBy(this::start)
         .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("has lost the end of its log, which had entry 1 and is not there");
+        .hasMessageContaining("has lost the end of its log, which had entry 1 and is missing");
 
     folder.close();
     logUpTo(2);
@@ -789,7 +789,10 @@ final class LeaseStateMachineTest {
         .hasCauseInstanceOf(ProposeException.class)
         .hasMessageContaining("the table of this member is damaged");
 
-    assertThat(taker.warning()).get().asString().contains("empty its folder");
+    assertThat(taker.warning())
+        .get()
+        .asString()
+        .contains("replace this member (docs/operations.md");
     assertThat(machine.fatalErrors().reason())
         .as("it serves as long as nobody needs that row")
         .isEmpty();
