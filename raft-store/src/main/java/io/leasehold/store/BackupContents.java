@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNull;
 import java.time.Instant;
 
 /**
- * What a backup is of.
+ * Identifies the data in a backup.
  *
- * @param cluster whose leases they are
- * @param index the last log entry in it
- * @param savedAt when it was made, by the clock of who made it
+ * @param cluster the name of the source cluster
+ * @param index the last log entry in the backup
+ * @param savedAt the creation time, by the clock of the node that wrote it
  */
 public record BackupContents(String cluster, long index, Instant savedAt) {
 

@@ -5,10 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.leasehold.store.core.HeldLease;
 
 /**
- * One lease as a replica's table has it.
+ * A lease read from a replica's table.
  *
- * @param lease the record
- * @param remainingNanos lease time left until its expiry; zero when it is due
+ * @param remainingNanos lease time until expiry; zero if it is due
  */
 public record LeaseReading(HeldLease lease, long remainingNanos) {
 

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What a node may ask of the replica it embeds. Safe for many threads. Stages complete, and
- * watchers are called, on the store's own threads: neither may block there.
+ * The operations of an embedded replica. Thread-safe. Stages complete and watchers run on the
+ * store's threads, which must not be blocked.
  */
 public interface LeaseStore {
 
@@ -24,106 +24,106 @@ public interface LeaseStore {
   String node();
 
   /**
-   * Makes one attempt to have a batch committed and applied.
+   * Makes one attempt to commit and apply a batch.
    *
-   * <p>The attempt may hang for ever if the member it went to is cut off: whoever calls has to
-   * limit it in time, and may hand the same batch over again meanwhile; whichever copy is applied
-   * first counts.
+   * <p>The attempt may never complete if the target member is partitioned, so the caller must apply
+   * a timeout. It may retry the batch meanwhile; only the first copy applied takes effect.
    *
-   * @param batch its sequence makes it safe to repeat
-   * @param attempt 0 for the first; each further number prefers another member over the ones tried
-   *     before, until the leader is known anew
-   * @return completes with the reply when some replica has applied the batch; fails with {@link
-   *     ProposeException}
+   * @param batch the batch; its sequence number makes retries safe
+   * @param attempt 0 for the first attempt; higher numbers prefer untried members until a leader is
+   *     known again
+   * @return the reply, once a replica has applied the batch; fails with {@link ProposeException}
    */
   CompletionStage<BatchReply> propose(Batch batch, int attempt);
 
   /**
-   * Tells of everything that this replica applies from now on, in log order. The watcher is called
-   * on the thread that applies and must return at once.
+   * Subscribes to the events that this replica applies from now on, in log order. The watcher runs
+   * on the apply thread and must return immediately.
    */
   Subscription watch(Watcher watcher);
 
   /**
    * Reads this replica's table once it has applied the log up to an index.
    *
-   * @return completes with a view of the table; fails with {@link ProposeException} when the
-   *     replica stops or is too far behind to get there within its read timeout
+   * @return a view of the table; fails with {@link ProposeException} if the replica stops or does
+   *     not reach the index within the read timeout
    */
   CompletionStage<Reading> readAt(long index);
 
-  /** Returns what this replica knows of itself and the group. */
+  /** Returns this replica's view of itself and the cluster. */
   StoreStatus status();
 
-  /** Returns what this replica measures of itself; never waits for its disk. */
+  /** Returns this replica's statistics without blocking on disk I/O. */
   StoreFigures figures();
 
   /**
-   * How often this node has refused something of a kind since its start: calls to its port from
-   * others than members, and members that it called and that could not show who they are.
+   * Returns the number of rejections of one kind since this node started. Counts incoming requests
+   * from non-members, and outgoing connections to peers that failed to authenticate.
    */
   default long refused(PeerRefusal kind) {
-    return 0; // a store that nobody can reach
+    return 0; // a store without a network port
   }
 
   /**
-   * Asks whichever member leads to hand the leadership over. Takes a few seconds at most, during
-   * which batches may be refused.
+   * Asks the leader to transfer leadership. Takes at most a few seconds, during which batches may
+   * be rejected.
    *
-   * @param to the member that is to lead
-   * @return completes with whether it leads now; fails with {@link ProposeException} when nothing
-   *     was tried, because no leader is known or that member does not answer
-   * @throws io.leasehold.InvalidLeaseArgumentException if it is none of the members
+   * @param to the id of the new leader
+   * @return whether that member is now the leader; fails with {@link ProposeException} if no
+   *     transfer was attempted because no leader is known or the member does not respond
+   * @throws io.leasehold.InvalidLeaseArgumentException if {@code to} is not a member
    */
   CompletionStage<Boolean> transferLeadership(String to);
 
   /**
-   * Takes a node into the group, which runs and has an empty folder: a new member, or one in the
-   * place of a member of that name whose folder is lost. It is sent all that the others have and
-   * counts from then on, unless it was started as a listener. Without effect for a member.
+   * Adds a running node with an empty data directory, either as a new member or to replace a member
+   * of the same id that lost its data. The node catches up and then votes, unless it was started as
+   * a listener. Has no effect if it is already a member.
    *
-   * @param member its name, and where the others reach it
-   * @return completes when it is a member, here too unless this node lags by seconds; fails with
-   *     {@link ProposeException}, whose message says what to do, and then nothing has changed
-   *     unless it says so
+   * @param member the node's id and advertised address
+   * @return completes once the member has been added, and this node has seen the change unless it
+   *     lags by seconds; fails with {@link ProposeException}, in which case the membership is
+   *     unchanged unless the message says otherwise
    */
   CompletionStage<Void> addMember(Member member);
 
   /**
-   * Takes a member out of the group; if it leads, another one does first. Its node serves nobody
-   * any more, and its leases expire.
+   * Removes a member, first transferring leadership if it is the leader. The removed node stops
+   * serving requests, and its leases expire.
    *
-   * @return completes when it is none any more, here too unless this node lags by seconds; fails
-   *     with {@link ProposeException}, also when the others could not decide anything without it
-   * @throws io.leasehold.InvalidLeaseArgumentException if it is none, or the last one that votes
+   * @return completes once the member has been removed, and this node has seen the change unless it
+   *     lags by seconds; fails with {@link ProposeException}, for example if the remaining members
+   *     would have no quorum
+   * @throws io.leasehold.InvalidLeaseArgumentException if {@code id} is not a member or is the last
+   *     voter
    */
   CompletionStage<Void> removeMember(String id);
 
   /**
-   * Takes a snapshot of this replica's table now, so that its log up to there may be dropped.
+   * Takes a snapshot of this replica's table, so that its log can be compacted.
    *
-   * @return completes with the index of the last entry in the newest snapshot, which is an older
-   *     one if nothing has been applied since; fails with {@link ProposeException} if there is none
-   *     after a few seconds
+   * @return the last index of the newest snapshot, which is an existing one if nothing has been
+   *     applied since; fails with {@link ProposeException} if there is none after a few seconds
    */
   CompletionStage<Long> snapshot();
 
   /**
-   * Returns a digest of everything in this replica's table as one entry has left it: what the same
-   * entry has left elsewhere must have the same. Reads all rows, on a thread of its own.
+   * Computes a digest of this replica's table, reading all rows on a separate thread. Replicas at
+   * the same index must have equal digests.
    *
-   * @param index of the entry; if more has been applied already, the digest is of that and says so
-   * @return fails with {@link ProposeException} if the replica does not get there in time, or
-   *     cannot be read
+   * @param index the minimum applied index; the result gives the actual one
+   * @return the digest; fails with {@link ProposeException} if the replica does not reach the index
+   *     in time or cannot be read
    */
   CompletionStage<TableDigest> digestAt(long index);
 
   /**
-   * Writes this replica's table and the rest of its log, committed or not, to a file, from which
-   * {@link StoreNode#restore} makes a new cluster.
+   * Writes this replica's table and the rest of its log, committed or not, to a file from which
+   * {@link StoreNode#restore} creates a new cluster.
    *
-   * @param file which must not be there yet; it is, whole and on disk, when this completes
-   * @return completes with the index of the last entry in it; fails with {@link ProposeException}
+   * @param file the target, which must not exist
+   * @return the last index in the backup, once the file is complete and durable; fails with {@link
+   *     ProposeException}
    */
   CompletionStage<Long> backup(Path file);
 
@@ -142,40 +142,36 @@ public interface LeaseStore {
    */
   default void abort(Throwable cause) {}
 
-  /** Is told what a replica applies. */
+  /** Receives a replica's events and state changes. */
   interface Watcher {
 
-    /** The events of one entry; called only when there are any. */
+    /** Reports the events of one entry. Not called for entries without events. */
     void applied(long index, List<Event> events);
 
-    /**
-     * The table has been replaced by a snapshot: whatever was between is in it, not told one by
-     * one.
-     */
+    /** A snapshot has replaced the table. The events of the skipped entries are not reported. */
     void replaced(long index);
 
-    /** Leadership has changed as far as this replica knows; empty when no leader is known. */
+    /** The leader known to this replica has changed; empty if none is known. */
     default void leaderChanged(Optional<String> leader) {}
 
     /**
-     * This replica has stopped for good: it applies nothing any more and refuses every batch. On
-     * any thread.
+     * This replica has stopped permanently and rejects all batches. Called on any thread.
      *
-     * @param why with what to do about it
+     * @param why the cause and the remedy
      */
     default void stopped(String why) {}
   }
 
   /**
-   * The table of a replica that has applied what it was asked for, and perhaps more since. Its
-   * methods read then and there, on the caller's thread, each at a moment of its own.
+   * A replica's table at or after the requested index. Each call reads synchronously on the
+   * caller's thread and may see a later index than the previous one.
    */
   interface Reading {
 
-    /** Returns every lease that is held, in the order of their names. */
+    /** Returns all held leases, ordered by name. */
     Moment all();
 
-    /** Returns one lease; none when it is free. */
+    /** Returns one lease, or none if it is free. */
     Moment find(String name);
 
     /**
@@ -207,9 +203,9 @@ public interface LeaseStore {
   }
 
   /**
-   * What was held right after one entry.
+   * The leases held after one log entry.
    *
-   * @param index of that entry: the events up to it are in here, and those after it are not
+   * @param index the last entry that the result reflects
    */
   record Moment(long index, List<LeaseReading> leases) {
 

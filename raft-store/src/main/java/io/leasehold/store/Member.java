@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * One configured replica.
+ * A cluster member's id and advertised address.
  *
- * @param id its name, unique in the cluster for ever: letters, digits, dot, underscore and hyphen,
- *     at most 64
- * @param host the host name or address the others reach it at; resolved anew on each connection
+ * @param id the permanent id, unique in the cluster: 1 to 64 letters, digits, dots, underscores or
+ *     hyphens
+ * @param host the host name or address that peers connect to; resolved for each connection
  * @param port 1 to 65535
  */
 public record Member(String id, String host, int port) {
@@ -27,7 +27,7 @@ public record Member(String id, String host, int port) {
   private static final Pattern SEPARATOR = Pattern.compile("[,;\\v]|\\h(?<=:\\d{1,5}\\h)");
 
   /**
-   * @throws IllegalArgumentException naming the member and what is wrong with it
+   * @throws IllegalArgumentException if the id, host or port is invalid
    */
   public Member {
     if (id == null || !ID.matcher(id).matches()) {
@@ -69,9 +69,9 @@ public record Member(String id, String host, int port) {
   }
 
   /**
-   * Reads one member.
+   * Parses {@code id=host:port}.
    *
-   * @throws IllegalArgumentException if it is not of this form
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static Member parse(String text) {
     Matcher matcher = FORM.matcher(Padding.strip(text));
@@ -106,21 +106,21 @@ public record Member(String id, String host, int port) {
   }
 
   /**
-   * Reads one member whose name and address are apart.
+   * Creates a member from an id and an address.
    *
    * @param address {@code host:port}
-   * @throws IllegalArgumentException if one of them is not of its form
+   * @throws IllegalArgumentException if either is malformed
    */
   public static Member at(String id, String address) {
     return parse(id + "=" + address);
   }
 
-  /** Writes this member as {@link #parse} reads it. */
+  /** Formats this member for {@link #parse}. */
   public String text() {
     return id + "=" + address();
   }
 
-  /** Writes members as {@link #parseAll} reads them. */
+  /** Formats members for {@link #parseAll}. */
   public static String textOf(Collection<Member> members) {
     return members.stream().map(Member::text).collect(Collectors.joining(","));
   }

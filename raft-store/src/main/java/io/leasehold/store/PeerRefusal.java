@@ -1,26 +1,26 @@
 package io.leasehold.store;
 
-/** Why something was refused that came to a member's port, or that answered at another one's. */
+/** The reason for rejecting an incoming or outgoing peer connection or request. */
 public enum PeerRefusal {
-  /** It speaks as members do without TLS, and this node speaks TLS only. */
+  /** The peer uses plaintext, and this node requires TLS. */
   PLAIN_TEXT("the peer uses plaintext; configure TLS on that node"),
-  /** It speaks TLS, and this node has none. */
+  /** The peer uses TLS, and this node uses plaintext. */
   TLS("the peer uses TLS and this node does not; configure TLS on this node"),
-  /** It is neither TLS nor what members speak: a scanner, a health check, a mistaken address. */
+  /** Neither TLS nor the member protocol: a port scan, a health check or a wrong address. */
   UNREADABLE("the peer does not use the member protocol; allow only members to reach this port"),
-  /** It has no certificate, or one that is expired, of a foreign authority or another cluster. */
+  /** The certificate is missing, expired, from an untrusted CA or for another cluster. */
   CERTIFICATE("the peer's certificate is not accepted; renew it or investigate the peer"),
-  /** It says that it is another node than its certificate names. */
+  /** The peer claims a node id that its certificate does not name. */
   IDENTITY("the peer claims a node id that its certificate does not name; investigate the peer"),
-  /** It is of another cluster. */
+  /** The peer belongs to another cluster. */
   OTHER_CLUSTER("the peer belongs to another cluster; correct the addresses"),
-  /** It asks for what nobody is given, or only members. */
+  /** The request is unsupported or reserved for members. */
   NOT_OFFERED("the request is not permitted for this peer; investigate the peer"),
-  /** It sends a message that is larger than any of a member. */
+  /** A message exceeds the size limit. */
   TOO_LARGE("the message exceeds the size limit; investigate the peer"),
-  /** It leaves messages unfinished, and they take memory that others need. */
+  /** The peer's incomplete messages use memory that other peers need. */
   UNFINISHED("the peer leaves messages incomplete; investigate the peer"),
-  /** It had not said who it is, and made room for others that came; or there was none for it. */
+  /** An unidentified connection was evicted or rejected at the connection limit. */
   TOO_MANY("there are too many connections and the peer is unidentified; find their source");
 
   private final String meaning;
@@ -29,7 +29,7 @@ public enum PeerRefusal {
     this.meaning = meaning;
   }
 
-  /** What it means, and what to do. */
+  /** Returns the cause and the remedy. */
   public String meaning() {
     return meaning;
   }

@@ -2,7 +2,7 @@ package io.leasehold.store;
 
 import org.jspecify.annotations.Nullable;
 
-/** Why one attempt did not bring a reply. The message says what to do next. */
+/** A request to the store failed. The message gives the cause and the remedy. */
 public final class ProposeException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -10,16 +10,14 @@ public final class ProposeException extends RuntimeException {
   private final boolean certainlyNotApplied;
 
   /**
-   * @param message what happened
    * @param certainlyNotApplied whether the attempt was rejected before it could reach the log
-   * @param cause what the engine said
    */
   public ProposeException(String message, boolean certainlyNotApplied, @Nullable Throwable cause) {
     super(message, cause);
     this.certainlyNotApplied = certainlyNotApplied;
   }
 
-  /** Whether this attempt certainly had no effect and never will have. */
+  /** Whether this attempt is known to have no effect, now or later. */
   public boolean certainlyNotApplied() {
     return certainlyNotApplied;
   }

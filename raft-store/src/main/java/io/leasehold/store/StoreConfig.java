@@ -13,31 +13,31 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one replica is to run. Immutable; the relations between the values are checked here.
+ * The configuration of one replica. Immutable and validated on construction.
  *
- * @param cluster the cluster's name, the same on every member for ever: 1 to 128 letters, digits,
- *     dots, underscores and hyphens. Members of clusters with different names refuse each other
- * @param nodeId which of the members this node is
- * @param members every replica that is known of, this one included, and where the others reach it.
- *     A new cluster begins when all of them have been up at once, each with this list; later it is
- *     who to ask, and the group itself says who its members are
- * @param folder where this node keeps its log and its table. It belongs to this node of this
- *     cluster for ever; a node that has lost it has to be added anew
- * @param bindHost the address this node listens on: that of its own member unless set; a wildcard
- *     address opens the port to every network of the host
- * @param electionTimeoutMin how long a follower waits at least, without a word from the leader,
- *     before it wants to lead itself; the leader speaks at half of it
- * @param electionTimeoutMax how long it waits at most
+ * @param cluster the permanent cluster name, the same on all members: 1 to 128 letters, digits,
+ *     dots, underscores or hyphens. Members of different clusters reject each other
+ * @param nodeId this node's member id
+ * @param members all known members, including this node. A new cluster bootstraps once all of them
+ *     are running with this list. Afterwards the list is only used for discovery, and Raft manages
+ *     the membership
+ * @param folder the data directory for the Raft log and the table. It is permanently bound to this
+ *     node and cluster; a node that loses it must be added again
+ * @param bindHost the listen address; defaults to this member's host. A wildcard address opens the
+ *     port on all interfaces
+ * @param electionTimeoutMin the minimum time without contact from the leader before a follower
+ *     starts an election; the heartbeat interval is half of it
+ * @param electionTimeoutMax the maximum of that time
  * @param readTimeout how long a read waits for this replica to catch up
- * @param snapshotLogBytes after how many bytes of log a snapshot of the table is taken. The log on
- *     disk is as long as two or three times that: what is older than the snapshot before is dropped
- * @param closeTimeout how long closing waits for another member to take the leadership over
- * @param listener whether this node, once it is added, never counts for a majority. It serves like
- *     any member. What it is it stays as long as its folder is
- * @param tls with which files it speaks TLS; empty for a node that does not, which starts on
- *     loopback addresses only
- * @param insecureNetwork whether it starts without TLS on any address
- * @param bindPort the port this node listens on, 1 to 65535; defaults to its own member's port
+ * @param snapshotLogBytes the log growth that triggers a snapshot. The log is compacted up to the
+ *     previous snapshot, so it occupies two to three times this size
+ * @param closeTimeout how long closing waits for a leadership transfer
+ * @param listener whether this node is a non-voting member. It serves requests like any other. The
+ *     role is fixed for the life of the data directory
+ * @param tls the TLS files; empty for plaintext, which by default is allowed only on loopback
+ *     addresses
+ * @param insecureNetwork whether plaintext is allowed on any address
+ * @param bindPort the listen port, 1 to 65535; defaults to this member's port
  * @param allowUnsupportedRatis whether the node starts with an unsupported version of Apache Ratis
  */
 public record StoreConfig(
@@ -62,7 +62,7 @@ public record StoreConfig(
   private static final long SNAPSHOT_LOG_BYTES_LEAST = 4_096;
 
   /**
-   * @throws IllegalArgumentException naming the value and its limits
+   * @throws IllegalArgumentException if a value is outside its limits
    */
   public StoreConfig {
     members = List.copyOf(requireMembers(members));
@@ -133,7 +133,7 @@ public record StoreConfig(
         false);
   }
 
-  /** A configuration with the defaults for everything that has one. */
+  /** Returns a configuration with default settings. */
   public static StoreConfig of(String cluster, String nodeId, List<Member> members, Path folder) {
     return new StoreConfig(
         cluster,
@@ -151,85 +151,81 @@ public record StoreConfig(
         false);
   }
 
-  /** This configuration, listening on another address. */
+  /** Returns a copy with the given listen address. */
   public StoreConfig withBindHost(String newBindHost) {
-    return with(draft -> draft.bindHost = newBindHost);
+    return with(builder -> builder.bindHost = newBindHost);
   }
 
   /**
-   * This configuration, listening on a port other than the advertised one, for example behind a
+   * Returns a copy that listens on a port other than the advertised one, for example behind a
    * container's port mapping. Peers still connect to the address in the member list.
    */
   public StoreConfig withBindPort(int newBindPort) {
-    return with(draft -> draft.bindPort = newBindPort);
+    return with(builder -> builder.bindPort = newBindPort);
   }
 
-  /**
-   * This configuration with other election timeouts: each time a follower waits anew, it waits for
-   * a random time between the two.
-   */
+  /** Returns a copy whose election timeouts are chosen at random from the given range. */
   public StoreConfig withElectionTimeout(Duration min, Duration max) {
     return with(
-        draft -> {
-          draft.electionTimeoutMin = min;
-          draft.electionTimeoutMax = max;
+        builder -> {
+          builder.electionTimeoutMin = min;
+          builder.electionTimeoutMax = max;
         });
   }
 
-  /** This configuration with another read timeout. */
+  /** Returns a copy with the given read timeout. */
   public StoreConfig withReadTimeout(Duration newReadTimeout) {
-    return with(draft -> draft.readTimeout = newReadTimeout);
+    return with(builder -> builder.readTimeout = newReadTimeout);
   }
 
-  /** This configuration with snapshots after another number of bytes. */
+  /** Returns a copy with the given snapshot threshold. */
   public StoreConfig withSnapshotLogBytes(long newSnapshotLogBytes) {
-    return with(draft -> draft.snapshotLogBytes = newSnapshotLogBytes);
+    return with(builder -> builder.snapshotLogBytes = newSnapshotLogBytes);
   }
 
-  /** This configuration with another close timeout. */
+  /** Returns a copy with the given close timeout. */
   public StoreConfig withCloseTimeout(Duration newCloseTimeout) {
-    return with(draft -> draft.closeTimeout = newCloseTimeout);
+    return with(builder -> builder.closeTimeout = newCloseTimeout);
   }
 
-  /** This configuration for a node that never counts for a majority. */
+  /** Returns a copy for a non-voting member. */
   public StoreConfig asListener() {
-    return with(draft -> draft.listener = true);
+    return with(builder -> builder.listener = true);
   }
 
   /**
-   * This configuration with TLS between the members, which all of them need to have; then they
-   * believe nobody without a certificate for one of them.
+   * Returns a copy with mutual TLS, which all members must enable. Peers without a member's
+   * certificate are rejected.
    */
   public StoreConfig withTls(TlsFiles files) {
     require("tls", files);
-    return with(draft -> draft.tls = Optional.of(files));
+    return with(builder -> builder.tls = Optional.of(files));
   }
 
   /**
-   * This configuration for a network that nobody else can reach: the node speaks on it without TLS,
-   * with whoever is there. Whoever reaches a member's port can take leases away, and the cluster
-   * apart.
+   * Returns a copy that allows unauthenticated plaintext on any address. Use it only on an isolated
+   * network: any process that reaches a member's port can revoke leases and break up the cluster.
    */
   public StoreConfig withInsecureNetwork() {
-    return with(draft -> draft.insecureNetwork = true);
+    return with(builder -> builder.insecureNetwork = true);
   }
 
   /**
-   * This configuration, starting even with an unsupported version of Apache Ratis. Mutual exclusion
+   * Returns a copy that may start with an unsupported version of Apache Ratis. Mutual exclusion
    * relies on Ratis internals and has not been verified with such a version.
    */
   public StoreConfig withAllowUnsupportedRatis(boolean allow) {
-    return with(draft -> draft.allowUnsupportedRatis = allow);
+    return with(builder -> builder.allowUnsupportedRatis = allow);
   }
 
-  private StoreConfig with(Consumer<Draft> change) {
-    Draft draft = new Draft(this);
-    change.accept(draft);
-    return draft.config();
+  private StoreConfig with(Consumer<Builder> change) {
+    Builder builder = new Builder(this);
+    change.accept(builder);
+    return builder.config();
   }
 
-  /** Says each value once, so that one can be another. */
-  private static final class Draft {
+  /** A mutable copy for the {@code with} methods. */
+  private static final class Builder {
 
     private final StoreConfig from;
     private String bindHost;
@@ -244,7 +240,7 @@ public record StoreConfig(
     private int bindPort;
     private boolean allowUnsupportedRatis;
 
-    Draft(StoreConfig from) {
+    Builder(StoreConfig from) {
       this.from = from;
       this.bindHost = from.bindHost;
       this.electionTimeoutMin = from.electionTimeoutMin;

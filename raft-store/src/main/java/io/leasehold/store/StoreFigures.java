@@ -5,18 +5,17 @@ import static java.util.Objects.requireNonNull;
 import java.time.Duration;
 
 /**
- * What a replica measures of itself, for its meters.
+ * A replica's statistics, from which its metrics are read.
  *
- * @param entriesBehind how many entries that are known to be committed it has not applied
- * @param leases how many leases are held in the whole store
- * @param sessions how many sessions the store knows
- * @param snapshotAge since its newest snapshot was taken or installed; where that was before this
- *     node has started, since that
- * @param snapshots how many it has taken since it has started
- * @param snapshotsTook how long that took together
- * @param diskStoodStill for how long nothing of its log has come to its disk although there was
- *     something; zero while it moves
- * @param disk what its folder takes
+ * @param entriesBehind the number of entries known to be committed but not yet applied
+ * @param leases the number of held leases in the store
+ * @param sessions the number of sessions in the store
+ * @param snapshotAge the time since the last snapshot was taken or installed, or since the node
+ *     started if that is later
+ * @param snapshots the number of snapshots taken since the node started
+ * @param snapshotsTook their total duration
+ * @param diskStoodStill how long pending log writes have been stalled; zero if they make progress
+ * @param disk the disk usage of the data directory
  */
 public record StoreFigures(
     long entriesBehind,
@@ -28,7 +27,7 @@ public record StoreFigures(
     Duration diskStoodStill,
     DiskUse disk) {
 
-  /** Of a store that measures nothing. */
+  /** The statistics of a store that collects none. */
   public static final StoreFigures NONE =
       new StoreFigures(
           0, 0, 0, Duration.ZERO, 0, Duration.ZERO, Duration.ZERO, DiskUse.NOT_MEASURED);
@@ -41,17 +40,17 @@ public record StoreFigures(
   }
 
   /**
-   * Bytes on disk; NaN where they have not been measured yet. Files that a snapshot shares with the
-   * table count for both.
+   * Disk usage in bytes; NaN until measured. Files shared by a snapshot and the table count for
+   * both.
    *
-   * @param log of Raft
-   * @param table of leases
-   * @param snapshots all that are kept
-   * @param free what there is room for
+   * @param log the size of the Raft log
+   * @param table the size of the lease table
+   * @param snapshots the size of all retained snapshots
+   * @param free the available space
    */
   public record DiskUse(double log, double table, double snapshots, double free) {
 
-    /** Before the first look. */
+    /** The value before the first measurement. */
     public static final DiskUse NOT_MEASURED =
         new DiskUse(Double.NaN, Double.NaN, Double.NaN, Double.NaN);
   }

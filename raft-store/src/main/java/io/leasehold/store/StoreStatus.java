@@ -7,24 +7,22 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a replica knows of itself and the group.
+ * A replica's view of itself and the cluster. Messages give a cause and a remedy.
  *
- * @param node this node
- * @param role its part in the group
- * @param leader the leader's name; empty when none is known
+ * @param node this node's id
+ * @param role its Raft role
+ * @param leader the leader's id; empty if unknown
  * @param term the Raft term
  * @param appliedIndex the last entry that this replica has applied
  * @param leaseTimeNanos the replicated clock after that entry
- * @param members all that this node knows of: those of the group, or those it was started with
- *     before it is in one
- * @param listeners the names of those that do not vote
- * @param waitsFor why this replica does not serve yet, and what to do; empty once it does
- * @param warning what is wrong though it serves, and what to do; empty while nothing is
- * @param memberWarnings what is wrong with other members as far as this one can tell, and what to
- *     do, by their names
- * @param failure why this replica does not serve any more; empty while it does
- * @param dismissed whether that is because this node was taken out of its cluster: another start
- *     does not change it
+ * @param members the current members, or the configured ones until this node has joined
+ * @param listeners the ids of the non-voting members
+ * @param waitsFor why this replica is not ready yet; empty once it is
+ * @param warning a problem that does not prevent it from serving requests, if any
+ * @param memberWarnings the problems observed with other members, by member id
+ * @param failure why this replica has stopped; empty while it runs
+ * @param dismissed whether it stopped because it was removed from the cluster, which a restart does
+ *     not undo
  */
 public record StoreStatus(
     String node,
@@ -53,15 +51,15 @@ public record StoreStatus(
     requireNonNull(failure, "failure");
   }
 
-  /** A replica's part in the group, as Raft has it. */
+  /** A replica's Raft role. */
   public enum Role {
-    /** It stamps and replicates what all members, itself included, ask for. */
+    /** Timestamps and replicates the requests of all members. */
     LEADER,
-    /** It votes, and applies what the leader replicates; so is called a node in no group yet. */
+    /** Votes and applies replicated entries. Also reported by a node that has not joined yet. */
     FOLLOWER,
-    /** It knows of no leader, and wants to be it. */
+    /** Knows no leader and is campaigning. */
     CANDIDATE,
-    /** It applies what the leader replicates, and never counts for a majority. */
+    /** Applies replicated entries, but does not vote or count toward a quorum. */
     LISTENER
   }
 }

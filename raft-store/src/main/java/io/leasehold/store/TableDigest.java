@@ -3,13 +3,13 @@ package io.leasehold.store;
 import static java.util.Objects.requireNonNull;
 
 /**
- * What a replica's whole table amounted to right after one entry: the same on every replica, after
- * whatever restarts and snapshots, or they have diverged.
+ * A digest of a replica's whole table. Replicas with different digests at the same index have
+ * diverged; restarts and snapshots do not affect it.
  *
- * @param index of that entry
- * @param leaseTimeNanos the replicated clock after it
- * @param lastToken the greatest fencing token granted by then
- * @param sha256 of all rows, in hexadecimal digits
+ * @param index the last applied log entry
+ * @param leaseTimeNanos the replicated clock at that index
+ * @param lastToken the greatest fencing token granted up to that index
+ * @param sha256 the hexadecimal hash of all rows
  */
 public record TableDigest(long index, long leaseTimeNanos, long lastToken, String sha256) {
 

@@ -31,7 +31,7 @@ public record TlsFiles(
     Optional<TlsIdentity> identity) {
 
   /**
-   * @throws IllegalArgumentException naming what is missing
+   * @throws IllegalArgumentException if a path is null
    */
   public TlsFiles {
     require("key", key);

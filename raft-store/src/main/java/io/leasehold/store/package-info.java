@@ -1,10 +1,10 @@
 /**
- * The replicated table of leases. For users are the values that a node is configured with and tells
- * of: {@link io.leasehold.store.Member}, {@link io.leasehold.store.StoreConfig}, {@link
- * io.leasehold.store.StoreStatus}, {@link io.leasehold.store.TableDigest}, {@link
- * io.leasehold.store.BackupContents} and {@link io.leasehold.store.StoreStartException}; and {@link
- * io.leasehold.store.StoreNode#restore}. The rest, and the packages below this one, is what the
- * module lease-raft is built on, and may change in every version.
+ * The replicated lease table. Applications use this package's configuration, status and report
+ * types, such as {@link io.leasehold.store.StoreConfig} and {@link io.leasehold.store.StoreStatus},
+ * and {@link io.leasehold.store.StoreNode#restore} and {@link
+ * io.leasehold.store.StoreNode#recover}. {@link io.leasehold.store.LeaseStore} and the {@code core}
+ * package are the low-level interface for lease-raft. All other subpackages are internal and may
+ * change in any version.
  */
 @NullMarked
 package io.leasehold.store;

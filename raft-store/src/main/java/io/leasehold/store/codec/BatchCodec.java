@@ -14,16 +14,16 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
- * Batches as a node sends them and the log keeps them. Immutable.
+ * Encodes batches for the wire and the log. Immutable.
  *
- * <p>Decoding bounds every text and the number of commands, so that whatever comes out is small
- * enough to be worked with; what a command means is the machine's to judge.
+ * <p>Decoding limits string lengths and the number of commands. The state machine validates their
+ * meaning.
  */
 public final class BatchCodec {
 
   /**
-   * Most bytes of a batch: enough for the most acquires with the longest names and owners, well
-   * under what Ratis puts into one message between members (4 MB).
+   * The maximum batch size. Fits a full batch of acquires with the longest names and owners, and is
+   * well below Ratis' 4 MB per message.
    */
   public static final int BYTES_MAX = 2 << 20;
 
@@ -33,15 +33,11 @@ public final class BatchCodec {
     this.limits = requireNonNull(limits, "limits");
   }
 
-  /**
-   * Returns the format of log entries that a batch needs: that in which the newest kind of its
-   * commands first appeared.
-   */
+  /** Returns the lowest entry format that supports all commands of a batch. */
   public int format(Batch batch) {
     return batch.commands().stream().mapToInt(CommandFields::format).reduce(1, Math::max);
   }
 
-  /** Returns the bytes of a batch. */
   public byte[] encode(Batch batch) {
     BatchProto.Builder proto = BatchProto.newBuilder();
     batch
@@ -56,15 +52,14 @@ public final class BatchCodec {
   }
 
   /**
-   * Returns the batch that bytes contain.
+   * Decodes a batch.
    *
-   * @throws MalformedBatchException if they do not contain one, or one that is over a limit
+   * @throws MalformedBatchException if the batch is malformed or exceeds a limit
    */
   public Batch decode(ByteBuffer bytes) {
     return decode(ByteString.copyFrom(bytes.duplicate()));
   }
 
-  /** {@link #decode(ByteBuffer)} of bytes that are part of a log entry. */
   Batch decode(ByteString bytes) {
     try {
       if (bytes.size() > BYTES_MAX) {

@@ -18,15 +18,14 @@ import io.leasehold.store.codec.proto.RevokeProto;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
 
-/** One command and its fields. */
+/** Converts commands to and from protobuf. */
 final class CommandFields {
 
   private CommandFields() {}
 
   /**
-   * The format of log entries in which a kind of command first appeared. A new kind gets the next
-   * one, which {@link EntryCodec#FORMAT} then is: a leader only appends it once all members read
-   * that.
+   * Returns the entry format that introduced a command. A new command must raise {@link
+   * EntryCodec#FORMAT}; the leader appends it only once all members read that format.
    */
   static int format(Command command) {
     requireNonNull(command, "command");

@@ -10,10 +10,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 
-/**
- * Log entries: a header that the leader writes, followed by the bytes of a batch just as the node
- * has sent them. Immutable.
- */
+/** Encodes log entries: the leader's header followed by the unmodified batch. Immutable. */
 public final class EntryCodec {
 
   /** The newest format that this version reads and, where a command needs it, writes. */
@@ -26,11 +23,11 @@ public final class EntryCodec {
   }
 
   /**
-   * Returns the bytes that make an entry when the bytes of a batch follow them.
+   * Returns the header that precedes an encoded batch.
    *
-   * @param format of the batch, so that members which do not know newer kinds of commands can read
-   *     all entries without any
-   * @param batchLength how many bytes will follow
+   * @param format the lowest format that the batch needs, so that older members can read entries
+   *     without new commands
+   * @param batchLength the size of the batch in bytes
    */
   public byte[] header(Stamp stamp, int format, int batchLength) {
     LogEntryProto fields =
@@ -58,10 +55,10 @@ public final class EntryCodec {
   }
 
   /**
-   * Returns what the bytes of a log entry contain.
+   * Decodes a log entry.
    *
-   * @param index the entry's place in the log, for the message
-   * @throws UnreadableEntryException if they are of a newer format or corrupt
+   * @param index the log index, for error messages
+   * @throws UnreadableEntryException if the entry is corrupt or has a newer format
    */
   public StampedBatch decode(long index, ByteBuffer bytes) {
     try {

@@ -4,7 +4,7 @@ import io.leasehold.store.codec.proto.EventProto;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Holder;
 
-/** One event and its fields. */
+/** Converts events to and from protobuf. */
 final class EventFields {
 
   private EventFields() {}

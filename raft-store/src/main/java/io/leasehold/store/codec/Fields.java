@@ -8,19 +8,19 @@ import io.leasehold.store.core.SessionId;
 import java.nio.charset.StandardCharsets;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageOrBuilder;
 
-/** What the codecs have in common: checks of single fields, and the values that several contain. */
+/** Field checks and conversions shared by the codecs. */
 final class Fields {
 
   private Fields() {}
 
-  /** Refuses a message without a field that this version always writes. */
+  /** Rejects a message that lacks a required field. */
   static void require(boolean present, String field) {
     if (!present) {
       throw new MalformedFieldException(field + " is missing");
     }
   }
 
-  /** Refuses a message with fields that this version does not know. */
+  /** Rejects a message with unknown fields. */
   static void requireKnown(MessageOrBuilder message) {
     if (message.getUnknownFields().getSerializedSize() > 0) {
       throw new MalformedFieldException(
@@ -28,7 +28,7 @@ final class Fields {
     }
   }
 
-  /** Returns a lease's name, which has a limit even where it is only looked up. */
+  /** Returns a lease name after checking its length, which is limited even for lookups. */
   static String name(boolean present, String name) {
     require(present, "name");
     requireBytes("name", name, LeaseLimits.NAME_BYTES_MAX);
@@ -36,7 +36,7 @@ final class Fields {
   }
 
   static void requireBytes(String field, String text, int bytesMax) {
-    // A char is at most three bytes of UTF-8, so most need no count.
+    // A char takes at most three bytes of UTF-8, so short strings need not be encoded.
     if (text.length() > bytesMax
         || (text.length() * 3 > bytesMax
             && text.getBytes(StandardCharsets.UTF_8).length > bytesMax)) {

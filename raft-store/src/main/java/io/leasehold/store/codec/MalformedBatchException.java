@@ -1,6 +1,6 @@
 package io.leasehold.store.codec;
 
-/** Bytes from a node are malformed or unsupported batch. Nothing of them may take effect. */
+/** A batch is malformed or unsupported. None of its commands may take effect. */
 public final class MalformedBatchException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

@@ -1,6 +1,6 @@
 package io.leasehold.store.codec;
 
-/** A field is missing, too large or unknown. Each codec says in which of its values. */
+/** A field is missing, too large or unknown. Each codec wraps this in its own exception. */
 final class MalformedFieldException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

@@ -1,6 +1,6 @@
 package io.leasehold.store.codec;
 
-/** Bytes from a member are malformed or unsupported reply. */
+/** A reply is malformed or unsupported. */
 public final class MalformedReplyException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

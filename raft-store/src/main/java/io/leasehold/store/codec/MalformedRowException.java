@@ -1,6 +1,6 @@
 package io.leasehold.store.codec;
 
-/** The value of a row of the table is not of this version. */
+/** A row value is malformed or unsupported. */
 public final class MalformedRowException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

@@ -11,10 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
-/** Replies as a node receives them and the table keeps them to be repeated. Immutable. */
+/** Encodes replies for the wire and for the table, which keeps them for retries. Immutable. */
 public final class ReplyCodec {
 
-  /** Returns the bytes of a reply. */
   public byte[] encode(BatchReply reply) {
     BatchReplyProto.Builder proto =
         BatchReplyProto.newBuilder()
@@ -32,9 +31,9 @@ public final class ReplyCodec {
   }
 
   /**
-   * Returns the reply that bytes contain.
+   * Decodes a reply.
    *
-   * @throws MalformedReplyException if they do not contain one
+   * @throws MalformedReplyException if the reply is malformed
    */
   public BatchReply decode(ByteBuffer bytes) {
     try {

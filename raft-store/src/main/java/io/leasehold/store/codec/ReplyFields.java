@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageOrBuilder;
 
-/** The reply to one command and its fields. */
+/** Converts command replies to and from protobuf. */
 final class ReplyFields {
 
   private ReplyFields() {}

@@ -20,8 +20,8 @@ import java.util.OptionalLong;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
- * The values of the table's rows; what is in a row's key is not in its value. Immutable. Every
- * method that decodes throws {@link MalformedRowException} for what is not a value of this version.
+ * Encodes row values, which omit the fields of the key. Immutable. Decoding throws {@link
+ * MalformedRowException} for malformed or unsupported values.
  */
 public final class RowCodec {
 
@@ -55,7 +55,7 @@ public final class RowCodec {
         });
   }
 
-  /** The entry that a table shows. */
+  /** The last entry applied to a table. */
   public record Applied(long term, long index) {}
 
   public byte[] encode(Applied applied) {

@@ -1,11 +1,11 @@
 package io.leasehold.store.codec;
 
 /**
- * What the leader adds to a batch before it goes into the log.
+ * The metadata that the leader adds to a batch before appending it.
  *
- * @param nanos its reading of lease time; 0 to 2^62, so that a time to live can be added
- * @param term the Raft term in which it read
- * @param tokenFloor every token granted from this entry on is greater; 0 to 2^53
+ * @param nanos the leader's lease time; 0 to 2^62, so that adding a TTL cannot overflow
+ * @param term the Raft term of that reading
+ * @param tokenFloor an exclusive lower bound for tokens from this entry on; 0 to 2^53
  */
 public record Stamp(long nanos, long term, long tokenFloor) {
 

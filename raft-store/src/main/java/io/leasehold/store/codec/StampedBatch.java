@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Entry;
 
-/** What a log entry contains. */
+/** The contents of a log entry. */
 public record StampedBatch(Stamp stamp, Batch batch) {
 
   public StampedBatch {
@@ -13,7 +13,7 @@ public record StampedBatch(Stamp stamp, Batch batch) {
     requireNonNull(batch, "batch");
   }
 
-  /** Returns what the machine is told of the entry besides its batch. */
+  /** Returns the entry's metadata for the state machine. */
   public Entry entryAt(long term, long index) {
     return new Entry(index, term, stamp.nanos(), stamp.term(), stamp.tokenFloor());
   }

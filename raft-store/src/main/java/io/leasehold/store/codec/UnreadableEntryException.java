@@ -2,10 +2,7 @@ package io.leasehold.store.codec;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * A committed log entry cannot be read. The node must stop: going on without the entry would make
- * its table another than that of the others. The message says what to do.
- */
+/** A committed entry cannot be decoded. The node must stop: skipping it would cause divergence. */
 public final class UnreadableEntryException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

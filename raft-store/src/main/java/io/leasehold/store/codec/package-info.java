@@ -1,7 +1,6 @@
 /**
- * The core's values as bytes: on the wire, in the log, in the table. Bytes are never trusted: what
- * is not exactly a value of this version is refused with a sentence that says why, for a replica
- * that guesses diverges from the others.
+ * Internal: encodings for the wire, the log and the table. Decoding rejects missing and unknown
+ * fields, because a replica that ignored them could diverge.
  */
 @NullMarked
 package io.leasehold.store.codec;

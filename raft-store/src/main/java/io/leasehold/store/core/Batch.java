@@ -6,16 +6,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The commands of one node that share a log entry.
+ * The commands of one session that share a log entry. Every applied batch renews its session, even
+ * an empty one.
  *
- * <p>A node's batches are numbered within its session, and the store remembers the last number and
- * its reply. So a batch can be handed over again and again, to any member, and takes effect at most
- * once; this does not rest on Ratis' retry cache, which is in memory and forgets (Ongaro's thesis,
- * section 6.3, with one request outstanding per client). Every batch that is applied renews its
- * session, also an empty one.
+ * <p>Batches are numbered within a session, and the store keeps the last number and its reply. A
+ * batch can therefore be retried through any member and takes effect at most once (Ongaro's thesis,
+ * section 6.3, with one outstanding request per client). This does not rely on Ratis' in-memory
+ * retry cache.
  *
- * @param origin whose it is; empty for those of the store itself, which may only expire
- * @param commands in the order in which they take effect
+ * @param origin the sender; empty for the leader's own batches, which may only contain expiry
+ *     commands
+ * @param commands the commands, in execution order
  */
 public record Batch(Optional<Origin> origin, List<Command> commands) {
 
@@ -24,24 +25,22 @@ public record Batch(Optional<Origin> origin, List<Command> commands) {
     commands = List.copyOf(commands);
   }
 
-  /** A batch of a node. */
+  /** Creates a session's batch. */
   public static Batch of(SessionId session, long sequence, List<Command> commands) {
     return new Batch(Optional.of(new Origin(session, sequence)), commands);
   }
 
-  /** A batch of the store's own. */
+  /** Creates a leader's expiry batch. */
   public static Batch ofStore(List<Command> commands) {
     return new Batch(Optional.empty(), commands);
   }
 
   /**
-   * Whose batch it is.
+   * Identifies a session's batch.
    *
-   * @param session the node's session
-   * @param sequence greater than that of every earlier batch of the session: 1 for the one that
-   *     opens it, and for those that follow from the log index on at which that was applied. So a
-   *     late copy of an opening, which opens the session once more, makes no room for late copies
-   *     of what followed
+   * @param sequence increases within the session. The opening batch has 1; later batches continue
+   *     from the log index at which it was applied. If a delayed duplicate reopens the session,
+   *     duplicates of its other batches are therefore still rejected
    */
   public record Origin(SessionId session, long sequence) {
     public Origin {

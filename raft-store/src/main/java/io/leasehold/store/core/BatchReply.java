@@ -5,17 +5,15 @@ import static java.util.Objects.requireNonNull;
 import java.util.List;
 
 /**
- * What became of a batch. After it a node knows exactly what the store holds for it.
+ * The result of a batch, from which a client tracks its session's grants.
  *
- * @param status whether it was applied
- * @param index the log index it was applied at
- * @param news what happened to this session since its previous reply other than by its own
- *     commands, in log order
- * @param newsLost whether there was more than is kept, so that the node has to ask with {@link
- *     Command.Reconcile}
- * @param replies one for each command
- * @param heldDigest digest of the tokens that the store now holds for the session ({@link
- *     Session#digestWith}); revoked ones are not among them
+ * @param status whether the batch was applied
+ * @param index the log index at which it was applied
+ * @param news the session's events since the previous reply, in log order, except those that {@code
+ *     replies} report
+ * @param newsLost whether events were dropped on overflow, so that the client must reconcile
+ * @param replies one reply per command
+ * @param heldDigest the {@linkplain Session#digestWith digest} of the session's unrevoked tokens
  */
 public record BatchReply(
     Status status,
@@ -37,13 +35,13 @@ public record BatchReply(
 
   /** Whether a batch was applied. */
   public enum Status {
-    /** Now, or when the same batch came first. */
+    /** Applied by this entry or by an earlier duplicate. */
     APPLIED,
-    /** Not: the store does not know the session, or not any more. */
+    /** Not applied: the session does not exist or has ended. */
     SESSION_UNKNOWN,
-    /** Not: a later batch of the session has been applied. */
+    /** Not applied: a later batch of the session has been applied. */
     STALE,
-    /** Not: it was malformed or over a limit; nothing of it took effect. */
+    /** Not applied: the batch was malformed or exceeded a limit. */
     REFUSED
   }
 }

@@ -4,45 +4,45 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.List;
 
-/** One durable write. All changes of an entry are written together with its index, or none. */
+/** One write to the table. An entry's changes are written atomically with its index. */
 public sealed interface Change {
 
-  /** The numbers of the whole store. */
+  /** Stores the store-wide counters. */
   record PutState(StoreState state) implements Change {
     public PutState {
       requireNonNull(state, "state");
     }
   }
 
-  /** A lease is held, or its queue has changed. */
+  /** Stores a held lease and its queue. */
   record PutLease(HeldLease lease) implements Change {
     public PutLease {
       requireNonNull(lease, "lease");
     }
   }
 
-  /** A lease is free. */
+  /** Deletes a lease that has become free. */
   record RemoveLease(String name) implements Change {
     public RemoveLease {
       requireNonNull(name, "name");
     }
   }
 
-  /** A session. */
+  /** Stores a session. */
   record PutSession(Session session) implements Change {
     public PutSession {
       requireNonNull(session, "session");
     }
   }
 
-  /** A session has ended; its news and its last reply go with it. */
+  /** Deletes a session with its pending events and last reply. */
   record RemoveSession(SessionId id) implements Change {
     public RemoveSession {
       requireNonNull(id, "id");
     }
   }
 
-  /** News that wait for a session's next batch; an empty list removes them. */
+  /** Stores a session's pending events; an empty list deletes them. */
   record PutNews(SessionId id, List<Event> news) implements Change {
     public PutNews {
       requireNonNull(id, "id");
@@ -50,7 +50,7 @@ public sealed interface Change {
     }
   }
 
-  /** The reply to a session's last batch. */
+  /** Stores the reply to a session's last batch. */
   record PutLastReply(SessionId id, BatchReply reply) implements Change {
     public PutLastReply {
       requireNonNull(id, "id");
@@ -58,28 +58,28 @@ public sealed interface Change {
     }
   }
 
-  /** A claim begins. */
+  /** Adds a claim. */
   record PutClaim(Claim claim) implements Change {
     public PutClaim {
       requireNonNull(claim, "claim");
     }
   }
 
-  /** A claim ends. */
+  /** Deletes a claim. */
   record RemoveClaim(Claim claim) implements Change {
     public RemoveClaim {
       requireNonNull(claim, "claim");
     }
   }
 
-  /** A revoked lease has to be looked at when this lease time is reached. */
+  /** Schedules the expiry of a revoked lease. */
   record PutRevoked(Claim claim, long expiryNanos) implements Change {
     public PutRevoked {
       requireNonNull(claim, "claim");
     }
   }
 
-  /** A revoked lease has ended. */
+  /** Deletes the scheduled expiry of a revoked lease. */
   record RemoveRevoked(Claim claim) implements Change {
     public RemoveRevoked {
       requireNonNull(claim, "claim");

@@ -3,14 +3,12 @@ package io.leasehold.store.core;
 import static java.util.Objects.requireNonNull;
 
 /**
- * That a session holds or waits for a lease: the index from sessions to leases, in each session in
- * the order in which its claims run out. It stays the same from the first wait to the end of the
- * hold.
+ * An index entry from a session to a lease that it holds or waits for. A session's claims sort in
+ * expiry order. A claim does not change when the waiter becomes the holder.
  *
- * @param session whose claim
- * @param ttlNanos how long it outlives the session's last renewal
- * @param name on which lease
- * @param acquisitionId by which acquire
+ * @param ttlNanos the time from the session's last renewal to the claim's expiry
+ * @param name the lease name
+ * @param acquisitionId the id of the acquire that created the claim
  */
 public record Claim(SessionId session, long ttlNanos, String name, long acquisitionId)
     implements Comparable<Claim> {

@@ -3,16 +3,16 @@ package io.leasehold.store.core;
 import static java.util.Objects.requireNonNull;
 
 /**
- * What a log entry asks. Each is safe to apply late or after its session is gone; that it is not
- * applied twice is the batch's concern ({@link Batch}).
+ * A state machine command. Each is safe to apply late or after its session has ended; {@link Batch}
+ * handles deduplication.
  */
 public sealed interface Command {
 
   /**
-   * Makes the batch's session known. Must be the only command of its batch.
+   * Opens the batch's session. Must be the only command of its batch.
    *
-   * @param node the node's name, for people
-   * @param ttlNanos how long the session outlives its last renewal when it holds nothing
+   * @param node the node's display name
+   * @param ttlNanos how long a session without claims outlives its last renewal
    */
   record OpenSession(String node, long ttlNanos) implements Command {
     public OpenSession {
@@ -30,14 +30,12 @@ public sealed interface Command {
   record AbandonSession() implements Command {}
 
   /**
-   * Asks for a lease.
+   * Requests a lease.
    *
-   * @param name which lease
-   * @param owner for whom
-   * @param ttlNanos for how long past a renewal
-   * @param acquisitionId names this acquire within its session for ever; later ones are greater
-   * @param queued whether to queue if another holder has it
-   * @param reclaim whether the same owner in an older session is to be replaced at once
+   * @param ttlNanos how long the grant outlives a renewal
+   * @param acquisitionId identifies this acquire; increases within the session
+   * @param queued whether to queue if the lease is held
+   * @param reclaim whether to take over immediately from the same owner in an older session
    */
   record Acquire(
       String name, String owner, long ttlNanos, long acquisitionId, boolean queued, boolean reclaim)
@@ -55,14 +53,14 @@ public sealed interface Command {
     }
   }
 
-  /** Gives a hold back; no effect on any other hold. */
+  /** Releases the grant with this token, and no other. */
   record Release(String name, long token) implements Command {
     public Release {
       requireNonNull(name, "name");
     }
   }
 
-  /** Withdraws an acquire: leaves the queue, or gives back what it was granted. */
+  /** Cancels an acquire: leaves the queue, or releases the resulting grant. */
   record Leave(String name, long acquisitionId) implements Command {
     public Leave {
       requireNonNull(name, "name");
@@ -73,12 +71,10 @@ public sealed interface Command {
   record Reconcile() implements Command {}
 
   /**
-   * Ends a hold on an operator's behalf.
+   * Revokes the grant with this token on an operator's behalf.
    *
-   * @param name which lease
-   * @param token which hold
-   * @param reason for the holder's log; at most {@link Limits#REASON_CHARS_MAX} characters
-   * @param unsafe whether to free the lease while its holder may still believe in it
+   * @param reason reported to the holder; at most {@link Limits#REASON_CHARS_MAX} characters
+   * @param unsafe whether to free the lease while its holder may still consider it valid
    */
   record Revoke(String name, long token, String reason, boolean unsafe) implements Command {
     public Revoke {
@@ -87,7 +83,7 @@ public sealed interface Command {
     }
   }
 
-  /** Proposed by the leader for a claim that looks due; decided here. */
+  /** Expires a claim if it is still due when applied. Proposed by the leader. */
   record Expire(String name, SessionId session, long acquisitionId) implements Command {
     public Expire {
       requireNonNull(name, "name");
@@ -95,7 +91,7 @@ public sealed interface Command {
     }
   }
 
-  /** Proposed by the leader for a session that looks due and has no claims; decided here. */
+  /** Expires a session if it is due and has no claims when applied. Proposed by the leader. */
   record ExpireSession(SessionId session) implements Command {
     public ExpireSession {
       requireNonNull(session, "session");

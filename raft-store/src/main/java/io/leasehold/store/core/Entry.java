@@ -1,14 +1,15 @@
 package io.leasehold.store.core;
 
 /**
- * What a log entry says besides its commands.
+ * The metadata of a log entry.
  *
- * @param index its place in the log
- * @param term the Raft term it was appended in
+ * @param index the log index
+ * @param term the Raft term in which the entry was appended
  * @param stampNanos the leader's reading of lease time
- * @param stampTerm the term in which that reading was taken; a stamp of another term is void
- *     (CORRECTNESS.md, P2)
- * @param tokenFloor every token granted from here on is greater; 0 once the cluster has a base
+ * @param stampTerm the term of that reading; a stamp from another term is ignored (CORRECTNESS.md,
+ *     P2)
+ * @param tokenFloor an exclusive lower bound for tokens from this entry on; 0 once the cluster has
+ *     a token base
  */
 public record Entry(long index, long term, long stampNanos, long stampTerm, long tokenFloor) {
 

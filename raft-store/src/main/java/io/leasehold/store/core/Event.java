@@ -2,13 +2,13 @@ package io.leasehold.store.core;
 
 import static java.util.Objects.requireNonNull;
 
-/** Something that has happened, told in log order on every replica. */
+/** A state change, reported in log order on every replica. */
 public sealed interface Event {
 
-  /** Whom it concerns: the new holder of a grant, the former holder or waiter otherwise. */
+  /** Returns the new holder for a grant, and otherwise the former holder or waiter. */
   Holder holder();
 
-  /** The lease became this holder's. */
+  /** The lease was granted. */
   record Granted(String name, Holder holder, long token, long ttlNanos, long acquisitionId)
       implements Event {
     public Granted {
@@ -17,7 +17,7 @@ public sealed interface Event {
     }
   }
 
-  /** Its holder gave it up. */
+  /** The holder released the lease. */
   record Released(String name, Holder holder, long token) implements Event {
     public Released {
       requireNonNull(name, "name");
@@ -25,7 +25,7 @@ public sealed interface Event {
     }
   }
 
-  /** The session was not renewed for the ttl. */
+  /** The session was not renewed within the lease's TTL. */
   record Expired(String name, Holder holder, long token) implements Event {
     public Expired {
       requireNonNull(name, "name");
@@ -33,7 +33,7 @@ public sealed interface Event {
     }
   }
 
-  /** Another acquire found it expired, or reclaimed it; the grant to the other one follows. */
+  /** Another acquire found the lease expired, or reclaimed it. Its grant follows. */
   record TakenOver(String name, Holder holder, long token, Holder by) implements Event {
     public TakenOver {
       requireNonNull(name, "name");
@@ -42,7 +42,7 @@ public sealed interface Event {
     }
   }
 
-  /** An operator ended it; the lease itself is free when {@code freed}, or with a later event. */
+  /** An operator revoked the grant. Unless {@code freed}, a later event frees the lease. */
   record Revoked(String name, Holder holder, long token, String reason, boolean freed)
       implements Event {
     public Revoked {
@@ -52,7 +52,7 @@ public sealed interface Event {
     }
   }
 
-  /** A waiter lost its place because its session was not renewed for the ttl it asked for. */
+  /** A waiter was dequeued because its session was not renewed within the requested TTL. */
   record Skipped(String name, Holder holder, long acquisitionId) implements Event {
     public Skipped {
       requireNonNull(name, "name");
@@ -67,10 +67,7 @@ public sealed interface Event {
     }
   }
 
-  /**
-   * A session was closed or ran out; everything it held has ended before. Its holder has an empty
-   * owner.
-   */
+  /** A session was closed or expired, after all its claims. Its holder has an empty owner. */
   record SessionEnded(Holder holder) implements Event {
     public SessionEnded {
       requireNonNull(holder, "holder");

@@ -4,20 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds what the leader should propose to expire. Only a proposal: what has been renewed, released
- * or granted anew meanwhile is left alone when the entry is applied.
+ * Selects the claims and sessions for the leader to expire. Each is checked again on apply, because
+ * it may have been renewed, released or granted again meanwhile.
  */
 public final class Expiry {
 
   private Expiry() {}
 
   /**
-   * Returns commands for a batch of the store's own; none when nothing is due. Sessions share the
-   * limit, so that a large one does not delay the expiry of the others.
+   * Returns the expiry commands that are due. Sessions share the limit, so that a large one does
+   * not delay the others.
    *
-   * @param view the table at a moment
    * @param leaseTimeNanos the leader's reading of lease time, at least the table's
-   * @param limit most commands to return
+   * @param limit the maximum number of commands
    */
   public static List<Command> due(ExpiryView view, long leaseTimeNanos, int limit) {
     List<Command> due = new ArrayList<>();

@@ -4,32 +4,22 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.List;
 
-/** What the leader looks at to find what is due ({@link Expiry}): the table at one moment. */
+/** A consistent view of the table for {@link Expiry}. */
 public interface ExpiryView {
 
-  /** The numbers of the whole store. */
+  /** Returns the store-wide counters. */
   StoreState state();
 
-  /** Every session. */
+  /** Returns all sessions. */
   List<Session> sessions();
 
-  /**
-   * The claims of a session that last at most this long past its last renewal, shortest first.
-   *
-   * @param ttlNanos how long
-   * @param limit most to return
-   */
+  /** Returns up to {@code limit} claims of a session with at most this TTL, shortest first. */
   List<Claim> claimsUpTo(SessionId session, long ttlNanos, int limit);
 
-  /** Every lease that is revoked and not free yet. */
+  /** Returns the leases that are revoked but not yet free. */
   List<Revoked> revoked();
 
-  /**
-   * A hold that an operator has ended.
-   *
-   * @param claim the claim that it ends with
-   * @param expiryNanos when, in lease time
-   */
+  /** A revoked grant and the lease time at which it expires. */
   record Revoked(Claim claim, long expiryNanos) {
     public Revoked {
       requireNonNull(claim, "claim");

@@ -6,37 +6,32 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * How a hold begins and ends, and who is told. Confined to one entry: works on a {@link Draft} and
- * collects the news of the session whose batch it is.
+ * Starts and ends grants and emits their events. Confined to one entry's {@link Transaction}.
  *
- * <p>A lease ends in one of five ways (released, expired, taken over, revoked, its session ended),
- * and whichever it is, the same command hands it to the first waiter that still lives ({@link
- * #end}).
+ * <p>A grant ends by release, expiry, takeover, revocation or session close. Except for a reclaim,
+ * the same command hands the lease to the first live waiter ({@link #end}).
  */
 final class Grants {
 
-  private final Draft draft;
+  private final Transaction draft;
   private final Limits limits;
   private final Optional<SessionId> origin;
   private final List<Event> originNews;
 
-  Grants(Draft draft, Limits limits, Optional<SessionId> origin, List<Event> originNews) {
+  Grants(Transaction draft, Limits limits, Optional<SessionId> origin, List<Event> originNews) {
     this.draft = draft;
     this.limits = limits;
     this.origin = origin;
     this.originNews = originNews;
   }
 
-  /** Grants a free lease; the asker's own command says so. */
-  long grantFree(String name, Waiter asker) {
+  /** Grants a free lease. The command's reply reports the grant. */
+  long grantFree(String name, Waiter requester) {
     draft.state(draft.state().withLeasesChangedBy(1));
-    return grant(name, asker, List.of(), true);
+    return grant(name, requester, List.of(), true);
   }
 
-  /**
-   * Ends a hold and hands the lease to the first waiter that lives; the lease is free if there is
-   * none.
-   */
+  /** Ends a grant and hands the lease to the first live waiter, or frees it if there is none. */
   void end(HeldLease lease, Event how, boolean byOwnCommand) {
     forget(lease);
     emit(how, byOwnCommand);
@@ -54,22 +49,24 @@ final class Grants {
     draft.state(draft.state().withLeasesChangedBy(-1));
   }
 
-  /** Passes a hold on to its owner's newer self, past the queue, which goes on waiting. */
-  void takeOver(HeldLease lease, Waiter asker) {
+  /** Moves a lease to the same owner's newer session, bypassing the queue. */
+  void takeOver(HeldLease lease, Waiter requester) {
     forget(lease);
-    emit(new Event.TakenOver(lease.name(), lease.holder(), lease.token(), asker.holder()), false);
+    emit(
+        new Event.TakenOver(lease.name(), lease.holder(), lease.token(), requester.holder()),
+        false);
     List<Waiter> queue = new ArrayList<>(lease.queue());
     lease
-        .placeOf(asker.holder())
+        .placeOf(requester.holder())
         .ifPresent(
             place -> {
               queue.remove(place);
               withdraw(place, lease.name());
             });
-    grant(lease.name(), asker, queue, true);
+    grant(lease.name(), requester, queue, true);
   }
 
-  /** Lets no renewal count for a hold any more; it lasts until its expiry as it is now. */
+  /** Fixes a grant's expiry, so that renewals no longer extend it. */
   void revoke(HeldLease lease, Event.Revoked event) {
     long expiryNanos = lease.expiryNanos(renewedNanos(lease));
     draft.put(lease.revokedUntil(expiryNanos));
@@ -108,7 +105,7 @@ final class Grants {
     }
   }
 
-  /** Adds a token to its session's digest, or takes it out again: the two are one operation. */
+  /** Toggles a token in its session's digest. */
   private void mixIntoDigest(SessionId id, long token) {
     Session session = sessionOfClaim(id);
     draft.put(session.withDigest(Session.digestWith(session.heldDigest(), token)));
@@ -119,15 +116,13 @@ final class Grants {
     draft.removeClaim(waiter.claimOn(name));
   }
 
-  /** As {@link #withdraw}, for a waiter that is told of it. */
+  /** Like {@link #withdraw}, and notifies the waiter. */
   void skip(Waiter waiter, String name) {
     withdraw(waiter, name);
     emit(new Event.Skipped(name, waiter.holder(), waiter.acquisitionId()), false);
   }
 
-  /**
-   * A waiter that could not be renewed for its ttl must not be granted anything: it may be gone.
-   */
+  /** A waiter that was not renewed within its TTL may be dead and must not get a grant. */
   boolean isLiving(Waiter waiter) {
     return sessionOfClaim(waiter.holder().session())
         .outlives(waiter.ttlNanos(), draft.leaseTimeNanos());
@@ -146,23 +141,23 @@ final class Grants {
     return sessionOfClaim(lease.holder().session()).renewedNanos();
   }
 
-  /** A session is not removed before its last claim, so that of a holder or waiter is there. */
+  /** The session always exists, because it is removed only after its last claim. */
   Session sessionOfClaim(SessionId id) {
     return draft.session(id).orElseThrow();
   }
 
-  /** Tells watchers, and the session concerned unless its own command's reply says so already. */
+  /** Notifies watchers, and the affected session unless a command's reply reports the event. */
   private void emit(Event event, boolean byOwnCommand) {
     draft.add(event);
     SessionId concerned = event.holder().session();
     if (origin.filter(concerned::equals).isEmpty()) {
-      keepNews(concerned, event);
+      addPendingEvent(concerned, event);
     } else if (!byOwnCommand) {
       originNews.add(event);
     }
   }
 
-  private void keepNews(SessionId id, Event event) {
+  private void addPendingEvent(SessionId id, Event event) {
     Session session = sessionOfClaim(id);
     if (session.newsLost()) {
       return;

@@ -7,15 +7,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A lease that is held, with the queue for it. A free lease has no record: nothing of it remains.
+ * A held lease and its queue. Free leases are not stored.
  *
- * @param name which lease
- * @param holder who has it
- * @param token the fencing token of this hold
- * @param ttlNanos how long it outlives its session's last renewal
- * @param acquisitionId the acquire that was granted
- * @param revokedExpiryNanos once revoked, the lease time at which it ends whatever its session does
- * @param queue who waits, first come first
+ * @param token the grant's fencing token
+ * @param ttlNanos how long the grant outlives its session's last renewal
+ * @param acquisitionId the id of the granted acquire
+ * @param revokedExpiryNanos if revoked, the lease time at which the grant expires regardless of
+ *     renewals
+ * @param queue the waiters, in arrival order
  */
 public record HeldLease(
     String name,
@@ -33,15 +32,12 @@ public record HeldLease(
     queue = List.copyOf(queue);
   }
 
-  /** Whether an operator has ended it and its holder has not confirmed yet. */
+  /** Whether the grant is revoked and its holder has not released it yet. */
   public boolean isRevoked() {
     return revokedExpiryNanos.isPresent();
   }
 
-  /**
-   * The lease time at which it ends if its session, last renewed at {@code renewedNanos}, is not
-   * renewed again.
-   */
+  /** Returns the lease time of expiry, given the session's last renewal. */
   public long expiryNanos(long renewedNanos) {
     return revokedExpiryNanos.orElse(renewedNanos + ttlNanos);
   }
@@ -54,7 +50,7 @@ public record HeldLease(
     return new Claim(holder.session(), ttlNanos, name, acquisitionId);
   }
 
-  /** The place of a holder in the queue; it has at most one. */
+  /** Returns a holder's queue entry; there is at most one. */
   Optional<Waiter> placeOf(Holder waiting) {
     for (Waiter waiter : queue) {
       if (waiter.holder().equals(waiting)) {
@@ -64,7 +60,7 @@ public record HeldLease(
     return Optional.empty();
   }
 
-  /** The place in the queue that an acquire has taken. */
+  /** Returns an acquire's queue entry. */
   Optional<Waiter> placeOf(SessionId session, long acquisition) {
     for (Waiter waiter : queue) {
       if (waiter.acquisitionId() == acquisition && waiter.holder().session().equals(session)) {

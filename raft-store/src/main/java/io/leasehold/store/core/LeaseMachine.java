@@ -7,11 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All rules of the store: maps what the table holds and what an entry asks to what is to become of
- * both. Immutable; each call depends on its arguments alone.
+ * The store's deterministic state machine. Immutable; results depend only on the arguments.
  *
- * <p>This class knows batches and sessions; what the commands on leases do is in {@link
- * LeaseRules}, how a hold begins and ends in {@link Grants}.
+ * <p>This class handles batches and sessions, {@link LeaseRules} the lease commands, and {@link
+ * Grants} the start and end of grants.
  */
 public final class LeaseMachine {
 
@@ -24,25 +23,23 @@ public final class LeaseMachine {
   }
 
   /**
-   * Applies one entry.
+   * Applies one entry. A valid stamp advances lease time, which never decreases.
    *
-   * @param table the state that all earlier entries have left
-   * @param batch what the entry asks
-   * @param entry its place in the log and its stamp
-   * @return what to write, answer and tell; lease time never falls and is what the entry says if
-   *     its stamp is valid
+   * @param table the state after all earlier entries
+   * @return the reply, table changes and events
    */
   public Outcome apply(LeaseView table, Batch batch, Entry entry) {
-    Draft draft = new Draft(table, entry);
+    Transaction draft = new Transaction(table, entry);
     if (batch.commands().size() > limits.commandsPerBatch()) {
       return withoutEffect(draft, BatchReply.Status.REFUSED, entry);
     }
     return batch.origin().isPresent()
-        ? applyNodes(draft, batch, batch.origin().get(), entry)
-        : applyStores(draft, batch, entry);
+        ? applySessionBatch(draft, batch, batch.origin().get(), entry)
+        : applyLeaderBatch(draft, batch, entry);
   }
 
-  private Outcome applyNodes(Draft draft, Batch batch, Batch.Origin origin, Entry entry) {
+  private Outcome applySessionBatch(
+      Transaction draft, Batch batch, Batch.Origin origin, Entry entry) {
     Optional<Session> known = draft.session(origin.session());
     if (known.isEmpty()) {
       return batch.opensSession()
@@ -60,8 +57,8 @@ public final class LeaseMachine {
     }
     BatchReply last = draft.lastReply(session.id()).orElseThrow();
     if (last.replies().equals(OPENED)) {
-      // Any other batch that comes now was sent in an earlier life of the session, before a late
-      // copy of the opening has brought it back: it must not fill it again.
+      // Any other batch was sent before a delayed duplicate reopened the session, and must not be
+      // applied again.
       return batch.opensSession()
           ? draft.outcome(last, Optional.empty())
           : withoutEffect(draft, BatchReply.Status.SESSION_UNKNOWN, entry);
@@ -71,7 +68,8 @@ public final class LeaseMachine {
         : withoutEffect(draft, BatchReply.Status.STALE, entry);
   }
 
-  private Outcome applyNext(Draft draft, Batch batch, Session session, long sequence, Entry entry) {
+  private Outcome applyNext(
+      Transaction draft, Batch batch, Session session, long sequence, Entry entry) {
     List<Event> news = new ArrayList<>(draft.news(session.id()));
     if (!news.isEmpty()) {
       draft.putNews(session.id(), List.of());
@@ -97,7 +95,7 @@ public final class LeaseMachine {
     return draft.outcome(reply, after.map(Session::id));
   }
 
-  private static Outcome abandon(Draft draft, Session session, Entry entry) {
+  private static Outcome abandon(Transaction draft, Session session, Entry entry) {
     draft.put(session.closed());
     draft.putNews(session.id(), List.of());
     List<Reply> closed = List.of(new Reply.SessionClosed());
@@ -106,7 +104,7 @@ public final class LeaseMachine {
         Optional.empty());
   }
 
-  private Outcome applyStores(Draft draft, Batch batch, Entry entry) {
+  private Outcome applyLeaderBatch(Transaction draft, Batch batch, Entry entry) {
     Grants grants = new Grants(draft, limits, Optional.empty(), new ArrayList<>());
     LeaseRules rules = new LeaseRules(draft, limits, grants);
     List<Reply> replies = new ArrayList<>(batch.commands().size());
@@ -126,7 +124,8 @@ public final class LeaseMachine {
     return draft.outcome(reply, Optional.empty());
   }
 
-  private Outcome open(Draft draft, Command.OpenSession command, Batch.Origin origin, Entry entry) {
+  private Outcome open(
+      Transaction draft, Command.OpenSession command, Batch.Origin origin, Entry entry) {
     StoreState state = draft.state();
     if (command.node().isBlank()
         || command.node().length() > Limits.NODE_CHARS_MAX
@@ -177,7 +176,7 @@ public final class LeaseMachine {
     throw new IllegalStateException("unknown command: " + command);
   }
 
-  private static Outcome withoutEffect(Draft draft, BatchReply.Status status, Entry entry) {
+  private static Outcome withoutEffect(Transaction draft, BatchReply.Status status, Entry entry) {
     return draft.outcome(BatchReply.withoutEffect(status, entry.index()), Optional.empty());
   }
 }

@@ -6,16 +6,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What each command does to a lease. Confined to one entry. */
+/** Executes lease commands. Confined to one entry. */
 final class LeaseRules {
 
   static final long TTL_NANOS_MAX = LeaseLimits.TTL_MAX.toNanos();
 
-  private final Draft draft;
+  private final Transaction draft;
   private final Limits limits;
   private final Grants grants;
 
-  LeaseRules(Draft draft, Limits limits, Grants grants) {
+  LeaseRules(Transaction draft, Limits limits, Grants grants) {
     this.draft = draft;
     this.limits = limits;
     this.grants = grants;
@@ -30,107 +30,105 @@ final class LeaseRules {
       return new Reply.Refused("the session was closed by the same batch");
     }
     Holder holder = new Holder(session.id(), session.node(), command.owner());
-    Waiter asker = new Waiter(holder, command.ttlNanos(), command.acquisitionId());
+    Waiter requester = new Waiter(holder, command.ttlNanos(), command.acquisitionId());
     Optional<String> conflict = conflictOf(command, holder);
     if (conflict.isPresent()) {
       return new Reply.Refused(conflict.get());
     }
-    makeWay(command, asker, session);
+    endReplaceableGrant(command, requester, session);
 
     Optional<HeldLease> lease = draft.lease(command.name());
     if (lease.isEmpty()) {
       return draft.state().leases() < limits.leases()
-          ? new Reply.Granted(grants.grantFree(command.name(), asker))
+          ? new Reply.Granted(grants.grantFree(command.name(), requester))
           : new Reply.Refused("the store holds its limit of " + limits.leases() + " leases");
     }
     HeldLease held = lease.get();
     if (held.holder().equals(holder)) {
-      return ownHold(held, asker);
+      return ownHold(held, requester);
     }
     return command.queued()
-        ? queue(held, asker)
+        ? queue(held, requester)
         : new Reply.HeldByOther(held.holder(), held.token());
   }
 
   /**
-   * Says why an acquire comes too late. A holder has one place in a queue: a later acquire gives up
-   * that of an earlier one, the same one keeps it.
+   * Returns the reason for rejecting a superseded acquire. A holder has at most one queue entry: a
+   * later acquire replaces it, and a retry keeps it.
    */
-  private Optional<String> conflictOf(Command.Acquire command, Holder asker) {
+  private Optional<String> conflictOf(Command.Acquire command, Holder requester) {
     Optional<HeldLease> found = draft.lease(command.name());
     if (found.isEmpty()) {
       return Optional.empty();
     }
     HeldLease lease = found.get();
-    if (isAnothersAcquisition(lease, command.acquisitionId(), asker)) {
+    if (isAnothersAcquisition(lease, command.acquisitionId(), requester)) {
       return Optional.of("the acquisition id is that of another owner");
     }
-    Optional<Waiter> place = lease.placeOf(asker);
+    Optional<Waiter> place = lease.placeOf(requester);
     if (place.isPresent()) {
       long waitsBy = place.get().acquisitionId();
       if (waitsBy > command.acquisitionId()) {
         return Optional.of("a later acquire of the same holder waits");
       }
       if (waitsBy < command.acquisitionId() || !command.queued()) {
-        giveUp(place.get(), lease);
+        dequeue(place.get(), lease);
       }
     }
     return Optional.empty();
   }
 
-  /** Else two owners would share one claim, and the end of one would be that of both. */
-  private static boolean isAnothersAcquisition(HeldLease lease, long acquisitionId, Holder asker) {
+  /** Prevents two owners from sharing a claim, which either could end for both. */
+  private static boolean isAnothersAcquisition(
+      HeldLease lease, long acquisitionId, Holder requester) {
     boolean isAnothersHold =
-        lease.isOf(asker.session())
+        lease.isOf(requester.session())
             && lease.acquisitionId() == acquisitionId
-            && !lease.holder().equals(asker);
+            && !lease.holder().equals(requester);
     return isAnothersHold
         || lease
-            .placeOf(asker.session(), acquisitionId)
-            .filter(place -> !place.holder().equals(asker))
+            .placeOf(requester.session(), acquisitionId)
+            .filter(place -> !place.holder().equals(requester))
             .isPresent();
   }
 
-  private void giveUp(Waiter place, HeldLease lease) {
+  private void dequeue(Waiter place, HeldLease lease) {
     List<Waiter> queue = new ArrayList<>(lease.queue());
     queue.remove(place);
     grants.withdraw(place, lease.name());
     draft.put(lease.withQueue(queue));
   }
 
-  /**
-   * Ends what an acquire may end: a hold of the asker's own, one that has run out, one that it
-   * reclaims.
-   */
-  private void makeWay(Command.Acquire command, Waiter asker, Session session) {
+  /** Ends the current grant if it is superseded, abandoned, expired or being reclaimed. */
+  private void endReplaceableGrant(Command.Acquire command, Waiter requester, Session session) {
     Optional<HeldLease> found = draft.lease(command.name());
     if (found.isEmpty()) {
       return;
     }
     HeldLease lease = found.get();
-    if (lease.holder().equals(asker.holder())) {
-      if (lease.acquisitionId() < asker.acquisitionId()) {
-        // The asker does not believe in that hold any more, or it would have confirmed it: a new
-        // grant needs a new token (CORRECTNESS.md, P6).
+    if (lease.holder().equals(requester.holder())) {
+      if (lease.acquisitionId() < requester.acquisitionId()) {
+        // A client that still considered the grant valid would have sent Confirm. A new grant needs
+        // a new token (CORRECTNESS.md, P6).
         grants.end(lease, released(lease), false);
       }
     } else if (grants.isAbandoned(lease)) {
       grants.end(lease, released(lease), false);
     } else if (grants.isDue(lease)) {
       boolean isWaitedFor = lease.queue().stream().anyMatch(grants::isLiving);
-      grants.end(lease, isWaitedFor ? expired(lease) : takenOver(lease, asker), false);
-    } else if (command.reclaim() && isOlderSelf(lease, asker, session)) {
-      grants.takeOver(lease, asker);
+      grants.end(lease, isWaitedFor ? expired(lease) : takenOver(lease, requester), false);
+    } else if (command.reclaim() && isReclaimable(lease, requester, session)) {
+      grants.takeOver(lease, requester);
     }
   }
 
-  private boolean isOlderSelf(HeldLease lease, Waiter asker, Session session) {
-    return lease.holder().owner().equals(asker.holder().owner())
+  private boolean isReclaimable(HeldLease lease, Waiter requester, Session session) {
+    return lease.holder().owner().equals(requester.holder().owner())
         && grants.sessionOfClaim(lease.holder().session()).ordinal() < session.ordinal();
   }
 
-  private static Reply ownHold(HeldLease held, Waiter asker) {
-    if (held.acquisitionId() != asker.acquisitionId()) {
+  private static Reply ownHold(HeldLease held, Waiter requester) {
+    if (held.acquisitionId() != requester.acquisitionId()) {
       return new Reply.Refused("a later acquire of the same holder has been granted");
     }
     return held.isRevoked()
@@ -138,8 +136,8 @@ final class LeaseRules {
         : new Reply.Granted(held.token());
   }
 
-  private Reply queue(HeldLease lease, Waiter asker) {
-    if (lease.placeOf(asker.holder()).isPresent()) {
+  private Reply queue(HeldLease lease, Waiter requester) {
+    if (lease.placeOf(requester.holder()).isPresent()) {
       return new Reply.Queued();
     }
     if (lease.queue().size() >= limits.waitersPerLease()) {
@@ -147,9 +145,9 @@ final class LeaseRules {
           "the lease has its limit of " + limits.waitersPerLease() + " waiters");
     }
     List<Waiter> queue = new ArrayList<>(lease.queue());
-    queue.add(asker);
+    queue.add(requester);
     draft.put(lease.withQueue(queue));
-    draft.putClaim(asker.claimOn(lease.name()));
+    draft.putClaim(requester.claimOn(lease.name()));
     return new Reply.Queued();
   }
 
@@ -183,7 +181,7 @@ final class LeaseRules {
     if (place.isEmpty()) {
       return new Reply.NotHeld();
     }
-    giveUp(place.get(), lease);
+    dequeue(place.get(), lease);
     return new Reply.Left();
   }
 
@@ -254,13 +252,13 @@ final class LeaseRules {
   }
 
   Reply closeSession(SessionId id) {
-    // Its places in queues go first, so that nothing is handed over to the session that is ending.
+    // Leave the queues first, so that no lease is handed over to the closing session.
     List<Claim> claims = draft.claims(id);
     for (Claim claim : claims) {
       draft
           .lease(claim.name())
           .flatMap(lease -> lease.placeOf(id, claim.acquisitionId()))
-          .ifPresent(place -> giveUp(place, draft.lease(claim.name()).orElseThrow()));
+          .ifPresent(place -> dequeue(place, draft.lease(claim.name()).orElseThrow()));
     }
     for (Claim claim : claims) {
       draft
@@ -286,8 +284,8 @@ final class LeaseRules {
     return new Event.Expired(lease.name(), lease.holder(), lease.token());
   }
 
-  private static Event takenOver(HeldLease lease, Waiter asker) {
-    return new Event.TakenOver(lease.name(), lease.holder(), lease.token(), asker.holder());
+  private static Event takenOver(HeldLease lease, Waiter requester) {
+    return new Event.TakenOver(lease.name(), lease.holder(), lease.token(), requester.holder());
   }
 
   private static Optional<String> faultIn(Command.Acquire command) {

@@ -3,27 +3,24 @@ package io.leasehold.store.core;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * What the machine may read: the table as the entries applied so far have left it. Read on the
- * thread that applies; reads perform no writes.
- */
+/** The state machine's read-only view of the table. Confined to the apply thread. */
 public interface LeaseView {
 
-  /** The numbers of the whole store; {@link StoreState#INITIAL} before the first entry. */
+  /** Returns the store-wide counters; {@link StoreState#INITIAL} before the first entry. */
   StoreState state();
 
-  /** A lease that is held; empty when it is free. */
+  /** Returns a lease; empty if it is free. */
   Optional<HeldLease> lease(String name);
 
-  /** A session that is known. */
+  /** Returns a session; empty if it is unknown. */
   Optional<Session> session(SessionId id);
 
-  /** The news that wait for a session's next batch, oldest first; empty when there are none. */
+  /** Returns a session's pending events, oldest first. */
   List<Event> news(SessionId id);
 
-  /** The reply to a session's last batch. */
+  /** Returns the reply to a session's last batch. */
   Optional<BatchReply> lastReply(SessionId id);
 
-  /** All claims of a session, in any order. */
+  /** Returns a session's claims, in any order. */
   List<Claim> claims(SessionId id);
 }

@@ -3,25 +3,25 @@ package io.leasehold.store.core;
 import io.leasehold.LeaseLimits;
 
 /**
- * The limits of a store. They are part of what every replica must decide alike, so they change only
- * with the version of the format.
+ * The state machine's upper limits. They must be equal on all replicas, so changing one requires a
+ * new format version.
  *
- * @param commandsPerBatch most commands in a batch
- * @param waitersPerLease most waiters in a lease's queue
- * @param leases most leases held at once
- * @param sessions most sessions at once
- * @param newsPerSession most news kept for a session that does not ask
+ * @param commandsPerBatch commands in a batch
+ * @param waitersPerLease waiters in a lease's queue
+ * @param leases leases held at the same time
+ * @param sessions concurrent sessions
+ * @param newsPerSession pending events kept per session
  */
 public record Limits(
     int commandsPerBatch, int waitersPerLease, int leases, int sessions, int newsPerSession) {
 
-  /** What real stores use. */
+  /** The production limits. */
   public static final Limits DEFAULT = new Limits(2_000, 1_000, 5_000_000, 50_000, 100);
 
-  /** Most characters of the reason of a revocation. */
+  /** The maximum length of a revocation reason. */
   public static final int REASON_CHARS_MAX = LeaseLimits.REASON_CHARS_MAX;
 
-  /** Most characters of a node's name. */
+  /** The maximum length of a node name. */
   public static final int NODE_CHARS_MAX = 256;
 
   public Limits {

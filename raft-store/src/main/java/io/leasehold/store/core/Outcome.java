@@ -5,11 +5,12 @@ import static java.util.Objects.requireNonNull;
 import java.util.List;
 
 /**
- * What an entry amounts to. The caller makes the changes durable, then answers, then tells.
+ * The result of applying an entry. The caller writes the changes before it publishes the reply and
+ * the events.
  *
- * @param reply for the node that proposed it
- * @param changes to be written together, with the entry's index
- * @param events for watchers, in the order in which they happened
+ * @param reply the reply to the proposer
+ * @param changes the changes to write atomically with the entry's index
+ * @param events the events for watchers, in order
  */
 public record Outcome(BatchReply reply, List<Change> changes, List<Event> events) {
 
@@ -19,7 +20,7 @@ public record Outcome(BatchReply reply, List<Change> changes, List<Event> events
     events = List.copyOf(events);
   }
 
-  /** Whether it has happened to a session that is not told by the reply. */
+  /** Whether the entry affects a session other than the one that receives the reply. */
   public boolean concernsOthers() {
     return changes.stream().anyMatch(Outcome::leavesEventsPending);
   }

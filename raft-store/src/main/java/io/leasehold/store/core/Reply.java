@@ -4,48 +4,48 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.List;
 
-/** What became of one command. */
+/** The result of one command. */
 public sealed interface Reply {
 
-  /** The session is known. */
+  /** The session is open. */
   record SessionOpened() implements Reply {}
 
-  /** The session has ended, and all it held is free. */
+  /** The session is closed, and its leases can be acquired. */
   record SessionClosed() implements Reply {}
 
-  /** The lease is the asker's, with this token. */
+  /** The lease was granted with this token. */
   record Granted(long token) implements Reply {}
 
-  /** The asker has a place in the queue; the grant will be news. */
+  /** The acquire was queued; an event will report the grant. */
   record Queued() implements Reply {}
 
-  /** Another holder has it. */
+  /** Another holder has the lease. */
   record HeldByOther(Holder holder, long token) implements Reply {
     public HeldByOther {
       requireNonNull(holder, "holder");
     }
   }
 
-  /** The asker still holds it with the token it named. */
+  /** The session still holds the lease with the given token. */
   record Confirmed() implements Reply {}
 
-  /** A hold with this token has ended by this command. */
+  /** The grant with this token was released. */
   record Released(long token) implements Reply {}
 
-  /** The place in the queue is given up. */
+  /** The acquire was removed from the queue. */
   record Left() implements Reply {}
 
-  /** There was nothing of the kind to confirm, release, leave or revoke. */
+  /** No grant or queue entry matched the command. */
   record NotHeld() implements Reply {}
 
-  /** The hold is revoked. */
+  /** The grant is revoked. */
   record Revoked() implements Reply {}
 
   /**
-   * Everything the session holds and waits for.
+   * A session's grants and queue entries.
    *
-   * @param holds without those that are revoked
-   * @param waiting the acquisition ids of its places in queues
+   * @param holds the unrevoked grants
+   * @param waiting the ids of the queued acquires
    */
   record Held(List<Hold> holds, List<Long> waiting) implements Reply {
     public Held {
@@ -54,7 +54,7 @@ public sealed interface Reply {
     }
   }
 
-  /** One lease of a session: enough to know the acquire again that it was granted to. */
+  /** A grant, with the fields that match it to its acquire. */
   record Hold(String name, String owner, long token, long acquisitionId) {
     public Hold {
       requireNonNull(name, "name");
@@ -62,10 +62,13 @@ public sealed interface Reply {
     }
   }
 
-  /** The leader's proposal has been decided, for or against. */
+  /** An expiry command was evaluated, with or without effect. */
   record Decided() implements Reply {}
 
-  /** The command had no effect, for a reason that is not another holder. */
+  /**
+   * The command was rejected for a reason other than contention. The reason is stored in the table
+   * and covered by its digest, so the wording must be identical in all versions.
+   */
   record Refused(String reason) implements Reply {
     public Refused {
       requireNonNull(reason, "reason");

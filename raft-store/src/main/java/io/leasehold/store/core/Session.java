@@ -1,16 +1,15 @@
 package io.leasehold.store.core;
 
 /**
- * One node incarnation as the store knows it. One renewal extends everything it holds.
+ * A client session. One renewal extends all its claims.
  *
- * @param id its name
- * @param node the node's name, for people
- * @param ttlNanos how long it outlives its last renewal when it holds nothing
- * @param ordinal its place in the order in which sessions were opened
- * @param renewedNanos lease time of its last renewal; negative once it is closed
- * @param sequence the last batch of it that was applied; the log index of its opening before that
- * @param heldDigest digest of the tokens it holds, see {@link #digestWith}
- * @param newsLost whether more news was pending than is kept
+ * @param node the node's display name
+ * @param ttlNanos how long a session without claims outlives its last renewal
+ * @param ordinal its position in the order in which sessions were opened
+ * @param renewedNanos the lease time of its last renewal; negative once it is closed
+ * @param sequence the number of its last applied batch; initially the log index of its opening
+ * @param heldDigest the {@linkplain #digestWith digest} of its tokens
+ * @param newsLost whether pending events were dropped on overflow
  */
 public record Session(
     SessionId id,
@@ -42,7 +41,7 @@ public record Session(
         id, node, ttlNanos, ordinal, leaseTimeNanos, newSequence, heldDigest, newsLost);
   }
 
-  /** The same, renewed at a lease time without a batch. A closed session stays closed. */
+  /** Returns a copy renewed without a batch. A closed session stays closed. */
   public Session renewedAt(long leaseTimeNanos) {
     return isClosed() ? this : renewed(leaseTimeNanos, sequence);
   }
@@ -55,15 +54,15 @@ public record Session(
     return new Session(id, node, ttlNanos, ordinal, renewedNanos, sequence, heldDigest, lost);
   }
 
-  /** Whether something of this session that lasts {@code ttlNanos} past a renewal still lasts. */
+  /** Whether less than {@code ttlNanos} has elapsed since the last renewal. */
   boolean outlives(long ttlNanos, long leaseTimeNanos) {
     return leaseTimeNanos - renewedNanos < ttlNanos;
   }
 
   /**
-   * Adds a token to a digest, or takes it out again: the digest of a set is the exclusive or of its
-   * mixed members (the finalizer of MurmurHash3), so it is kept in constant time and does not
-   * depend on order. 0 is the empty set.
+   * Toggles a token in a digest. The digest is the XOR of the tokens' hashes (MurmurHash3's
+   * finalizer), so updates take constant time and are independent of order. The empty set has
+   * digest 0.
    */
   public static long digestWith(long digest, long token) {
     long mixed = token;

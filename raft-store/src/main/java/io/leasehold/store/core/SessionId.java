@@ -1,6 +1,6 @@
 package io.leasehold.store.core;
 
-/** Names one incarnation of a node for ever: 128 random bits, chosen by the node itself. */
+/** A unique session id: 128 random bits chosen by the client. */
 public record SessionId(long high, long low) implements Comparable<SessionId> {
 
   @Override

@@ -1,13 +1,13 @@
 package io.leasehold.store.core;
 
 /**
- * The few numbers that concern the whole store.
+ * The store-wide counters.
  *
- * @param leaseTimeNanos the replicated clock; never falls
- * @param lastToken the greatest fencing token granted, or the base that the first one has to exceed
- * @param sessionsOpened how many sessions have ever been opened; orders them
- * @param sessions how many sessions there are
- * @param leases how many leases are held
+ * @param leaseTimeNanos the replicated clock; never decreases
+ * @param lastToken the greatest fencing token granted, or the base that the first must exceed
+ * @param sessionsOpened the number of sessions ever opened; the source of their ordinals
+ * @param sessions the current number of sessions
+ * @param leases the current number of held leases
  */
 public record StoreState(
     long leaseTimeNanos, long lastToken, long sessionsOpened, int sessions, int leases) {

@@ -3,11 +3,11 @@ package io.leasehold.store.core;
 import static java.util.Objects.requireNonNull;
 
 /**
- * One place in a lease's queue.
+ * An entry in a lease's queue.
  *
- * @param holder who would get it
- * @param ttlNanos the time to live that was asked for
- * @param acquisitionId the acquire that waits
+ * @param holder the prospective holder
+ * @param ttlNanos the requested TTL
+ * @param acquisitionId the id of the queued acquire
  */
 public record Waiter(Holder holder, long ttlNanos, long acquisitionId) {
 

@@ -1,8 +1,7 @@
 /**
- * The rules of leases as plain Java: {@link io.leasehold.store.core.LeaseMachine} maps what the
- * table holds and what a log entry asks to a reply, the changes to make durable, and the news for
- * watchers. No I/O, no clock, no randomness, no thread: whatever is not in the table or the entry
- * does not exist here, so every replica decides alike.
+ * The deterministic lease state machine. {@link io.leasehold.store.core.LeaseMachine} maps the
+ * table and a log entry to a reply, table changes and events. It uses no I/O, clock, randomness or
+ * threads, so every replica computes the same result. Applications do not need this package.
  */
 @NullMarked
 package io.leasehold.store.core;

@@ -25,9 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * RocksDB with its exceptions turned into ours, and safe to be closed while others read: whoever
- * touches a closed native handle takes the whole process down. Every use therefore holds the read
- * lock, and closing waits for the uses under way. Safe for many threads.
+ * A thread-safe RocksDB wrapper that translates exceptions. Using a closed native handle crashes
+ * the JVM, so every operation holds the read lock and closing takes the write lock.
  */
 final class Database implements AutoCloseable {
 
@@ -57,14 +56,14 @@ final class Database implements AutoCloseable {
     this.latest = new View(new ReadOptions(), null);
   }
 
-  /** Opens the database in a folder, which is created if it is not there. */
+  /** Opens the database, creating the directory if necessary. */
   static Database open(Path folder) {
     try {
       Files.createDirectories(folder);
     } catch (IOException e) {
       throw new TableException("cannot create the table directory " + folder, e);
     }
-    requireWhole(folder, true);
+    requireManifest(folder, true);
     NativeLibrary.load(folder);
     NativePath path = NativePath.of(folder);
     RocksOptions options = new RocksOptions();
@@ -78,9 +77,9 @@ final class Database implements AutoCloseable {
     }
   }
 
-  /** Opens a copy that {@link #checkpoint} has made, only to be read. */
+  /** Opens a {@link #checkpoint} read-only. */
   static Database openCopy(Path folder) {
-    requireWhole(folder, false);
+    requireManifest(folder, false);
     NativeLibrary.load(folder);
     NativePath path = NativePath.of(folder);
     RocksOptions options = new RocksOptions();
@@ -95,11 +94,8 @@ final class Database implements AutoCloseable {
     }
   }
 
-  /**
-   * Finds out what RocksDB would say in its own words: {@code CURRENT} names the file that names
-   * all the others.
-   */
-  private static void requireWhole(Path folder, boolean mayBeNew) {
+  /** Checks for {@code CURRENT} and its manifest, to report their loss as corruption. */
+  private static void requireManifest(Path folder, boolean mayBeNew) {
     try {
       Optional<String> lost = lostFile(folder, mayBeNew);
       if (lost.isPresent()) {
@@ -129,13 +125,13 @@ final class Database implements AutoCloseable {
     return folder;
   }
 
-  /** Returns the view that always shows the last write. */
+  /** Returns the view that always includes the latest write. */
   View latest() {
     return latest;
   }
 
-  /** Returns a view that goes on showing what is there now, until it is closed. */
-  View viewOfNow() {
+  /** Returns a snapshot view, which must be closed. */
+  View snapshotView() {
     return using(
         () -> {
           Snapshot snapshot = db.getSnapshot();
@@ -159,7 +155,7 @@ final class Database implements AutoCloseable {
         });
   }
 
-  /** Walks the rows whose keys begin so, in their order, until the visitor has enough. */
+  /** Scans the rows with a key prefix in order, until the visitor returns false. */
   void scan(View view, byte[] prefix, Visitor visitor) {
     scan(view, prefix, prefix, visitor);
   }
@@ -184,12 +180,12 @@ final class Database implements AutoCloseable {
         });
   }
 
-  /** Makes all of a batch visible at once. It is on disk after the next {@link #flush}. */
-  void write(Filling filling) {
+  /** Writes a batch atomically. It is durable after the next {@link #flush}. */
+  void write(BatchWriter writer) {
     using(
         () -> {
           try (WriteBatch batch = new WriteBatch()) {
-            filling.fill(batch);
+            writer.fill(batch);
             db.write(options.writeOptions(), batch);
           } catch (RocksDBException e) {
             throw failed("write", e);
@@ -198,7 +194,7 @@ final class Database implements AutoCloseable {
         });
   }
 
-  /** Returns when everything written so far is on disk. */
+  /** Blocks until all writes are on disk. */
   void flush() {
     using(
         () -> {
@@ -207,7 +203,7 @@ final class Database implements AutoCloseable {
         });
   }
 
-  /** Has everything written so far brought to disk meanwhile, unless that is being done already. */
+  /** Starts a background flush unless one is in progress. */
   void flushSoon() {
     using(
         () -> {
@@ -250,7 +246,7 @@ final class Database implements AutoCloseable {
     }
   }
 
-  /** Flushes, then makes a folder with hard links to the files; it must not be there yet. */
+  /** Flushes, then hard-links the files into a directory that must not exist yet. */
   void checkpoint(Path target) {
     using(
         () -> {
@@ -265,7 +261,7 @@ final class Database implements AutoCloseable {
         });
   }
 
-  /** Reads every file to its end, and fails unless each block has the checksum it says. */
+  /** Verifies the checksums of all blocks. */
   void verify() {
     using(
         () -> {
@@ -292,9 +288,7 @@ final class Database implements AutoCloseable {
     }
   }
 
-  /**
-   * Flushes and closes; waits for the uses under way. Views that are still open become unusable.
-   */
+  /** Waits for running operations, flushes and closes. Open views become unusable. */
   @Override
   public void close() {
     lock.writeLock().lock();
@@ -304,7 +298,7 @@ final class Database implements AutoCloseable {
       }
       closed = true;
       if (!isCopy) {
-        flushAtLast();
+        flushOnClose();
       }
       synchronized (viewsLock) {
         views.forEach(view -> view.release(db));
@@ -319,7 +313,7 @@ final class Database implements AutoCloseable {
     }
   }
 
-  private void flushAtLast() {
+  private void flushOnClose() {
     try {
       flushNow();
     } catch (TableException e) {
@@ -351,7 +345,7 @@ final class Database implements AutoCloseable {
         "cannot %s in the table in %s: %s".formatted(what, folder, cause.getMessage()), cause);
   }
 
-  /** What a read sees. Confined to the thread that reads, and closes, through it. */
+  /** A read view. Confined to the thread that uses and closes it. */
   static final class View {
     private final ReadOptions options;
     private final @Nullable Snapshot snapshot;
@@ -371,13 +365,13 @@ final class Database implements AutoCloseable {
     }
   }
 
-  /** Is shown one row after the other; returns whether to go on. */
+  /** Receives the rows of a scan; returns whether to continue. */
   interface Visitor {
     boolean visit(byte[] key, byte[] value);
   }
 
   /** Fills a batch. */
-  interface Filling {
+  interface BatchWriter {
     void fill(WriteBatch batch) throws RocksDBException;
   }
 

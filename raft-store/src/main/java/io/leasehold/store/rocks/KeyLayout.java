@@ -9,21 +9,22 @@ import java.util.List;
 
 /**
  * The keys of the table. They share one column family, so that one write batch and one flush cover
- * them all, and are told apart by their first byte. Numbers are big-endian, so that rows are
- * ordered as the numbers are (unsigned); a session id is its two halves, 16 bytes; texts are UTF-8.
+ * them all, and are distinguished by their first byte. Numbers are big-endian, so that rows are
+ * ordered as the numbers are (unsigned); a session id is its two halves, 16 bytes; strings are
+ * UTF-8.
  *
  * <table>
  *   <caption>Keys and values</caption>
  *   <tr><th>first byte</th><th>then</th><th>value</th></tr>
  *   <tr><td>{@code F}</td><td></td><td>format of the table, 4 bytes</td></tr>
  *   <tr><td>{@code A}</td><td></td><td>term and index of the last entry applied</td></tr>
- *   <tr><td>{@code N}</td><td></td><td>the numbers of the whole store</td></tr>
+ *   <tr><td>{@code N}</td><td></td><td>store-wide counters</td></tr>
  *   <tr><td>{@code L}</td><td>lease name</td><td>holder and queue of a held lease</td></tr>
  *   <tr><td>{@code S}</td><td>session id</td><td>a session</td></tr>
- *   <tr><td>{@code W}</td><td>session id</td><td>news that wait for the session</td></tr>
+ *   <tr><td>{@code W}</td><td>session id</td><td>pending events</td></tr>
  *   <tr><td>{@code R}</td><td>session id</td><td>the reply to its last batch</td></tr>
  *   <tr><td>{@code C}</td><td>session id, ttl (8), acquisition id (8), lease name</td>
- *       <td>empty: a claim is all in its key</td></tr>
+ *       <td>empty; the key encodes the claim</td></tr>
  *   <tr><td>{@code X}</td><td>as {@code C}</td><td>expiry of a revoked lease</td></tr>
  * </table>
  */
@@ -36,7 +37,7 @@ final class KeyLayout {
   static final byte[] SESSIONS = {'S'};
   static final byte[] REVOKED = {'X'};
 
-  /** What the keys of all rows begin with, in their order. */
+  /** The key prefixes of all row types, in order. */
   static final List<byte[]> ALL =
       "ACFLNRSWX".chars().mapToObj(first -> new byte[] {(byte) first}).toList();
 
@@ -74,7 +75,7 @@ final class KeyLayout {
     return ofSession('R', id);
   }
 
-  /** Returns what the keys of all claims of a session begin with. */
+  /** Returns the key prefix of a session's claims. */
   static byte[] claims(SessionId id) {
     return ofSession('C', id);
   }
@@ -116,7 +117,7 @@ final class KeyLayout {
     return new Claim(sessionId(key), ttlNanos, name, acquisitionId);
   }
 
-  /** Returns the least key that is greater than every key that begins so. */
+  /** Returns the exclusive upper bound of the keys with a prefix. */
   static byte[] after(byte[] prefix) {
     byte[] next = prefix.clone();
     int last = next.length - 1;
@@ -132,7 +133,7 @@ final class KeyLayout {
     return Arrays.copyOf(key, key.length + 1);
   }
 
-  /** Names a row in a message for people. */
+  /** Describes a row for an error message. */
   static String describe(byte[] key) {
     return switch ((char) key[0]) {
       case 'F' -> "the format of the table";

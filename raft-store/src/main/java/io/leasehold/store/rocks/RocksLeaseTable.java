@@ -24,17 +24,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The table in RocksDB. What RocksDB has is always exactly the entries up to some index: the index
- * is written together with all changes up to there, so whatever is lost in a crash is lost from the
- * end, entry by entry, and comes back when the log is applied again from there.
+ * The lease table in RocksDB. Durability comes from the Raft log: changes are written atomically
+ * with the applied index, so after a crash the table reflects a prefix of the log, and the rest is
+ * replayed.
  *
- * <p>It is given what has changed when there is enough of it ({@link Unwritten}), and has it on
- * disk soon after so many entries, that a restart has few of them to apply again. Whoever reads
- * sees every entry that has been applied.
+ * <p>Changes collect in a {@link WriteBuffer} and are flushed often enough to keep the replay
+ * short. Reads see all applied entries.
  *
- * <p>Reads and writes belong to the thread that applies. {@link #appliedIndex}, {@link
- * #appliedTerm}, {@link #checkpoint}, {@link #reader} and {@link #close} are safe for many threads.
- * Every method may throw {@link TableException}.
+ * <p>Confined to the apply thread, except for {@link #appliedIndex}, {@link #appliedTerm}, {@link
+ * #checkpoint}, {@link #reader} and {@link #close}, which are thread-safe. Every method may throw
+ * {@link TableException}.
  */
 public final class RocksLeaseTable implements LeaseView, AutoCloseable {
 
@@ -45,39 +44,37 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   private static final RowCodec ROWS = new RowCodec();
   private static final RowCodec.Applied NOTHING = new RowCodec.Applied(0, 0);
 
-  /** What is kept from RocksDB at most: some megabytes of heap. */
-  private static final int UNWRITTEN_MAX = 8_192;
+  /** The write buffer's maximum weight: a few megabytes of heap. */
+  private static final int BUFFER_WEIGHT_MAX = 8_192;
 
-  /**
-   * After so many entries they are brought to disk: they are applied again in less than a second.
-   */
+  /** The flush interval. Replaying this many entries takes less than a second. */
   public static final int ENTRIES_PER_FLUSH = 1_024;
 
-  /** The same for entries that change much: those of hundreds of callers have as many rows each. */
+  /** The flush interval in rows, for entries that change hundreds of rows each. */
   static final int ROWS_PER_FLUSH = 32_768;
 
   private final Database database;
   private final Rows rows;
-  private final RecentLeases recent = new RecentLeases();
+  private final LeaseCache cache = new LeaseCache();
   private final Object lock = new Object();
 
   @GuardedBy("lock")
-  private final Unwritten unwritten = new Unwritten();
+  private final WriteBuffer buffer = new WriteBuffer();
 
   @GuardedBy("lock")
   private final ClaimFloors floors = new ClaimFloors();
 
-  /** While an entry or a batch is being taken, and for ever if that has failed. */
+  /** Set during a write, and permanently if it fails. */
   @GuardedBy("lock")
   private boolean broken;
 
-  /** The last entry that RocksDB has. */
+  /** The last index written to RocksDB. */
   @GuardedBy("lock")
   private long written;
 
   private int entriesSinceFlush;
 
-  /** Those that RocksDB was given. */
+  /** Excludes rows that are still buffered. */
   @GuardedBy("lock")
   private long rowsSinceFlush;
 
@@ -93,9 +90,9 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   }
 
   /**
-   * Opens the table in a folder, which is created if it is not there.
+   * Opens the table, creating the directory if necessary.
    *
-   * @throws TableException if another process has it open, or it is corrupt or of a newer version
+   * @throws TableException if the table is open in another process, corrupt or of a newer format
    */
   public static RocksLeaseTable open(Path folder) {
     Database database = Database.open(folder);
@@ -159,33 +156,33 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
 
   @Override
   public Optional<HeldLease> lease(String name) {
-    return recent.lease(name, this::unrememberedLease);
+    return cache.lease(name, this::uncachedLease);
   }
 
-  private Optional<HeldLease> unrememberedLease(String name) {
+  private Optional<HeldLease> uncachedLease(String name) {
     synchronized (lock) {
-      return unwritten.lease(name, rows::lease);
+      return buffer.lease(name, rows::lease);
     }
   }
 
   @Override
   public Optional<Session> session(SessionId id) {
     synchronized (lock) {
-      return unwritten.session(id, rows::session);
+      return buffer.session(id, rows::session);
     }
   }
 
   @Override
   public List<Event> news(SessionId id) {
     synchronized (lock) {
-      return unwritten.news(id, rows::news).orElse(List.of());
+      return buffer.news(id, rows::news).orElse(List.of());
     }
   }
 
   @Override
   public Optional<BatchReply> lastReply(SessionId id) {
     synchronized (lock) {
-      return unwritten.lastReply(id, rows::lastReply);
+      return buffer.lastReply(id, rows::lastReply);
     }
   }
 
@@ -198,11 +195,9 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   }
 
   /**
-   * Makes what an entry amounts to part of the table, all of it or nothing.
+   * Applies an entry's changes atomically and in order.
    *
-   * @param changes in the order in which they are to be made
-   * @param term of the entry
-   * @param index of the entry; greater than that of every entry written before
+   * @param index the entry's index, which must exceed {@link #appliedIndex}
    */
   public void write(List<Change> changes, long term, long index) {
     if (index <= applied.index()) {
@@ -214,7 +209,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
     synchronized (lock) {
       requireIntact();
       broken = true;
-      unwritten.add(changes, recent::isKnownFree);
+      buffer.add(changes, cache::isKnownFree);
       List<SessionId> shrinking = floors.record(changes);
       applied = after;
       broken = false;
@@ -222,11 +217,11 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
         writeOut();
         floors.raise(session, rows);
       }
-      if (unwritten.weight() >= UNWRITTEN_MAX) {
+      if (buffer.weight() >= BUFFER_WEIGHT_MAX) {
         writeOut();
       }
     }
-    recent.written(changes);
+    cache.written(changes);
     for (Change change : changes) {
       if (change instanceof Change.PutState put) {
         state = put.state();
@@ -253,7 +248,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
     entriesSinceFlush = 0;
   }
 
-  /** Gives RocksDB what it does not have yet. */
+  /** Moves the buffered changes to RocksDB. */
   @GuardedBy("lock")
   private void writeOut() {
     RowCodec.Applied upTo = applied;
@@ -262,21 +257,21 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
     }
     requireIntact();
     broken = true;
-    Unwritten changes = unwritten;
+    WriteBuffer changes = buffer;
     database.write(
         batch -> {
           changes.fill(batch);
           batch.put(KeyLayout.APPLIED, ROWS.encode(upTo));
         });
-    rowsSinceFlush += unwritten.weight();
-    unwritten.clear();
+    rowsSinceFlush += buffer.weight();
+    buffer.clear();
     written = upTo.index();
     broken = false;
   }
 
   /**
-   * An error may have left an entry here in part, or in the database without its index: neither
-   * must be built upon, for the entry will be applied again.
+   * A failed write may have left a partial entry, or one without its index. Later writes must not
+   * persist that state, because the entry will be replayed.
    */
   @GuardedBy("lock")
   private void requireIntact() {
@@ -287,7 +282,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
     }
   }
 
-  /** Returns when everything up to the applied index is on disk. */
+  /** Blocks until all applied entries are on disk. */
   public void flush() {
     synchronized (lock) {
       writeOut();
@@ -296,11 +291,10 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   }
 
   /**
-   * Makes a copy of the table, by hard links to its files. For any thread: entries go on being
-   * applied meanwhile, and the copy has what there was when the last of its files was written.
+   * Creates a checkpoint of hard links, while entries continue to be applied.
    *
-   * @param folder where; it must not be there yet, its parent must be, and on the same file system
-   * @return the last entry that the copy has
+   * @param folder a nonexistent directory whose parent exists on the table's file system
+   * @return the last entry in the checkpoint
    */
   public RowCodec.Applied checkpoint(Path folder) {
     synchronized (lock) {
@@ -311,10 +305,10 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   }
 
   /**
-   * Reads all of a copy.
+   * Verifies a checkpoint's checksums and format.
    *
-   * @return the last entry that it has
-   * @throws TableException if anything is missing in it or not as it was written
+   * @return the last entry in the checkpoint
+   * @throws TableException if it is incomplete or corrupt
    */
   public static RowCodec.Applied verifyCopy(Path folder) {
     return inCopy(
@@ -327,16 +321,16 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
         });
   }
 
-  private static <T> T inCopy(Path folder, Function<Database, T> question) {
+  private static <T> T inCopy(Path folder, Function<Database, T> read) {
     try (Database copy = Database.openCopy(folder)) {
-      return question.apply(copy);
+      return read.apply(copy);
     } finally {
-      deleteLogsOfReading(folder);
+      deleteInfoLogs(folder);
     }
   }
 
-  /** RocksDB tells of a reading, too, beside what it reads. */
-  private static void deleteLogsOfReading(Path folder) {
+  /** RocksDB writes an info log even when it is opened read-only. */
+  private static void deleteInfoLogs(Path folder) {
     try (DirectoryStream<Path> logs = Files.newDirectoryStream(folder, "LOG*")) {
       for (Path log : logs) {
         Files.delete(log);
@@ -346,7 +340,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
     }
   }
 
-  /** Gives every session all of its time to live, from the lease time of the last entry on. */
+  /** Renews all open sessions at the lease time of the last entry. */
   public void renewAll() {
     long now = state.leaseTimeNanos();
     synchronized (lock) {
@@ -362,7 +356,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
     flush();
   }
 
-  /** Returns a view of the table at this moment, for one other thread; it has to be closed. */
+  /** Returns a consistent view for use by one thread. The caller must close it. */
   public TableReader reader() {
     synchronized (lock) {
       writeOut();
@@ -370,10 +364,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
     }
   }
 
-  /**
-   * Brings everything to disk and closes. Waits for reads under way; readers that are open fail
-   * from then on.
-   */
+  /** Waits for running reads, flushes and closes. Open readers fail afterwards. */
   @Override
   public void close() {
     synchronized (lock) {

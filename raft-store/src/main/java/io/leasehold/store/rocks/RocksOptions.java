@@ -11,11 +11,8 @@ import org.rocksdb.Options;
 import org.rocksdb.WriteOptions;
 
 /**
- * Every option of RocksDB, with its reason.
- *
- * <p>The table is small and lives inside somebody else's process: it may use about 64 MB of native
- * memory (two write buffers, the block cache, some index blocks) and two background threads, and
- * what it lacks in memory is read from disk.
+ * RocksDB options for a small table inside the application's process: about 64 MB of native memory
+ * (two memtables, the block cache and some index blocks) and two background threads.
  */
 final class RocksOptions implements AutoCloseable {
 
@@ -23,8 +20,8 @@ final class RocksOptions implements AutoCloseable {
   private static final long MIB = 1 << 20;
 
   /**
-   * One piece, for one thread that mostly uses it: RocksDB would cut it into pieces of 512 kB, each
-   * too small for the filter of a file, which then is read from disk for every lease that is free.
+   * One shard, since mostly one thread uses it. The default 512 kB shards are too small for a
+   * file's Bloom filter, which would then be read from disk for every lookup of a free lease.
    */
   private final Cache blockCache = new LRUCache(16 * MIB, 0, false, 0.5);
 
@@ -52,34 +49,32 @@ final class RocksOptions implements AutoCloseable {
   private void existence() {
     options
         .setCreateIfMissing(true)
-        // Stop at the first sign of a corrupt file rather than serve what is left.
+        // Fail on corruption rather than serve partial data.
         .setParanoidChecks(true)
-        // There is no write-ahead log: what is in memory is written when the table is closed, so
-        // that a restart has nothing to apply again.
+        // There is no WAL, so flush on close to avoid a replay on restart.
         .setAvoidFlushDuringShutdown(false);
   }
 
   private void memory() {
     options
-        // One fills while the other is written out.
+        // One memtable fills while the other is flushed.
         .setWriteBufferSize(16 * MIB)
         .setMaxWriteBufferNumber(2)
         .setMinWriteBufferNumberToMerge(1)
-        // Most acquires look for a lease that is free: the filter saves the walk to find nothing.
+        // Most acquires look up a key that does not exist.
         .setMemtablePrefixBloomSizeRatio(0.02)
         .setMemtableWholeKeyFiltering(true)
         // One thread writes.
         .setAllowConcurrentMemtableWrite(false)
         .setEnableWriteThreadAdaptiveYield(false)
-        // One to write out memory, one to merge files.
+        // One for flushes and one for compactions.
         .setMaxBackgroundJobs(2)
         .setMaxSubcompactions(1);
   }
 
   private void files() {
     options
-        // A file descriptor less for the application is worth more than a file reopened now and
-        // then; with 16 MB a file, 64 cover a table of 1 GB.
+        // Leave file descriptors to the application. 64 files of 16 MB cover 1 GB.
         .setMaxOpenFiles(64)
         .setMaxFileOpeningThreads(1)
         .setTargetFileSizeBase(16 * MIB)
@@ -88,16 +83,16 @@ final class RocksOptions implements AutoCloseable {
         .setLevel0FileNumCompactionTrigger(4)
         .setLevel0SlowdownWritesTrigger(20)
         .setLevel0StopWritesTrigger(36)
-        // Names and node names repeat; LZ4 costs next to nothing.
+        // Lease and node names repeat, and LZ4 is cheap.
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
-        // Write out in small portions: one large fsync would hold up that of the Raft log.
+        // Sync incrementally: one large fsync would delay the Raft log's.
         .setBytesPerSync(MIB)
-        // Else the record of the files grows to a gigabyte in a node that runs for years.
+        // By default the manifest can grow to 1 GB.
         .setMaxManifestFileSize(4 * MIB)
-        // A checkpoint links files, and must find them as they are.
+        // Checkpoints hard-link files, whose contents must be up to date.
         .setAllowMmapWrites(false)
         .setAllowMmapReads(false)
-        // Opening should not read every file for statistics that only tune merges.
+        // Avoid reading every file on open just for compaction statistics.
         .setSkipStatsUpdateOnDbOpen(true);
   }
 
@@ -119,7 +114,7 @@ final class RocksOptions implements AutoCloseable {
 
   private void logging() {
     options
-        // RocksDB's own log is for the rare post-mortem: warnings, at most 2 MB.
+        // Keep at most 2 MB of warnings for post-mortems.
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
         .setMaxLogFileSize(MIB)
         .setKeepLogFileNum(2)
@@ -129,7 +124,7 @@ final class RocksOptions implements AutoCloseable {
 
   private void writes() {
     writeOptions
-        // The Raft log is the log: entries after the applied index are applied again.
+        // The Raft log provides durability: entries after the applied index are replayed.
         .setDisableWAL(true)
         .setSync(false);
   }

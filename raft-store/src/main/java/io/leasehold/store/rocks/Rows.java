@@ -20,7 +20,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The rows of a table as one view shows them. As safe for threads as its view. */
+/** Typed access to the rows of one view. Has the same thread safety as the view. */
 final class Rows {
 
   private static final RowCodec ROWS = new RowCodec();
@@ -93,9 +93,7 @@ final class Rows {
     leases("", visitor);
   }
 
-  /**
-   * Shows the leases after a name in the order of their names' bytes, until the visitor has enough.
-   */
+  /** Visits the leases after a name in UTF-8 byte order, until the visitor returns false. */
   void leases(String after, Predicate<HeldLease> visitor) {
     database.scan(
         view,
@@ -126,7 +124,7 @@ final class Rows {
     return revoked;
   }
 
-  /** Shows every row as it is on disk, in the order of their keys. */
+  /** Visits all raw rows in key order. */
   void all(BiConsumer<byte[], byte[]> visitor) {
     for (byte[] first : KeyLayout.ALL) {
       database.scan(

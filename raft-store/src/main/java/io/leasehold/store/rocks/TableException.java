@@ -4,10 +4,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/**
- * The table on disk cannot be used or trusted: it is closed, of another version, corrupt, or the
- * disk fails. A node whose table fails must stop.
- */
+/** The table is closed, corrupt or of an unsupported format, or I/O failed. The node must stop. */
 public final class TableException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

@@ -21,10 +21,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The table as one entry has left it, while further ones are applied. Reads then and there, on the
- * caller's thread; confined to one thread at a time. Keeps the disk space of what has been replaced
- * since: close it soon. Every method may throw {@link TableException}, also because the table has
- * been closed meanwhile.
+ * A consistent view of the table at one index. Reads synchronously; not thread-safe. Close it
+ * promptly, because it retains the disk space of overwritten rows. Every method may throw {@link
+ * TableException}, for example after the table is closed.
  */
 public final class TableReader implements ExpiryView, AutoCloseable {
 
@@ -38,7 +37,7 @@ public final class TableReader implements ExpiryView, AutoCloseable {
   TableReader(Database database, ClaimFloors floors) {
     this.floors = floors;
     this.database = database;
-    this.view = database.viewOfNow();
+    this.view = database.snapshotView();
     this.rows = new Rows(database, view);
     try {
       this.applied = rows.applied().orElse(new RowCodec.Applied(0, 0));
@@ -49,12 +48,12 @@ public final class TableReader implements ExpiryView, AutoCloseable {
     }
   }
 
-  /** Returns the term of the last entry that it shows. */
+  /** Returns the term of the last entry in this view. */
   public long appliedTerm() {
     return applied.term();
   }
 
-  /** Returns the index of the last entry that it shows. */
+  /** Returns the index of the last entry in this view. */
   public long appliedIndex() {
     return applied.index();
   }
@@ -64,7 +63,7 @@ public final class TableReader implements ExpiryView, AutoCloseable {
     return state;
   }
 
-  /** Returns every lease that is held, in the order of their names (as bytes of UTF-8). */
+  /** Returns all held leases, ordered by the UTF-8 bytes of their names. */
   public List<LeaseReading> leases() {
     return leases("", Integer.MAX_VALUE);
   }

@@ -1,7 +1,7 @@
 /**
- * The table on disk. {@link io.leasehold.store.rocks.RocksLeaseTable} is what the applying thread
- * reads and writes, {@link io.leasehold.store.rocks.TableReader} what any other thread may read. No
- * type of RocksDB leaves this package, nor any exception of it.
+ * Internal: the lease table on disk. The apply thread uses {@link
+ * io.leasehold.store.rocks.RocksLeaseTable}, and other threads use {@link
+ * io.leasehold.store.rocks.TableReader}. No RocksDB type or exception leaves this package.
  */
 @NullMarked
 package io.leasehold.store.rocks;

@@ -22,7 +22,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /** What is kept back is what the table has, and no more of it is written than there has to be. */
-final class UnwrittenTest {
+final class WriteBufferTest {
 
   private static final SessionId ID = new SessionId(1, 2);
   private static final Holder HOLDER = new Holder(ID, "n1", "a");
@@ -32,7 +32,7 @@ final class UnwrittenTest {
 
   @TempDir Path folder;
 
-  private final Unwritten unwritten = new Unwritten();
+  private final WriteBuffer unwritten = new WriteBuffer();
 
   @Test
   void whatHasNotChangedIsRead() {

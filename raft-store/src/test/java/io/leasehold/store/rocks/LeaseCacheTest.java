@@ -15,12 +15,12 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** They are what the table has, read as seldom as their number allows. */
-final class RecentLeasesTest {
+final class LeaseCacheTest {
 
   private static final Holder HOLDER = new Holder(new SessionId(1, 2), "n1", "a");
 
   private final List<String> read = new ArrayList<>();
-  private final RecentLeases recent = new RecentLeases();
+  private final LeaseCache recent = new LeaseCache();
 
   @Test
   void aLeaseIsReadOnce() {
@@ -52,7 +52,7 @@ final class RecentLeasesTest {
   @Test
   void aLongQueueIsNotKept() {
     assertThat(leaseInTable("printer")).isPresent();
-    recent.written(List.of(new Change.PutLease(lease("printer", RecentLeases.WAITERS_MAX + 1))));
+    recent.written(List.of(new Change.PutLease(lease("printer", LeaseCache.WAITERS_MAX + 1))));
 
     assertThat(leaseInTable("printer")).contains(lease("printer", 0));
     assertThat(read).containsExactly("printer", "printer");
@@ -60,7 +60,7 @@ final class RecentLeasesTest {
 
   @Test
   void theLeaseThatWasNotUsedForLongestGoes() {
-    for (int i = 0; i < RecentLeases.LEASES_MAX; i++) {
+    for (int i = 0; i < LeaseCache.LEASES_MAX; i++) {
       assertThat(leaseInTable("lease-" + i)).isPresent();
     }
     assertThat(leaseInTable("lease-0")).isPresent();
@@ -71,7 +71,7 @@ final class RecentLeasesTest {
     assertThat(leaseInTable("lease-1")).isPresent();
 
     assertThat(read).containsExactly("lease-1");
-    assertThat(recent.size()).isEqualTo(RecentLeases.LEASES_MAX);
+    assertThat(recent.size()).isEqualTo(LeaseCache.LEASES_MAX);
   }
 
   private Optional<HeldLease> leaseInTable(String name) {

@@ -9,13 +9,12 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 
 /**
- * The table as it will be after the entry under way: later commands of a batch see what earlier
- * ones did, and nothing is written. What has been read once is not read again. Confined to one call
- * of {@link LeaseMachine#apply}.
+ * Buffers the reads and changes of one entry, so that later commands see the effects of earlier
+ * ones. Confined to one call of {@link LeaseMachine#apply}.
  *
- * <p>Changes come out in the order in which the rows were first touched, on every replica.
+ * <p>Changes are emitted in the order of first access, which is the same on every replica.
  */
-final class Draft {
+final class Transaction {
 
   private final LeaseView table;
   private final Map<String, Row<HeldLease>> leases = new LinkedHashMap<>();
@@ -26,7 +25,7 @@ final class Draft {
   private final List<Event> events = new ArrayList<>();
   private StoreState state;
 
-  /** A row as it will be, and whether that is other than what the table has. */
+  /** A row's current value and dirty flag. */
   private static final class Row<T> {
     Optional<T> value;
     boolean changed;
@@ -41,7 +40,7 @@ final class Draft {
     }
   }
 
-  Draft(LeaseView table, Entry entry) {
+  Transaction(LeaseView table, Entry entry) {
     this.table = table;
     this.state = table.state().at(entry);
   }
@@ -92,15 +91,15 @@ final class Draft {
   }
 
   List<Event> news(SessionId id) {
-    List<Event> drafted = news.get(id);
-    return drafted != null ? drafted : table.news(id);
+    List<Event> buffered = news.get(id);
+    return buffered != null ? buffered : table.news(id);
   }
 
   void putNews(SessionId id, List<Event> newNews) {
     news.put(id, newNews);
   }
 
-  /** All claims of a session, in their order. */
+  /** Returns a session's claims, sorted. */
   List<Claim> claims(SessionId id) {
     TreeSet<Claim> merged = new TreeSet<>(table.claims(id));
     claims.forEach(
@@ -141,7 +140,7 @@ final class Draft {
   }
 
   /**
-   * @param repeatFor whose last reply this is; empty when it is not to be repeated
+   * @param repeatFor the session that keeps the reply for retries, if any
    */
   Outcome outcome(BatchReply reply, Optional<SessionId> repeatFor) {
     List<Change> changes = new ArrayList<>(4 + leases.size() + claims.size());

@@ -9,16 +9,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The leases that were read or written last, as the table has them, also that there is none of a
- * name: what is acquired now was often released a moment ago, and the other way round. A few
- * thousand at most, so that the heap does not grow with the table. Confined to the thread that
- * applies.
+ * A bounded LRU cache of lease rows. It also caches absence, because a lease is often acquired soon
+ * after its release. Confined to the apply thread.
  */
-final class RecentLeases {
+final class LeaseCache {
 
   static final int LEASES_MAX = 4_096;
 
-  /** A lease with a longer queue is large, and read less often than it is written. */
+  /** Leases with longer queues are not cached: they are large and mostly written. */
   static final int WAITERS_MAX = 16;
 
   private final Map<String, Optional<HeldLease>> leases =
@@ -31,7 +29,7 @@ final class RecentLeases {
         }
       };
 
-  /** Returns a lease; has it read if it is not among these. */
+  /** Returns a lease, loading it on a miss. */
   Optional<HeldLease> lease(String name, Function<String, Optional<HeldLease>> reading) {
     Optional<HeldLease> known = leases.get(name);
     if (known == null) {
@@ -41,13 +39,13 @@ final class RecentLeases {
     return known;
   }
 
-  /** Whether it is known, without reading, that the table has no lease of a name. */
+  /** Whether the lease is cached as free. */
   boolean isKnownFree(String name) {
     Optional<HeldLease> known = leases.get(name);
     return known != null && known.isEmpty();
   }
 
-  /** Sees to it that these are what the table has now. */
+  /** Updates the cache with an entry's changes. */
   void written(List<Change> changes) {
     for (Change change : changes) {
       if (change instanceof Change.PutLease put) {

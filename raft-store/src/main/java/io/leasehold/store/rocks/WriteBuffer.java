@@ -21,14 +21,13 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * What the entries applied last have changed and the database does not have yet. A row that changes
- * again meanwhile is written once, and one that comes and goes meanwhile, as that of a lease that
- * is held for a moment, not at all: most of the work of a busy table.
+ * Coalesces applied changes before they are written to RocksDB. A row that changes repeatedly is
+ * written once, and a short-lived row not at all, which saves most writes under load.
  *
- * <p>Nothing is risked by it: the database keeps what it is given in memory, too, until it is
- * flushed, and what a crash takes comes back from the log. Not safe for threads.
+ * <p>Buffering does not affect durability: changes lost in a crash are replayed from the Raft log.
+ * Not thread-safe.
  */
-final class Unwritten {
+final class WriteBuffer {
 
   private static final RowCodec ROWS = new RowCodec();
   private static final ReplyCodec REPLIES = new ReplyCodec();
@@ -43,11 +42,11 @@ final class Unwritten {
   private int weight;
 
   /**
-   * A row as it is to be.
+   * A pending write.
    *
-   * @param value null for none
-   * @param mayBeWritten whether the database may have one of the same key
-   * @param weight what it holds, roughly, in rows of the usual size
+   * @param value null for a deletion
+   * @param mayBeWritten whether the database may contain the key
+   * @param weight the approximate size, in typical rows
    */
   private record Row<T>(@Nullable T value, boolean mayBeWritten, int weight) {}
 
@@ -59,12 +58,12 @@ final class Unwritten {
     byte[] encode(V value);
   }
 
-  /** What there is, in rows of the usual size. */
+  /** Returns the approximate size, in typical rows. */
   int weight() {
     return weight;
   }
 
-  /** Returns a lease as it has become; has it read if it is not here. */
+  /** Returns the buffered lease, or reads it if it has no buffered change. */
   Optional<HeldLease> lease(String name, Function<String, Optional<HeldLease>> reading) {
     return latest(leases, name, reading);
   }
@@ -88,10 +87,10 @@ final class Unwritten {
   }
 
   /**
-   * Takes all changes of an entry.
+   * Buffers an entry's changes.
    *
-   * @param isKnownFree whether, before this entry, the table certainly had no lease of a name, and
-   *     so no claim on it either
+   * @param isKnownFree tests whether a lease, and thus any claim on it, was known to be absent
+   *     before this entry
    */
   void add(List<Change> changes, Predicate<String> isKnownFree) {
     for (Change change : changes) {
@@ -160,7 +159,7 @@ final class Unwritten {
     }
   }
 
-  /** Puts all of it into a batch. */
+  /** Adds all buffered changes to a batch. */
   void fill(WriteBatch batch) throws RocksDBException {
     if (state != null) {
       batch.put(KeyLayout.STATE, ROWS.encode(state));
@@ -186,7 +185,7 @@ final class Unwritten {
     }
   }
 
-  /** Forgets all of it: the database has it. */
+  /** Empties the buffer after it has been written. */
   void clear() {
     state = null;
     leases.clear();
