@@ -3,7 +3,9 @@
  * io.leasehold.store.rocks.RocksLeaseTable}, and other threads use {@link
  * io.leasehold.store.rocks.TableReader}. No RocksDB type or exception leaves this package.
  */
+@Internal
 @NullMarked
 package io.leasehold.store.rocks;
 
+import io.leasehold.Internal;
 import org.jspecify.annotations.NullMarked;

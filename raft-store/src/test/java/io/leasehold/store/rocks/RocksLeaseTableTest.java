@@ -319,7 +319,7 @@ final class RocksLeaseTableTest {
   private static void assertCorrupt(ThrowingCallable call, String row) {
     assertThatThrownBy(call)
         .isInstanceOf(TableException.class)
-        .hasMessageContaining("is corrupt: " + row + ": not a");
+        .hasMessageContaining("is corrupt: " + row + ": malformed or unsupported");
   }
 
   @Test
