@@ -64,6 +64,7 @@ final class Database implements AutoCloseable {
       throw new TableException("cannot create the table directory " + folder, e);
     }
     requireManifest(folder, true);
+    ManifestCheck.run(folder);
     NativeLibrary.load(folder);
     NativePath path = NativePath.of(folder);
     RocksOptions options = new RocksOptions();
@@ -80,6 +81,7 @@ final class Database implements AutoCloseable {
   /** Opens a {@link #checkpoint} read-only. */
   static Database openCopy(Path folder) {
     requireManifest(folder, false);
+    ManifestCheck.run(folder);
     NativeLibrary.load(folder);
     NativePath path = NativePath.of(folder);
     RocksOptions options = new RocksOptions();
