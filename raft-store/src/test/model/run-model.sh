@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the models of the lease protocol with Spin; see README.md beside this.
+# Checks the models of the lease protocol with Spin; see docs/correctness.md.
 #
 #   run-model.sh                  what the build runs: fails if some order of events breaks a rule,
 #                                 or if a seeded error is not caught
