@@ -1,4 +1,4 @@
-# Alerts on nodes of Leasehold, for Prometheus. What the meters tell is in METERS.md.
+# Prometheus alerts for Leasehold nodes. metrics.md describes the meters.
 groups:
   - name: leasehold
     rules:
@@ -8,8 +8,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.node }} of {{ $labels.cluster }} knows no leader: it can neither acquire nor renew"
-          remedy: "If all nodes say so, a majority of the members is down or cannot reach each other: start them, or mend the network. If one does, look at its /health and its connections. Do not restart nodes that run: they wait for the others."
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} has no leader and cannot acquire or renew leases"
+          remedy: "If all nodes report this, the quorum is lost: start the stopped members or fix the network. If only one does, check its health and connections. Do not restart running nodes."
 
       - alert: LeaseholdCloseToDeadline
         expr: leasehold_deadline_used_ratio_max > 0.75
@@ -17,16 +17,16 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.node }} of {{ $labels.cluster }} has used {{ $value | humanizePercentage }} of the time to a deadline before a renewal was acknowledged"
-          remedy: "Renewals go unanswered. See whether the leader's disk is slow, a process was paused (garbage collection, no processor), or a network loses packets. If that is usual here, choose a longer time to live."
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} used {{ $value | humanizePercentage }} of the time to a lease deadline before a renewal was acknowledged"
+          remedy: "Renewals are slow. Check for a slow disk on the leader, process pauses (garbage collection, CPU starvation) and packet loss. If these are normal here, raise the TTL."
 
       - alert: LeaseholdLeasesLost
         expr: sum by (cluster, node, reason) (increase(leasehold_losses_total{reason!~"revoked|taken-over"}[5m])) > 0
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.node }} of {{ $labels.cluster }} has lost leases: {{ $labels.reason }}"
-          remedy: "unreachable, expired, session-lost: the node was paused or cut off for longer than its time to live; see its log at that moment, its garbage collection, and who led then. closed: it was stopped while no majority answered."
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} lost leases: {{ $labels.reason }}"
+          remedy: "unreachable, expired, session-lost: the node was paused or partitioned past a lease deadline; check its log, garbage collection and leader changes at that time. closed: it shut down without a quorum or while a lease was in use."
 
       - alert: LeaseholdMemberAiling
         expr: max by (cluster) (leasehold_members_ailing) > 0 or max by (cluster) (leasehold_behind_entries) > 10000
@@ -34,8 +34,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A member of {{ $labels.cluster }} is silent, waits to be added, or is far behind"
-          remedy: "Ask any node that serves for its health or status: it says which member, and what to do. With one member less the next failure may cost the majority."
+          summary: "A member of {{ $labels.cluster }} is unresponsive, lagging or waiting to be added"
+          remedy: "The health or status of any serving node names the member and the remedy. Another failure could cost the quorum."
 
       - alert: LeaseholdDiskSlow
         expr: leasehold_disk_stalled_seconds > 1 or ratis_log_worker_flushTime_seconds_max > 0.5
@@ -43,8 +43,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The disk of {{ $labels.node }}{{ $labels.member }} takes long to write the log"
-          remedy: "Give the node's folder a disk that others do not fill with their writes. Until then have another member lead, with RaftLeases.transferLeadership: a leader with a slow disk delays everybody, a follower nobody."
+          summary: "Raft log writes are slow on {{ $labels.node }}{{ $labels.member }}"
+          remedy: "Move the data directory to a less busy disk. A slow leader delays all requests, so if this node is the leader, call RaftLeases.transferLeadership meanwhile."
 
       - alert: LeaseholdDiskFills
         expr: leasehold_disk_free_bytes < 500000000 or leasehold_disk_used_bytes{part="log"} > 1000000000 or leasehold_snapshot_age_seconds > 7200
@@ -52,5 +52,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The disk of {{ $labels.node }} of {{ $labels.cluster }} fills up, or its log is not let go"
-          remedy: "A full disk stops the member: make room, but never in its folder. A log that grows is kept for a member that is behind, or because no snapshot is taken: see this node's log, and try RaftLeases.snapshot."
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} is low on disk space or is not compacting its Raft log"
+          remedy: "A full disk stops the member. Free some space, but never delete files in the data directory. The Raft log grows while a member lags or snapshots fail: check this node's log output and try RaftLeases.snapshot."

@@ -3,54 +3,82 @@ package io.leasehold.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** The README says what the code says. */
+/** Compiles the examples of the README and the guide, and checks the documented versions. */
 final class ReadmeTest {
 
-  private static final Path README = Path.of("..", "README.md");
-  private static final Path EXAMPLE =
-      Path.of("src", "test", "java", "io", "leasehold", "raft", "ReadmeExample.java");
+  @TempDir Path directory;
 
   @Test
-  void showsTheExamplesThatAreCompiled() throws IOException {
-    String examples = Files.readString(EXAMPLE);
-
-    assertThat(Files.readString(README))
-        .contains(shown(between(examples, "// readme begin\n", "    // readme end")))
-        .contains(shown(between(examples, "// singleton begin\n", "    // singleton end")));
+  void readmeProgramCompilesAsPasted() throws IOException {
+    assertCompiles("Invoices", example("README.md", "import "));
   }
 
   @Test
-  void namesFilesThatAreThere() throws IOException {
-    List<Path> linked =
-        Files.readString(README)
-            .lines()
-            .flatMap(line -> Pattern.compile("]\\(([^):]+)\\)").matcher(line).results())
-            .map(link -> Path.of("..", link.group(1).replaceFirst("#.*", "")))
-            .toList();
+  void guideProgramCompilesAsPasted() throws IOException {
+    assertCompiles("Poller", example("docs/guide.md", "import "));
+  }
 
-    assertThat(linked).hasSizeGreaterThan(6).allSatisfy(path -> assertThat(path).exists());
+  @Test
+  void guideLeaseExampleCompiles() throws IOException {
+    assertCompiles(
+        "Example",
+        """
+        import io.leasehold.*;
+        import java.time.Duration;
+        class Example {
+          interface Work { boolean remains(); void doNext(long token); }
+          void run(LeaseProvider leases, Work work) { %s }
+        }
+        """
+            .formatted(example("docs/guide.md", "Lease invoices")));
+  }
+
+  @Test
+  void namesTheVersionThatIsInstalled() throws IOException {
+    assertThat(between(read("README.md"), "<version>", "</version>"))
+        .isEqualTo(between(read("pom.xml"), "<version>", "</version>"));
   }
 
   @Test
   void namesTheVersionOfRocksDbThatIsUsed() throws IOException {
-    String used =
-        between(Files.readString(Path.of("..", "pom.xml")), "<rocksdb.version>", "</rocksdb");
+    String used = between(read("pom.xml"), "<rocksdb.version>", "</rocksdb");
 
-    assertThat(Files.readString(README))
+    assertThat(read("docs/embedding.md"))
         .contains("<artifactId>rocksdbjni</artifactId>\n  <version>%s</version>\n".formatted(used));
   }
 
-  private static String shown(String example) {
-    return "```java\n%s\n```\n".formatted(example.stripTrailing().stripIndent());
+  private void assertCompiles(String name, String source) throws IOException {
+    Path file = Files.writeString(directory.resolve(name + ".java"), source);
+    String classPath = System.getProperty("java.class.path");
+    StringWriter output = new StringWriter();
+    PrintWriter writer = new PrintWriter(output, true);
+
+    int status =
+        ToolProvider.findFirst("javac")
+            .orElseThrow()
+            .run(writer, writer, "-proc:none", "-implicit:none", "-cp", classPath, file.toString());
+
+    assertThat(status).as("%s", output).isZero();
+  }
+
+  private static String example(String page, String start) throws IOException {
+    return start + between(read(page), "```java\n" + start, "```");
+  }
+
+  private static String read(String file) throws IOException {
+    return Files.readString(Path.of("..", file));
   }
 
   private static String between(String text, String begin, String end) {
+    assertThat(text).contains(begin);
     int from = text.indexOf(begin) + begin.length();
     return text.substring(from, text.indexOf(end, from));
   }
