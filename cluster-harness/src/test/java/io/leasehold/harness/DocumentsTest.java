@@ -21,11 +21,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What sources and documents say of each other is there. A source refers to a document by its name
- * and to places in it by their numbers, as in {@code CASES.md, 44, 46} and {@code CORRECTNESS.md,
- * P8}.
+ * Checks references between sources and documents: Markdown links, and numbered references such as
+ * {@code cases.md, 44, 46} and {@code correctness.md, P8}.
  */
 final class DocumentsTest {
 
@@ -102,6 +102,35 @@ final class DocumentsTest {
     assertThat(named).filteredOn(name -> !isThere(name)).isEmpty();
   }
 
+  @Test
+  void relativeLinksAndAnchorsResolve() throws IOException {
+    assertThat(MarkdownLinks.pages(TOP))
+        .contains(TOP.resolve("README.md"), TOP.resolve(".github/CHANGELOG.md"));
+    assertThat(MarkdownLinks.broken(TOP)).isEmpty();
+  }
+
+  @Test
+  void linkCheckReportsMissingFilesAndAnchors(@TempDir Path root) throws IOException {
+    Files.writeString(root.resolve("b.md"), "# Vert.x `locks`\n## Twice\n## Twice\n");
+    Files.writeString(
+        root.resolve("a.md"),
+        """
+        # Top
+        [a](#top) [`b`](b.md#vertx-locks) [c](b.md#twice-1) [d](https://example.org) `[e](code)`
+        ```sh
+        # Comment
+        [f](code)
+        ```
+        ![g](gone.png "title") [two
+        lines](b.md#top) [h](#comment)
+
+        [reference]: gone.md
+        """);
+
+    assertThat(MarkdownLinks.broken(root))
+        .containsExactly("a.md: gone.png", "a.md: b.md#top", "a.md: #comment", "a.md: gone.md");
+  }
+
   private static boolean isThere(String named) {
     String[] typeAndMember = named.split("#");
     String file = File.separator + typeAndMember[0] + ".java";
@@ -127,9 +156,10 @@ final class DocumentsTest {
         .collect(toSet());
   }
 
-  /** Every place of a document that some source refers to. */
+  /** Returns the places that sources cite, by file name in any case or by bare upper-case name. */
   private static Set<String> places(String document) {
-    Pattern reference = Pattern.compile("\\b" + document + "(?:\\.md)?" + PLACES);
+    Pattern reference =
+        Pattern.compile("\\b(?:(?i:" + document + "\\.md)|" + document + ")" + PLACES);
     return sources.values().stream()
         .map(source -> source.replaceAll(LINE_OF_COMMENT, " "))
         .flatMap(source -> reference.matcher(source).results())
