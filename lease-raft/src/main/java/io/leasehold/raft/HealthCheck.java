@@ -1,12 +1,12 @@
 package io.leasehold.raft;
 
+import io.leasehold.concurrent.Futures;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -20,23 +20,23 @@ import org.jspecify.annotations.Nullable;
 final class HealthCheck {
 
   private final Supplier<StoreStatus> status;
-  private final Supplier<? extends CompletionStage<?>> question;
+  private final Supplier<? extends CompletionStage<?>> quorumRead;
   private final Timer timer;
   private final Duration limit;
-  private final AtomicReference<@Nullable CompletableFuture<Optional<String>>> underWay =
+  private final AtomicReference<@Nullable CompletableFuture<Optional<String>>> currentProbe =
       new AtomicReference<>();
 
   /**
-   * @param question asks what only a majority can answer
+   * @param quorumRead asks what only a majority can answer
    * @param limit after which there is no answer
    */
   HealthCheck(
       Supplier<StoreStatus> status,
-      Supplier<? extends CompletionStage<?>> question,
+      Supplier<? extends CompletionStage<?>> quorumRead,
       Timer timer,
       Duration limit) {
     this.status = status;
-    this.question = question;
+    this.quorumRead = quorumRead;
     this.timer = timer;
     this.limit = limit;
   }
@@ -59,15 +59,15 @@ final class HealthCheck {
   private CompletableFuture<Optional<String>> probe() {
     CompletableFuture<Optional<String>> mine = new CompletableFuture<>();
     while (true) {
-      CompletableFuture<Optional<String>> running = underWay.get();
+      CompletableFuture<Optional<String>> running = currentProbe.get();
       if (running != null && !running.isDone()) {
         return running;
       }
-      if (underWay.compareAndSet(running, mine)) {
+      if (currentProbe.compareAndSet(running, mine)) {
         try {
           begin(mine);
         } catch (RuntimeException | Error e) {
-          underWay.set(null); // later checks must not wait for a probe that never started
+          currentProbe.set(null); // later checks must not wait for a probe that never started
           mine.complete(Optional.of("the health check failed: " + e));
         }
         return mine;
@@ -85,18 +85,15 @@ final class HealthCheck {
                         "no majority has answered within %s: see that most members run and can be reached"
                             .formatted(DurationText.of(limit)))));
     var unused =
-        question
+        quorumRead
             .get()
             .whenComplete(
                 (answer, failure) -> {
                   timeout.cancel();
                   probe.complete(
-                      failure == null ? Optional.empty() : Optional.of(sentence(failure)));
+                      failure == null
+                          ? Optional.empty()
+                          : Optional.of(String.valueOf(Futures.unwrap(failure).getMessage())));
                 });
-  }
-
-  private static String sentence(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return String.valueOf((cause == null ? failure : cause).getMessage());
   }
 }

@@ -4,10 +4,11 @@ import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.Event;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Passes changes of the leader on to a user's handler. */
-record LeaderWatcher(LeaseNode node, Consumer<Optional<String>> handler)
+record LeaderWatcher(Executor callbacks, Consumer<Optional<String>> handler)
     implements LeaseStore.Watcher {
 
   @Override
@@ -18,6 +19,6 @@ record LeaderWatcher(LeaseNode node, Consumer<Optional<String>> handler)
 
   @Override
   public void leaderChanged(Optional<String> leader) {
-    node.callbacks().execute(() -> handler.accept(leader));
+    callbacks.execute(() -> handler.accept(leader));
   }
 }

@@ -13,7 +13,19 @@ import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
 import io.leasehold.concurrent.BeforeClose;
-import io.leasehold.raft.meters.HolderMeters;
+import io.leasehold.concurrent.Futures;
+import io.leasehold.concurrent.Threads;
+import io.leasehold.raft.internal.lease.LeaseClient;
+import io.leasehold.raft.internal.runtime.CallbackExecutor;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.runtime.FallbackExecutor;
+import io.leasehold.raft.internal.runtime.JvmExitBlocker;
+import io.leasehold.raft.internal.runtime.ShutdownHook;
+import io.leasehold.raft.internal.runtime.SystemClocks;
+import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.raft.internal.session.RandomSessionIds;
+import io.leasehold.raft.internal.transport.LocalTransport;
+import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.raft.meters.NodeMeters;
 import io.leasehold.store.BackupContents;
 import io.leasehold.store.BackupReport;
@@ -28,7 +40,6 @@ import io.leasehold.store.TableDigest;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Ticker;
-import io.leasehold.time.Timer;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -36,12 +47,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -70,9 +82,9 @@ public final class RaftLeases implements LeaseProvider {
   private static final String PROBED_LEASE = "leasehold/health";
 
   private final LeaseStore store;
-  private final LeaseNode node;
-  private final RaftInspector inspector;
-  private final TimedLeases timedLeases;
+  private final ClientRuntime runtime;
+  private final LeaseClient client;
+  private final Duration requestTimeout;
   private final HealthCheck healthCheck;
   private final long closeWaitNanos;
   private final List<AutoCloseable> closedLast;
@@ -85,19 +97,22 @@ public final class RaftLeases implements LeaseProvider {
    */
   RaftLeases(
       LeaseStore store,
-      Ticker ticker,
-      Timer timer,
-      Executor callbacks,
+      ClientRuntime runtime,
       Supplier<SessionId> newSessionIds,
-      HolderSettings settings,
-      HolderMeters meters,
+      ClientSettings settings,
+      ClientMetrics meters,
       List<AutoCloseable> closedLast) {
     this.store = store;
-    this.node = new LeaseNode(store, ticker, timer, callbacks, newSessionIds, settings, meters);
-    this.inspector = new RaftInspector(node, store);
-    this.timedLeases = new TimedLeases(node, store, newSessionIds);
+    this.runtime = runtime;
+    this.client =
+        new LeaseClient(new LocalTransport(store), runtime, newSessionIds, settings, meters);
+    this.requestTimeout = settings.requestTimeout();
     this.healthCheck =
-        new HealthCheck(store::status, () -> inspector.find(PROBED_LEASE), timer, HEALTH_LIMIT);
+        new HealthCheck(
+            store::status,
+            () -> client.inspector().find(PROBED_LEASE),
+            runtime.timer(),
+            HEALTH_LIMIT);
     this.closeWaitNanos = settings.closeTimeout().plusMillis(500).toNanos();
     this.closedLast = closedLast;
   }
@@ -161,22 +176,22 @@ public final class RaftLeases implements LeaseProvider {
     if (settings == null) {
       throw new InvalidLeaseArgumentException("settings", "must not be null");
     }
-    if (node.isClosing()) {
+    if (runtime.isClosing()) {
       throw new IllegalStateException("This provider is closed; start a new one");
     }
     beforeClose.allow(settings.ttl());
-    return new RaftLease(node, node.claimants().get(settings.name(), settings.owner()), settings);
+    return client.lease(settings);
   }
 
   @Override
   public Optional<TimedLease> timedLease(String name, String owner) {
-    beforeClose.allow(node.requestTimeout());
-    return Optional.of(timedLeases.create(name, owner));
+    beforeClose.allow(requestTimeout);
+    return Optional.of(client.timedLease(name, owner));
   }
 
   @Override
   public LeaseInspector inspector() {
-    return inspector;
+    return client.inspector();
   }
 
   @Override
@@ -303,8 +318,9 @@ public final class RaftLeases implements LeaseProvider {
 
   private CompletionStage<Long> writeBackup(Path file) {
     requireNonNull(file, "file");
-    return node.request(LeaseNode.BARRIER, "a read for a backup", false)
-        .thenCompose(answer -> store.readAt(answer.index()))
+    return client
+        .admin()
+        .read("a read for a backup")
         .handle((caughtUp, failure) -> failure == null)
         .thenCompose(confirmed -> confirmed ? store.backupConfirmed(file) : store.backup(file));
   }
@@ -314,15 +330,13 @@ public final class RaftLeases implements LeaseProvider {
     var unused =
         source.whenComplete(
             (value, failure) ->
-                node.complete(result, value, failure == null ? null : toTell(failure)));
+                runtime.complete(
+                    result, value, failure == null ? null : toLeaseException(failure)));
     return result;
   }
 
-  private static LeaseException toTell(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+  private static LeaseException toLeaseException(Throwable failure) {
+    Throwable cause = Futures.unwrap(failure);
     return cause instanceof ProposeException refusal && refusal.certainlyNotApplied()
         ? new LeaseUnavailableException("The store has refused: " + cause.getMessage(), cause)
         : new LeaseIndeterminateException(
@@ -335,7 +349,7 @@ public final class RaftLeases implements LeaseProvider {
    */
   public Subscription onLeaderChange(Consumer<Optional<String>> handler) {
     requireNonNull(handler, "handler");
-    return store.watch(new LeaderWatcher(node, handler));
+    return store.watch(new LeaderWatcher(runtime.callbacks(), handler));
   }
 
   boolean isClosed() {
@@ -352,7 +366,7 @@ public final class RaftLeases implements LeaseProvider {
     boolean interrupted = Thread.interrupted();
     beforeClose.run();
     try {
-      if (!node.close(beforeClose.hasStopped()).get(closeWaitNanos, TimeUnit.NANOSECONDS)) {
+      if (!client.close(beforeClose.hasStopped()).get(closeWaitNanos, TimeUnit.NANOSECONDS)) {
         LOG.info("No quorum confirmed the close; any leases of this node expire after their TTL");
       }
     } catch (InterruptedException e) {
@@ -360,7 +374,7 @@ public final class RaftLeases implements LeaseProvider {
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("The leases of this node could not be released in time; they end with their ttl", e);
     }
-    timedLeases.close();
+    client.failTimedCalls();
     closeAll(closedLast);
     ended.countDown();
     if (interrupted) {
@@ -454,32 +468,39 @@ public final class RaftLeases implements LeaseProvider {
     private RaftLeases startClient(StoreNode store, List<AutoCloseable> opened) {
       String nodeId = config.store().nodeId();
       Ticker ticker = SystemClocks.ticker();
-      HolderMeters holderMeters = measure(store, ticker, opened);
+      ClientMetrics metrics = measure(store, ticker, opened);
       ExecutorTimer timer = new ExecutorTimer("lease-timer-" + nodeId, store::abort);
       opened.add(timer);
       CallbackExecutor own = new CallbackExecutor(nodeId, timer);
       opened.add(own);
+      // Separate from the callback threads, which may all be blocked waiting for the strand.
+      ExecutorService overflow =
+          Executors.newCachedThreadPool(Threads.daemons("lease-strand-" + nodeId));
+      opened.add(overflow::shutdown);
       RaftLeases leases =
           new RaftLeases(
               store,
-              ticker,
-              timer,
-              callbacks == null ? own : new UsersExecutor(callbacks, own),
+              new ClientRuntime(
+                  ticker,
+                  timer,
+                  callbacks == null ? own : new FallbackExecutor(callbacks, own),
+                  overflow,
+                  store::abort),
               RandomSessionIds.create(new SecureRandom()),
-              config.holderSettings(),
-              holderMeters,
+              config.clientSettings(),
+              metrics,
               opened);
-      opened.add(KeepAlive.start(nodeId));
-      SystemClocks.suspendWatch(timer, leases.node::distrustClock).ifPresent(opened::add);
+      opened.add(JvmExitBlocker.start(nodeId));
+      SystemClocks.detectSuspends(timer, leases.client::distrustClock).ifPresent(opened::add);
       if (shutdownHook) {
-        opened.add(ShutdownHook.install(leases, nodeId));
+        opened.add(ShutdownHook.install(leases::closeInFull, nodeId));
       }
       return leases;
     }
 
-    private HolderMeters measure(StoreNode store, Ticker ticker, List<AutoCloseable> opened) {
+    private ClientMetrics measure(StoreNode store, Ticker ticker, List<AutoCloseable> opened) {
       if (meters == null) {
-        return HolderMeters.NONE;
+        return ClientMetrics.NONE;
       }
       NodeMeters measured =
           NodeMeters.open(meters, config.store().cluster(), store, ticker, metersByLease);

@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
@@ -153,8 +154,8 @@ public record RaftLeasesConfig(
         store, margin, requestTimeout, sessionTtl, closeTimeout, newCallsMax);
   }
 
-  HolderSettings holderSettings() {
-    return new HolderSettings(margin, requestTimeout, sessionTtl, closeTimeout, callsMax);
+  ClientSettings clientSettings() {
+    return new ClientSettings(margin, requestTimeout, sessionTtl, closeTimeout, callsMax);
   }
 
   private static void require(String field, @Nullable Object value) {

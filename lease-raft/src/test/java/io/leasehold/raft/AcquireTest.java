@@ -9,6 +9,7 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.raft.ManualStore.Proposal;
+import io.leasehold.raft.internal.lease.HolderSide;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.Reply;
@@ -108,7 +109,7 @@ final class AcquireTest {
     assertThat(lease.fencingToken()).isEmpty();
     assertThat(lease.remaining()).isZero();
     assertThat(stage.waitersInStore()).isZero();
-    assertThat(stage.holder.node().holds().all()).isEmpty();
+    assertThat(stage.holder.grants()).isEmpty();
     stage.assertNothingLost();
   }
 

@@ -1,12 +1,17 @@
 package io.leasehold.raft;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static io.leasehold.tidiness.Uses.aClockOfThisMachine;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.Architectures;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.leasehold.time.Ticker;
 
 /** What the holder's side may know: the store's seam, and a time that can be turned by hand. */
@@ -48,4 +53,63 @@ final class ArrowsTest {
           .resideInAnyPackage(
               "org.springframework..", "io.leasehold.spring", "io.leasehold.raft.spring")
           .because("Spring is optional: without it on the class path a node runs all the same");
+
+  @ArchTest
+  static final ArchRule packagesDependOnlyOnThoseBelow =
+      Architectures.layeredArchitecture()
+          .consideringOnlyDependenciesInLayers()
+          .layer("spring")
+          .definedBy("io.leasehold.raft.spring")
+          .layer("raft")
+          .definedBy("io.leasehold.raft")
+          .layer("lease")
+          .definedBy("io.leasehold.raft.internal.lease")
+          .layer("session")
+          .definedBy("io.leasehold.raft.internal.session")
+          .layer("transport")
+          .definedBy("io.leasehold.raft.internal.transport")
+          .layer("runtime")
+          .definedBy("io.leasehold.raft.internal.runtime")
+          .layer("meters")
+          .definedBy("io.leasehold.raft.meters")
+          .whereLayer("spring")
+          .mayNotBeAccessedByAnyLayer()
+          .whereLayer("raft")
+          .mayOnlyBeAccessedByLayers("spring")
+          .whereLayer("lease")
+          .mayOnlyBeAccessedByLayers("raft")
+          .whereLayer("session")
+          .mayOnlyBeAccessedByLayers("raft", "lease")
+          .whereLayer("transport")
+          .mayOnlyBeAccessedByLayers("raft", "lease", "session")
+          .whereLayer("runtime")
+          .mayOnlyBeAccessedByLayers("raft", "lease", "session", "transport");
+
+  @ArchTest
+  static final ArchRule clientReachesTheStoreOnlyThroughTheTransport =
+      noClasses()
+          .that()
+          .resideInAnyPackage("..internal.lease", "..internal.session", "..internal.runtime")
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(".*[.](LeaseStore|LeaseStore[$]Reading|StoreNode|LocalTransport)")
+          .because("the same code must work without a local replica");
+
+  @ArchTest
+  static final ArchRule internalClassesFormNoCycle =
+      slices().assignedFrom(new TopLevelClasses()).should().beFreeOfCycles();
+
+  private static final class TopLevelClasses implements SliceAssignment {
+    @Override
+    public SliceIdentifier getIdentifierOf(JavaClass type) {
+      return type.getName().startsWith("io.leasehold.raft.internal.")
+          ? SliceIdentifier.of(type.getName().replaceFirst("[$].*", ""))
+          : SliceIdentifier.ignore();
+    }
+
+    @Override
+    public String getDescription() {
+      return "internal top-level classes";
+    }
+  }
 }

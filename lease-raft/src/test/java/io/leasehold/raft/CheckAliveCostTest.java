@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.leasehold.Lease;
+import io.leasehold.raft.internal.runtime.SystemClocks;
 import io.leasehold.time.Ticker;
 import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;

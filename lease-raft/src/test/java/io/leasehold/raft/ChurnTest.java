@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.ManualStore.Proposal;
+import io.leasehold.raft.internal.lease.HolderSide;
 import io.leasehold.store.core.Command;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,14 +53,13 @@ final class ChurnTest {
     }
     stage.otherReleases();
 
-    assertThat(stage.holder.node().holds().all()).isEmpty();
+    assertThat(stage.holder.grants()).isEmpty();
     assertThat(stage.store.table().contents().claims()).isEmpty();
   }
 
   private void assertNothingIsLeft() {
-    LeaseNode node = stage.holder.node();
-    assertThat(node.holds().all()).isEmpty();
-    assertThat(node.pace().intervalNanos())
+    assertThat(stage.holder.grants()).isEmpty();
+    assertThat(stage.holder.renewalIntervalNanos())
         .isEqualTo(HolderSide.SESSION_TTL.dividedBy(3).toNanos());
     assertThat(stage.store.table().state().leases()).isZero();
     assertThat(stage.store.table().contents().claims()).isEmpty();
@@ -104,7 +104,7 @@ final class ChurnTest {
     assertThat(stage.isDone(released)).isTrue();
     assertThat(stage.holderInStore()).isNotEqualTo(Optional.of("a"));
     calls.forEach(call -> assertThat(stage.isDone(call)).isTrue());
-    assertThat(stage.holder.node().holds().all()).isEmpty();
+    assertThat(stage.holder.grants()).isEmpty();
   }
 
   /**

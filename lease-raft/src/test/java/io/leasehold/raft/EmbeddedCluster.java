@@ -4,7 +4,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.contract.ContractCluster;
-import io.leasehold.raft.meters.HolderMeters;
+import io.leasehold.raft.internal.runtime.CallbackExecutor;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.session.RandomSessionIds;
+import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreNode;
@@ -65,12 +68,10 @@ final class EmbeddedCluster implements ContractCluster {
     RaftLeases leases =
         new RaftLeases(
             line,
-            time(),
-            timer,
-            callbacks,
+            new ClientRuntime(time(), timer, callbacks, callbacks, line::abort),
             RandomSessionIds.create(new SecureRandom()),
-            config(name).holderSettings(),
-            HolderMeters.NONE,
+            config(name).clientSettings(),
+            ClientMetrics.NONE,
             List.of(store, timer, callbacks));
     Node node = new Node(leases, line, store);
     nodes.put(name, node);

@@ -9,6 +9,8 @@ import ch.qos.logback.core.read.ListAppender;
 import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseLost;
+import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.session.PendingCommand;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.Reply;
@@ -39,7 +41,7 @@ final class LargeSessionTest {
 
     assertThat(queued).allMatch(stage::result);
     assertThat(held).allMatch(Lease::checkAlive);
-    assertThat(sent()).doesNotContain(new Command.Reconcile(), LeaseNode.BARRIER);
+    assertThat(sent()).doesNotContain(new Command.Reconcile(), PendingCommand.BARRIER);
     stage.assertNothingLost();
   }
 
@@ -134,7 +136,7 @@ final class LargeSessionTest {
   @Test
   void massLossLogsTwentyWarningsAndACount() {
     hold(HELD);
-    Logger logger = (Logger) LoggerFactory.getLogger(Claimant.class);
+    Logger logger = (Logger) LoggerFactory.getLogger("io.leasehold.raft.Claimant");
     ListAppender<ILoggingEvent> logged = new ListAppender<>();
     logged.start();
     logger.setLevel(Level.WARN);

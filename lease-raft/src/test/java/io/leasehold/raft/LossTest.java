@@ -11,6 +11,7 @@ import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseLost;
 import io.leasehold.Subscription;
 import io.leasehold.raft.ManualStore.Proposal;
+import io.leasehold.raft.internal.lease.HolderSide;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;

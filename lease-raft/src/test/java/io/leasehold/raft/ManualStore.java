@@ -1,6 +1,7 @@
 package io.leasehold.raft;
 
 import io.leasehold.Subscription;
+import io.leasehold.raft.internal.lease.HolderSide;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
@@ -34,7 +35,7 @@ import java.util.concurrent.CompletionStage;
  * is applied, answered, and told to watchers. Left alone it does all of that at once. Its lease
  * time is the ticker's. Confined to one thread.
  */
-final class ManualStore implements LeaseStore {
+public final class ManualStore implements LeaseStore {
 
   private static final int EXPIRIES_MAX = 1_000;
   private static final int SEEN_MAX = 10_000;
@@ -63,7 +64,7 @@ final class ManualStore implements LeaseStore {
   }
 
   /** Leaves what arrives from now on to the test. */
-  void holdBack() {
+  public void holdBack() {
     prompt = false;
   }
 
@@ -112,12 +113,12 @@ final class ManualStore implements LeaseStore {
   }
 
   /** Takes the oldest proposal that nobody has dealt with. */
-  Proposal next() {
+  public Proposal next() {
     return arrived.remove(0);
   }
 
   /** Returns what has arrived and was not dealt with. */
-  List<Proposal> arrived() {
+  public List<Proposal> arrived() {
     return List.copyOf(arrived);
   }
 
@@ -271,7 +272,7 @@ final class ManualStore implements LeaseStore {
   }
 
   /** One hand-over of a batch. */
-  final class Proposal {
+  public final class Proposal {
     private final Batch batch;
     private final int attempt;
     private final long handedNanos;
@@ -285,7 +286,7 @@ final class ManualStore implements LeaseStore {
       this.future = future;
     }
 
-    Batch batch() {
+    public Batch batch() {
       return batch;
     }
 
@@ -297,7 +298,7 @@ final class ManualStore implements LeaseStore {
       return handedNanos;
     }
 
-    List<Command> commands() {
+    public List<Command> commands() {
       return batch.commands();
     }
 
@@ -314,7 +315,7 @@ final class ManualStore implements LeaseStore {
       future.complete(reply);
     }
 
-    void applyAndAnswer() {
+    public void applyAndAnswer() {
       answer(apply());
     }
 

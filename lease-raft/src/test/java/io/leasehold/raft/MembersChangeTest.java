@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
-import io.leasehold.raft.meters.HolderMeters;
+import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.core.SessionId;
@@ -22,17 +25,20 @@ final class MembersChangeTest {
   private final RaftLeases leases =
       new RaftLeases(
           store,
-          time,
-          time,
-          callback -> time.schedule(Duration.ZERO, callback),
+          new ClientRuntime(
+              time,
+              time,
+              callback -> time.schedule(Duration.ZERO, callback),
+              callback -> time.schedule(Duration.ZERO, callback),
+              store::abort),
           () -> new SessionId(1, 1),
-          new HolderSettings(
+          new ClientSettings(
               HolderSide.MARGIN,
               HolderSide.REQUEST_TIMEOUT,
               HolderSide.SESSION_TTL,
               HolderSide.CLOSE_TIMEOUT,
               HolderSide.CALLS_MAX),
-          HolderMeters.NONE,
+          ClientMetrics.NONE,
           List.of());
 
   private Throwable failure(CompletionStage<Void> change) {

@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseLost;
-import io.leasehold.raft.meters.HolderMeters;
+import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.raft.internal.session.RandomSessionIds;
+import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.core.Reply;
 import java.time.Duration;
 import java.util.List;
@@ -50,17 +54,16 @@ final class RaftExpireOnCloseTest {
     RaftLeases leases =
         new RaftLeases(
             stage.store,
-            stage.clock,
-            stage.time,
-            Runnable::run,
+            new ClientRuntime(
+                stage.clock, stage.time, Runnable::run, Runnable::run, stage.store::abort),
             RandomSessionIds.create(new Random(1)),
-            new HolderSettings(
+            new ClientSettings(
                 HolderSide.MARGIN,
                 HolderSide.REQUEST_TIMEOUT,
                 HolderSide.SESSION_TTL,
                 Duration.ofMillis(100),
                 HolderSide.CALLS_MAX),
-            HolderMeters.NONE,
+            ClientMetrics.NONE,
             List.of());
     assertThat(
             stage.result(leases.lease(Stage.settings("a").withTtl(LeaseLimits.TTL_MIN)).acquire()))

@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.TimedLease;
+import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.LeaseClient;
+import io.leasehold.raft.internal.lease.TimedCalls;
 import io.leasehold.store.core.Reply;
 import java.time.Duration;
 import java.util.List;
@@ -23,9 +26,8 @@ final class RaftTimedLeaseTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
   private final Stage stage = new Stage();
-  private final TimedLeases leases =
-      new TimedLeases(stage.holder.node(), stage.store, RandomSessionIds.create(new Random(1)));
-  private final TimedLease lease = leases.create(PRINTER, "a");
+  private final LeaseClient leases = stage.holder.node();
+  private final TimedLease lease = leases.timedLease(PRINTER, "a");
 
   private void acquire(Duration duration) {
     assertThat(stage.result(lease.acquire(duration))).isTrue();
@@ -74,7 +76,7 @@ final class RaftTimedLeaseTest {
 
   @Test
   void expiredHandleCannotAffectASuccessorWithTheSameOwner() {
-    TimedLease successor = leases.create(PRINTER, "a");
+    TimedLease successor = leases.timedLease(PRINTER, "a");
     acquire(ofSeconds(1));
     assertThat(stage.result(successor.acquire(HOUR))).isFalse();
     stage.advance(ofSeconds(1));
@@ -118,20 +120,20 @@ final class RaftTimedLeaseTest {
   void pendingCallsAreLimitedAndFailOnClose() {
     stage.store.holdBack();
     CompletionStage<Boolean> first = lease.acquire(HOUR);
-    for (int i = 1; i < TimedLeases.PENDING_MAX; i++) {
-      assertThat(leases.create(PRINTER, "a").acquire(HOUR)).isNotDone();
+    for (int i = 1; i < TimedCalls.PENDING_MAX; i++) {
+      assertThat(leases.timedLease(PRINTER, "a").acquire(HOUR)).isNotDone();
     }
     assertThat(stage.failure(lease.acquire(HOUR))).hasMessageContaining("already pending");
 
-    leases.close();
+    leases.failTimedCalls();
 
     assertThat(stage.failure(first)).isInstanceOf(LeaseUnavailableException.class);
   }
 
   @Test
   void invalidArgumentsAreRejected() {
-    assertThatThrownBy(() -> leases.create(" ", "a")).hasMessageContaining("name");
-    assertThatThrownBy(() -> leases.create(PRINTER, "a".repeat(240)))
+    assertThatThrownBy(() -> leases.timedLease(" ", "a")).hasMessageContaining("name");
+    assertThatThrownBy(() -> leases.timedLease(PRINTER, "a".repeat(240)))
         .hasMessageContaining("appends");
     assertThatThrownBy(() -> lease.acquire(Duration.ofHours(25))).hasMessageContaining("duration");
   }

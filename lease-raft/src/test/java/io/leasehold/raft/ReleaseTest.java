@@ -9,6 +9,7 @@ import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.ManualStore.Proposal;
+import io.leasehold.raft.internal.lease.HolderSide;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import java.time.Duration;
@@ -343,7 +344,7 @@ final class ReleaseTest {
     stage.advance(TTL.multipliedBy(10));
 
     assertThat(stage.holderInStore()).isEmpty();
-    assertThat(stage.holder.node().pace().intervalNanos())
+    assertThat(stage.holder.renewalIntervalNanos())
         .isEqualTo(HolderSide.SESSION_TTL.dividedBy(3).toNanos());
   }
 }

@@ -6,7 +6,8 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.ManualStore.OtherNode;
-import io.leasehold.raft.meters.HolderMeters;
+import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.HeldLease;
@@ -29,7 +30,7 @@ import java.util.function.Function;
  * contender on another node, whose commands take effect at once. The node's callbacks run when time
  * is advanced, also by nothing.
  */
-final class Stage {
+public final class Stage {
 
   static final String PRINTER = "printer";
   static final Duration TTL = Duration.ofSeconds(3);
@@ -38,7 +39,7 @@ final class Stage {
   static final Duration LIFE = Duration.ofMillis(2_400);
 
   /** Longer than any batch waits for more calls. */
-  static final Duration A_MOMENT = Duration.ofMillis(2);
+  public static final Duration A_MOMENT = Duration.ofMillis(2);
 
   static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -47,23 +48,23 @@ final class Stage {
   /** What the node's clock shows: the time, and what it has slept through. */
   final Ticker clock = this::clockNanos;
 
-  final ManualStore store;
-  final HolderSide holder;
+  public final ManualStore store;
+  public final HolderSide holder;
   final List<LeaseLost> losses = new ArrayList<>();
   private Runnable whenCallbackIsDue = () -> {};
   private long sleptNanos;
   private long sessions;
   private final OtherNode other;
 
-  Stage() {
+  public Stage() {
     this(Limits.DEFAULT);
   }
 
-  Stage(Limits limits) {
-    this(limits, store -> HolderMeters.NONE);
+  public Stage(Limits limits) {
+    this(limits, store -> ClientMetrics.NONE);
   }
 
-  Stage(Limits limits, Function<LeaseStore, HolderMeters> meters) {
+  public Stage(Limits limits, Function<LeaseStore, ClientMetrics> meters) {
     store = new ManualStore(clock, limits);
     other = store.new OtherNode("n2", 1_000);
     holder =
@@ -97,19 +98,19 @@ final class Stage {
     sleptNanos += duration.toNanos();
   }
 
-  static LeaseSettings settings(String owner) {
+  public static LeaseSettings settings(String owner) {
     return LeaseSettings.of(PRINTER, owner, TTL).withAcquireRetries(1);
   }
 
   /** Returns a handle whose losses are written down. */
-  Lease lease(String owner) {
+  public Lease lease(String owner) {
     Lease lease = holder.lease(settings(owner));
     lease.onLost(losses::add);
     return lease;
   }
 
   /** Returns a handle of owner a that holds the lease. */
-  Lease held() {
+  public Lease held() {
     Lease lease = lease("a");
     assertThat(result(lease.acquire())).isTrue();
     return lease;
@@ -119,17 +120,17 @@ final class Stage {
     return holder.session().orElseThrow();
   }
 
-  void advance(Duration duration) {
+  public void advance(Duration duration) {
     time.advance(duration);
   }
 
   /** Runs what is due. */
-  void settle() {
+  public void settle() {
     time.runDue();
   }
 
   /** Returns what a stage that is done has completed with. */
-  <T> T result(CompletionStage<T> stage) {
+  public <T> T result(CompletionStage<T> stage) {
     settle();
     CompletableFuture<T> future = stage.toCompletableFuture();
     assertThat(future).as("is done").isDone();

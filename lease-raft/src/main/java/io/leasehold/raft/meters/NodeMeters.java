@@ -19,12 +19,13 @@ import java.util.function.ToDoubleFunction;
  */
 public final class NodeMeters implements AutoCloseable {
 
-  private final MeterShelf shelf;
-  private final HolderRecord holder;
+  private final MeterRegistrations registrations;
+  private final MicrometerClientMetrics holder;
   private final Subscription events;
 
-  private NodeMeters(MeterShelf shelf, HolderRecord holder, Subscription events) {
-    this.shelf = shelf;
+  private NodeMeters(
+      MeterRegistrations registrations, MicrometerClientMetrics holder, Subscription events) {
+    this.registrations = registrations;
     this.holder = holder;
     this.events = events;
   }
@@ -42,85 +43,107 @@ public final class NodeMeters implements AutoCloseable {
       Ticker ticker,
       boolean taggedWithLease) {
     requireNonNull(registry, "registry");
-    MeterShelf shelf = new MeterShelf(registry, Tags.of("cluster", cluster, "node", store.node()));
+    MeterRegistrations registrations =
+        new MeterRegistrations(registry, Tags.of("cluster", cluster, "node", store.node()));
     try {
-      HolderRecord holder = new HolderRecord(shelf, taggedWithLease);
+      MicrometerClientMetrics holder = new MicrometerClientMetrics(registrations, taggedWithLease);
       EventCounts counts = new EventCounts();
       for (EventCounts.Kind kind : EventCounts.Kind.values()) {
-        shelf.counter(NodeMeter.EVENTS, HolderRecord.tag("kind", kind), () -> counts.count(kind));
+        registrations.counter(
+            NodeMeter.EVENTS, MicrometerClientMetrics.tag("kind", kind), () -> counts.count(kind));
       }
-      shelf.counter(NodeMeter.LEADER_CHANGES, Tags.empty(), counts::leaderChanges);
-      ofStore(shelf, store);
+      registrations.counter(NodeMeter.LEADER_CHANGES, Tags.empty(), counts::leaderChanges);
+      ofStore(registrations, store);
       long begunNanos = ticker.nanos();
-      shelf.counter(
+      registrations.counter(
           NodeMeter.CLOCK_TIME,
           Tags.empty(),
           () -> seconds(Duration.ofNanos(ticker.nanos() - begunNanos)));
-      return new NodeMeters(shelf, holder, store.watch(counts));
+      return new NodeMeters(registrations, holder, store.watch(counts));
     } catch (RuntimeException | Error e) {
-      shelf.close();
+      registrations.close();
       throw e;
     }
   }
 
-  private static void ofStore(MeterShelf shelf, LeaseStore store) {
+  private static void ofStore(MeterRegistrations registrations, LeaseStore store) {
     for (StoreStatus.Role role : StoreStatus.Role.values()) {
-      shelf.gauge(
+      registrations.gauge(
           NodeMeter.ROLE,
-          HolderRecord.tag("role", role),
+          MicrometerClientMetrics.tag("role", role),
           () -> store.status().role() == role ? 1 : 0);
     }
-    status(shelf, NodeMeter.TERM, store, StoreStatus::term);
+    status(registrations, NodeMeter.TERM, store, StoreStatus::term);
     status(
-        shelf,
+        registrations,
         NodeMeter.SERVING,
         store,
         now -> now.waitsFor().isEmpty() && now.failure().isEmpty() ? 1 : 0);
-    status(shelf, NodeMeter.LEADER_KNOWN, store, now -> now.leader().isPresent() ? 1 : 0);
-    status(shelf, NodeMeter.MEMBERS, store, now -> now.members().size());
-    status(shelf, NodeMeter.MEMBERS_AILING, store, now -> now.memberWarnings().size());
+    status(registrations, NodeMeter.LEADER_KNOWN, store, now -> now.leader().isPresent() ? 1 : 0);
+    status(registrations, NodeMeter.MEMBERS, store, now -> now.members().size());
+    status(registrations, NodeMeter.MEMBERS_AILING, store, now -> now.memberWarnings().size());
     for (PeerRefusal kind : PeerRefusal.values()) {
-      shelf.counter(
-          NodeMeter.PEERS_REFUSED, HolderRecord.tag("kind", kind), () -> store.refused(kind));
+      registrations.counter(
+          NodeMeter.PEERS_REFUSED,
+          MicrometerClientMetrics.tag("kind", kind),
+          () -> store.refused(kind));
     }
-    status(shelf, NodeMeter.APPLIED, store, StoreStatus::appliedIndex);
-    shelf.counter(
+    status(registrations, NodeMeter.APPLIED, store, StoreStatus::appliedIndex);
+    registrations.counter(
         NodeMeter.LEASE_TIME,
         Tags.empty(),
         () -> seconds(Duration.ofNanos(store.status().leaseTimeNanos())));
-    figure(shelf, NodeMeter.LEASES, Tags.empty(), store, StoreFigures::leases);
-    figure(shelf, NodeMeter.SESSIONS, Tags.empty(), store, StoreFigures::sessions);
-    figure(shelf, NodeMeter.BEHIND, Tags.empty(), store, StoreFigures::entriesBehind);
-    figure(shelf, NodeMeter.SNAPSHOT_AGE, Tags.empty(), store, now -> seconds(now.snapshotAge()));
-    shelf.timer(
+    figure(registrations, NodeMeter.LEASES, Tags.empty(), store, StoreFigures::leases);
+    figure(registrations, NodeMeter.SESSIONS, Tags.empty(), store, StoreFigures::sessions);
+    figure(registrations, NodeMeter.BEHIND, Tags.empty(), store, StoreFigures::entriesBehind);
+    figure(
+        registrations,
+        NodeMeter.SNAPSHOT_AGE,
+        Tags.empty(),
+        store,
+        now -> seconds(now.snapshotAge()));
+    registrations.timer(
         NodeMeter.SNAPSHOTS,
         () -> store.figures().snapshots(),
         () -> seconds(store.figures().snapshotsTook()));
-    figure(shelf, NodeMeter.DISK_USED, Tags.of("part", "log"), store, now -> now.disk().log());
-    figure(shelf, NodeMeter.DISK_USED, Tags.of("part", "table"), store, now -> now.disk().table());
     figure(
-        shelf,
+        registrations, NodeMeter.DISK_USED, Tags.of("part", "log"), store, now -> now.disk().log());
+    figure(
+        registrations,
+        NodeMeter.DISK_USED,
+        Tags.of("part", "table"),
+        store,
+        now -> now.disk().table());
+    figure(
+        registrations,
         NodeMeter.DISK_USED,
         Tags.of("part", "snapshots"),
         store,
         now -> now.disk().snapshots());
-    figure(shelf, NodeMeter.DISK_FREE, Tags.empty(), store, now -> now.disk().free());
+    figure(registrations, NodeMeter.DISK_FREE, Tags.empty(), store, now -> now.disk().free());
     figure(
-        shelf, NodeMeter.DISK_STALLED, Tags.empty(), store, now -> seconds(now.diskStoodStill()));
+        registrations,
+        NodeMeter.DISK_STALLED,
+        Tags.empty(),
+        store,
+        now -> seconds(now.diskStoodStill()));
   }
 
   private static void status(
-      MeterShelf shelf, NodeMeter meter, LeaseStore store, ToDoubleFunction<StoreStatus> value) {
-    shelf.gauge(meter, Tags.empty(), () -> value.applyAsDouble(store.status()));
+      MeterRegistrations registrations,
+      NodeMeter meter,
+      LeaseStore store,
+      ToDoubleFunction<StoreStatus> value) {
+    registrations.gauge(meter, Tags.empty(), () -> value.applyAsDouble(store.status()));
   }
 
   private static void figure(
-      MeterShelf shelf,
+      MeterRegistrations registrations,
       NodeMeter meter,
       Tags tags,
       LeaseStore store,
       ToDoubleFunction<StoreFigures> value) {
-    shelf.gauge(meter, tags, () -> value.applyAsDouble(store.figures()));
+    registrations.gauge(meter, tags, () -> value.applyAsDouble(store.figures()));
   }
 
   private static double seconds(Duration duration) {
@@ -128,7 +151,7 @@ public final class NodeMeters implements AutoCloseable {
   }
 
   /** Returns what the holder's side is to tell. */
-  public HolderMeters holder() {
+  public ClientMetrics holder() {
     return holder;
   }
 
@@ -136,6 +159,6 @@ public final class NodeMeters implements AutoCloseable {
   @Override
   public void close() {
     events.close();
-    shelf.close();
+    registrations.close();
   }
 }

@@ -1,7 +1,7 @@
 package io.leasehold.raft.simulation;
 
 import io.leasehold.LeaseLost;
-import io.leasehold.raft.HolderSide.Believed;
+import io.leasehold.raft.internal.lease.HolderSide.Believed;
 import io.leasehold.raft.simulation.Violation.Rule;
 import java.util.ArrayList;
 import java.util.HashMap;

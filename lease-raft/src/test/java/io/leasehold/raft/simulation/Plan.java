@@ -1,6 +1,6 @@
 package io.leasehold.raft.simulation;
 
-import io.leasehold.raft.HolderSide;
+import io.leasehold.raft.internal.lease.HolderSide;
 import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.core.Limits;
 import java.time.Duration;

@@ -15,46 +15,49 @@ import java.util.Set;
 enum PlantedFault {
   MARGIN_REMOVED(
       EnumSet.of(Rule.EXCLUSION),
-      holder("LeaseNode", "(long) (ttl.toNanos() * (1 - settings.margin()))", "ttl.toNanos()")),
+      client("session/ClientSettings", "(long) (ttl.toNanos() * (1 - margin))", "ttl.toNanos()")),
 
   DEADLINE_FROM_THE_REPLY(
       EnumSet.of(Rule.EXCLUSION),
-      holder("Courier", "final long firstHandedNanos;", "long firstHandedNanos;"),
-      holder(
-          "StoreClient",
-          "reconciliation.applied(flown,",
-          "flown.firstHandedNanos = ticker.nanos(); reconciliation.applied(flown,")),
+      client("session/BatchSender", "final long firstSentNanos;", "long firstSentNanos;"),
+      client(
+          "session/SessionClient",
+          "reconciliation.applied(sent,",
+          "sent.firstSentNanos = runtime.nowNanos(); reconciliation.applied(sent,")),
 
   DEADLINE_FROM_THE_RETRY(
       EnumSet.of(Rule.EXCLUSION),
-      holder("Courier", "final long firstHandedNanos;", "long firstHandedNanos;"),
-      holder(
-          "Courier",
-          "    flying.outstanding++;\n",
-          "    flying.outstanding++;\n    flying.firstHandedNanos = ticker.nanos();\n")),
+      client("session/BatchSender", "final long firstSentNanos;", "long firstSentNanos;"),
+      client(
+          "session/BatchSender",
+          "    sent.outstanding++;\n",
+          "    sent.outstanding++;\n    sent.firstSentNanos = runtime.nowNanos();\n")),
 
   LATE_RENEWAL_REVIVES(
       EnumSet.of(Rule.LATCH, Rule.EXCLUSION),
-      holder("Reconciliation", "    holds.endOverdue();\n", ""),
-      holder(
-          "Holds",
+      client("session/Reconciliation", "    listener.endOverdue();\n", ""),
+      client(
+          "lease/GrantTable",
           "    endOverdue();\n    long beforeNanos = session.renewedNanos();\n",
-          "    long beforeNanos = firstHandedNanos;\n"),
-      holder("Hold", "      STATE.compareAndSet(this, LIVE, OVERDUE);\n", "")),
+          "    long beforeNanos = firstSentNanos;\n"),
+      client("lease/Grant", "      STATE.compareAndSet(this, LIVE, OVERDUE);\n", "")),
 
   ALIVE_UNTIL_THE_RELEASE_IS_CONFIRMED(
       EnumSet.of(Rule.RELEASED),
-      holder("RaftLease", "hold != null && node.isAlive(hold) && hold.end() ? hold : null", "null"),
-      holder(
-          "Claimant",
+      client(
+          "lease/RaftLease",
+          "grant != null && grant.isAliveAt(runtime.nowNanos()) && grant.end() ? grant : null",
+          "null"),
+      client(
+          "lease/LeaseState",
           """
                 current.end();
                 forget(current);
-                lastRelease = giveBack(current.token());
+                lastRelease = sendRelease(current.token());
           """,
           """
                 lastRelease =
-                    giveBack(current.token())
+                    sendRelease(current.token())
                         .whenComplete(
                             (done, failure) -> {
                               current.end();
@@ -67,68 +70,73 @@ enum PlantedFault {
       world("SimulatedNode", "      process.onWaking(started::distrustClock);\n", "")),
 
   SUSPEND_FORGETS_WHAT_IS_UNDER_WAY(
-      EnumSet.of(Rule.EXCLUSION), holder("LeaseNode", "          client.distrustClock();\n", "")),
+      EnumSet.of(Rule.EXCLUSION),
+      client("lease/LeaseClient", "          session.distrustClock();\n", "")),
 
   LATE_GRANT_BELIEVED(
       EnumSet.of(Rule.HONEST_GRANT),
-      holder(
-          "Attempt",
-          "    if (!node.isAlive(hold)) {\n      node.giveBack",
-          "    if (false) {\n      node.giveBack")),
+      client(
+          "lease/AcquireOperation",
+          "    if (!grant.isAliveAt(runtime.nowNanos())) {\n      releaser.releaseInBackground",
+          "    if (false) {\n      releaser.releaseInBackground")),
 
   GRANT_OF_AN_EARLIER_ACQUIRE_TAKEN(
       EnumSet.allOf(Rule.class),
-      holder(
-          "Attempt",
+      client(
+          "lease/AcquireOperation",
           "return grantedAcquisitionId == acquisitionId\n        && (state",
           "return (state")),
 
   REPLY_TO_AN_EARLIER_BATCH_TAKEN(
       EnumSet.allOf(Rule.class),
-      holder(
-          "Courier",
-          "    if (flight != flying) {\n      return;\n    }\n    if (reply != null) {",
+      client(
+          "session/BatchSender",
+          "    if (inFlight != sent) {\n      return;\n    }\n    if (reply != null) {",
           "    if (reply != null) {")),
 
   ABANDONED_ACQUIRE_NOT_GIVEN_BACK(
       EnumSet.of(Rule.NO_ORPHAN),
-      holder(
-          "Attempt",
-          "      node.send(new Command.Leave(claimant.name(), acquisitionId), answer -> {});\n      return false;",
+      client(
+          "lease/AcquireOperation",
+          "      session.send(new Command.Leave(holder.name(), acquisitionId), answer -> {});\n      return false;",
           "      return false;")),
 
   LOST_HOLD_NOT_GIVEN_BACK(
       EnumSet.of(Rule.NO_ORPHAN, Rule.LIVENESS),
-      holder(
-          "LeaseNode",
-          "    losePastDeadline(hold);\n    giveBack(hold.claimant().name(), hold.token());\n",
-          "    losePastDeadline(hold);\n")),
+      client(
+          "lease/LeaseClient",
+          "    grant.holder().losePastDeadline(grant);\n    releaser.releaseInBackground(grant.holder().name(), grant.token());\n",
+          "    grant.holder().losePastDeadline(grant);\n")),
 
   LOSS_TOLD_TWICE(
       EnumSet.of(Rule.LOSS_ONCE),
-      holder(
-          "Claimant",
+      client(
+          "lease/LeaseState",
           "    if (!lost.end()) {\n      return;\n    }\n    forget(lost);\n",
           "    lost.end();\n")),
 
   LOSS_TOLD_AFTER_A_RELEASE(
       EnumSet.of(Rule.LOSS_ONCE),
-      holder(
-          "Claimant",
-          "      forget(current);\n      lastRelease = giveBack",
-          "      lastRelease = giveBack"),
-      holder("Claimant", "    if (!lost.end()) {\n      return;\n    }\n", "    lost.end();\n")),
+      client(
+          "lease/LeaseState",
+          "      forget(current);\n      lastRelease = sendRelease",
+          "      lastRelease = sendRelease"),
+      client(
+          "lease/LeaseState",
+          "    if (!lost.end()) {\n      return;\n    }\n",
+          "    lost.end();\n")),
 
-  LOSS_NOT_TOLD(EnumSet.of(Rule.LOSS_ONCE), holder("Claimant", "    losses.tell(loss);\n", "")),
+  LOSS_NOT_TOLD(
+      EnumSet.of(Rule.LOSS_ONCE), client("lease/LeaseState", "    losses.deliver(loss);\n", "")),
 
   LARGE_SESSION_LISTED_IN_ONE_RESPONSE(
       EnumSet.of(Rule.BOUNDED),
-      holder("Reconciliation", "if (isLarge()) {", "if (false) {"),
-      holder("StoreClient", "reconciliation.isLarge() && !closing", "false")),
+      client("session/Reconciliation", "if (isLarge()) {", "if (false) {"),
+      client("session/SessionClient", "reconciliation.isLarge() && !isClosing()", "false")),
 
   LARGE_SESSION_CLOSED_IN_ONE_ENTRY(
       EnumSet.of(Rule.BOUNDED),
-      holder("StoreClient", "if (reconciliation.isLarge()) {", "if (false) {")),
+      client("session/SessionClient", "if (reconciliation.isLarge()) {", "if (false) {")),
 
   EXPIRY_NOT_DECIDED_AGAIN(
       EnumSet.of(Rule.EXCLUSION),
@@ -237,8 +245,8 @@ enum PlantedFault {
     return patches;
   }
 
-  private static Patch holder(String type, String is, String becomes) {
-    return patch("src/main/java/io/leasehold/raft", type, is, becomes);
+  private static Patch client(String type, String is, String becomes) {
+    return patch("src/main/java/io/leasehold/raft/internal", type, is, becomes);
   }
 
   private static Patch core(String type, String is, String becomes) {

@@ -7,7 +7,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.concurrent.BeforeClose;
 import io.leasehold.contract.ContractCluster;
-import io.leasehold.raft.HolderSide;
+import io.leasehold.raft.internal.lease.HolderSide;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Ticker;
 import java.time.Duration;

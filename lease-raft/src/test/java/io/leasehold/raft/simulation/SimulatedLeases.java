@@ -6,7 +6,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.concurrent.BeforeClose;
-import io.leasehold.raft.HolderSide;
+import io.leasehold.raft.internal.lease.HolderSide;
 import io.leasehold.time.Timer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,7 @@
 package io.leasehold.raft.simulation;
 
 import io.leasehold.LeaseSettings;
-import io.leasehold.raft.HolderSide.Believed;
+import io.leasehold.raft.internal.lease.HolderSide.Believed;
 import io.leasehold.raft.simulation.Violation.Rule;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;

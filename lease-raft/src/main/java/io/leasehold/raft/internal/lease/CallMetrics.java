@@ -1,0 +1,60 @@
+package io.leasehold.raft.internal.lease;
+
+import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.runtime.Completion;
+import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.raft.meters.ClientMetrics.AcquireOutcome;
+import io.leasehold.raft.meters.ClientMetrics.ReleaseOutcome;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the node's meters how one call of a user has ended, and how long it took. Immutable. */
+final class CallMetrics {
+
+  private CallMetrics() {}
+
+  /** A call of acquire. */
+  record OfAcquire(
+      ClientRuntime runtime, ClientMetrics meters, String lease, boolean waits, long calledNanos)
+      implements Completion.Measure<Boolean> {
+
+    @Override
+    public void answered(@Nullable Boolean held, @Nullable Throwable failure) {
+      if (failure != null) {
+        ended(
+            failure instanceof LeaseIndeterminateException
+                ? AcquireOutcome.INDETERMINATE
+                : AcquireOutcome.UNAVAILABLE);
+      } else {
+        ended(Boolean.TRUE.equals(held) ? AcquireOutcome.ACQUIRED : AcquireOutcome.REFUSED);
+      }
+    }
+
+    @Override
+    public void endedByOwner() {
+      ended(AcquireOutcome.CANCELLED);
+    }
+
+    void ended(AcquireOutcome outcome) {
+      meters.acquireEnded(lease, waits, outcome, runtime.nowNanos() - calledNanos);
+    }
+  }
+
+  /** A call of release; one whose caller does not wait for its end is not measured. */
+  record OfRelease(
+      ClientRuntime runtime, ClientMetrics meters, String lease, boolean held, long calledNanos)
+      implements Completion.Measure<Void> {
+
+    @Override
+    public void answered(@Nullable Void nothing, @Nullable Throwable failure) {
+      ReleaseOutcome outcome =
+          failure != null
+              ? ReleaseOutcome.INDETERMINATE
+              : held ? ReleaseOutcome.RELEASED : ReleaseOutcome.NOT_HELD;
+      meters.releaseEnded(lease, outcome, runtime.nowNanos() - calledNanos);
+    }
+
+    @Override
+    public void endedByOwner() {}
+  }
+}

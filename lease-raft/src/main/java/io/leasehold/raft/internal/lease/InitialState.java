@@ -1,0 +1,104 @@
+package io.leasehold.raft.internal.lease;
+
+import io.leasehold.LeaseEvent;
+import io.leasehold.LeaseInspector;
+import io.leasehold.raft.internal.transport.Transport;
+import io.leasehold.store.LeaseReading;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.core.HeldLease;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The events with which a watch begins: {@code CURRENT} for each held lease, then {@code FREE} for
+ * each lease that the observer wrongly considers held. Reads one page at a time, as the observer
+ * consumes the events. Not thread-safe.
+ */
+final class InitialState {
+
+  private final Transport.View view;
+  private final Optional<String> name;
+  private final int pageSize;
+  private final Set<String> notFound;
+
+  /** The log index of each page, by the name after which the page starts. */
+  private final TreeMap<String, Long> pageIndexes = new TreeMap<>(LeaseInspector.NAME_ORDER);
+
+  private Iterator<LeaseReading> page = Collections.emptyIterator();
+  private @Nullable Iterator<String> free;
+
+  /** The name after which the next page starts; null once the last page has been read. */
+  private @Nullable String cursor = "";
+
+  /**
+   * @param name the watched lease; empty for all leases
+   * @param consideredHeld the leases that were last reported to the observer as held
+   */
+  InitialState(
+      Transport.View view, Optional<String> name, int pageSize, Set<String> consideredHeld) {
+    this.view = view;
+    this.name = name;
+    this.pageSize = pageSize;
+    this.notFound = new HashSet<>(consideredHeld);
+    name.ifPresent(notFound::add);
+  }
+
+  /** Returns the next event, or null after the last. */
+  @Nullable LeaseEvent next() {
+
+    if (page.hasNext()) {
+      HeldLease lease = page.next().lease();
+      notFound.remove(lease.name());
+      return new LeaseEvent(
+          LeaseEvent.Kind.CURRENT,
+          lease.name(),
+          lease.holder().owner(),
+          lease.holder().node(),
+          lease.token());
+    }
+    if (free == null) {
+      free = notFound.iterator();
+    }
+    if (!free.hasNext()) {
+      return null;
+    }
+    String gone = free.next();
+    free.remove();
+    return new LeaseEvent(LeaseEvent.Kind.FREE, gone, null, null, 0);
+  }
+
+  /** Whether a page must be read and added before {@link #next} is called. */
+  boolean needsPage() {
+    return !page.hasNext() && cursor != null;
+  }
+
+  CompletionStage<LeaseStore.Moment> readPage() {
+    return name.isPresent()
+        ? view.find(name.get())
+        : view.page(Objects.requireNonNull(cursor), pageSize);
+  }
+
+  void addPage(LeaseStore.Moment moment) {
+    List<LeaseReading> leases = moment.leases();
+    pageIndexes.put(Objects.requireNonNull(cursor), moment.index());
+    page = leases.iterator();
+    cursor =
+        name.isPresent() || leases.size() < pageSize
+            ? null
+            : leases.get(pageSize - 1).lease().name();
+  }
+
+  /** Whether a page shows, or will show, a change that the replica has applied at this index. */
+  boolean includes(String lease, long index) {
+    boolean unread = cursor != null && LeaseInspector.NAME_ORDER.compare(lease, cursor) > 0;
+    return unread || index <= pageIndexes.lowerEntry(lease).getValue();
+  }
+}

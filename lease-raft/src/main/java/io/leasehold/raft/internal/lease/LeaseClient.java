@@ -1,0 +1,252 @@
+package io.leasehold.raft.internal.lease;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseInspector;
+import io.leasehold.LeaseLimits;
+import io.leasehold.LeaseLost;
+import io.leasehold.LeaseSettings;
+import io.leasehold.Subscription;
+import io.leasehold.TimedLease;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.session.AdminClient;
+import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.raft.internal.session.CommandResult;
+import io.leasehold.raft.internal.session.PendingCommand;
+import io.leasehold.raft.internal.session.SessionClient;
+import io.leasehold.raft.internal.transport.Transport;
+import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.time.Timer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The holder's side of one node: its session, its claimants, its holds. Everything that it learns,
+ * from the client's replies, the replica's events or the clock, is brought to one strand, where
+ * each loss is found once whoever tells it first. Methods are for the strand unless they say
+ * otherwise.
+ */
+public final class LeaseClient {
+
+  private final ClientRuntime runtime;
+  private final ClientSettings config;
+  private final ClientMetrics meters;
+  private final SessionClient session;
+  private final Releaser releaser;
+  private final GrantTable grants;
+  private final LossLog lossLog;
+  private final LeaseRegistry registry;
+  private final AdminClient admin;
+  private final LeaseInspector inspector;
+  private final TimedCalls timedCalls;
+  private final Supplier<SessionId> newIds;
+  private final Subscription events;
+
+  /** Keeps states that have loss handlers reachable after the application drops their handles. */
+  private final Set<LeaseState> pinned = ConcurrentHashMap.newKeySet();
+
+  private boolean stopped;
+
+  public LeaseClient(
+      Transport transport,
+      ClientRuntime runtime,
+      Supplier<SessionId> newIds,
+      ClientSettings config,
+      ClientMetrics meters) {
+    this.runtime = runtime;
+    this.newIds = newIds;
+    this.config = config;
+    this.meters = meters;
+    session = new SessionClient(transport, runtime, newIds, config, meters);
+    releaser = new Releaser(session);
+    grants = new GrantTable(runtime, this::deadlinePassed, session.schedule(), meters);
+    lossLog = new LossLog(runtime::nowNanos, runtime::after);
+    AcquireCounters counters = new AcquireCounters(meters);
+    BiFunction<AcquireOperation.Owner, LeaseSettings, AcquireOperation> newOperation =
+        (owner, settings) ->
+            new AcquireOperation(
+                runtime, session, config, releaser, counters, meters, owner, settings);
+    registry =
+        new LeaseRegistry(
+            (name, owner) ->
+                new LeaseState(
+                    runtime,
+                    config,
+                    grants,
+                    releaser,
+                    newOperation,
+                    lossLog,
+                    meters,
+                    pinned,
+                    name,
+                    owner));
+    admin = new AdminClient(runtime, session, transport, config);
+    inspector = new RaftInspector(runtime, admin, config, meters, transport);
+    timedCalls = new TimedCalls(runtime, config, transport, newIds);
+    events =
+        session.start(
+            new SessionEventDispatcher(registry, grants, releaser, counters, config.sessionTtl()));
+  }
+
+  public Lease lease(LeaseSettings settings) {
+    return new RaftLease(
+        runtime, session, meters, registry.get(settings.name(), settings.owner()), settings);
+  }
+
+  public TimedLease timedLease(String name, String owner) {
+    if (runtime.isClosing()) {
+      throw new IllegalStateException("This provider is closed; start a new one");
+    }
+    Arguments.check("name", LeaseLimits.faultInName(name));
+    Arguments.check("owner", LeaseLimits.faultInOwner(owner));
+    // The lease moves between sessions by reclaim, which must never match another handle's owner.
+    String uniqueOwner = owner + "/" + HexFormat.of().toHexDigits(newIds.get().low());
+    Arguments.check(
+        "owner",
+        LeaseLimits.faultInOwner(uniqueOwner)
+            .map(fault -> fault + ", including the 17 that a timed lease appends"));
+    return new RaftTimedLease(timedCalls, runtime, name, uniqueOwner);
+  }
+
+  public LeaseInspector inspector() {
+    return inspector;
+  }
+
+  public AdminClient admin() {
+    return admin;
+  }
+
+  /** Fails the pending calls of timed leases. Call after {@link #close}, before the timer stops. */
+  public void failTimedCalls() {
+    timedCalls.close();
+  }
+
+  private void deadlinePassed(Grant grant) {
+    grant.holder().losePastDeadline(grant);
+    releaser.releaseInBackground(grant.holder().name(), grant.token());
+  }
+
+  /**
+   * Ends all holds at once, as their deadlines cannot be trusted; what was under way makes no new
+   * ones. Any thread.
+   */
+  public void distrustClock(String why) {
+    runtime.run(
+        () -> {
+          session.distrustClock();
+          for (Grant grant : grants.all()) {
+            grant.holder().lose(grant, LeaseLost.Reason.UNREACHABLE, why);
+            releaser.releaseInBackground(grant.holder().name(), grant.token());
+          }
+        });
+  }
+
+  /**
+   * Rejects new acquires, ends all grants and closes the session.
+   *
+   * @param workStopped false if guarded work may still run; all leases are then left to expire
+   * @return completes within the close timeout, with whether the store confirmed
+   */
+  public CompletableFuture<Boolean> close(boolean workStopped) {
+    CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    if (runtime.beginClose()) {
+      runtime.run(() -> close(workStopped, closed));
+    } else {
+      closed.complete(true);
+    }
+    return closed;
+  }
+
+  private void close(boolean workStopped, CompletableFuture<Boolean> closed) {
+    grants.endOverdue(); // what was lost before is not given back in order
+    registry.forEach(LeaseState::providerClosed);
+    List<Grant> ended = new ArrayList<>();
+    List<Grant> toRelease = new ArrayList<>();
+    boolean keepSession = false;
+    for (Grant grant : grants.all()) {
+      if (!grant.holder().endForClose(grant)) {
+        toRelease.add(grant); // its release has not reached the strand yet
+      } else if (workStopped && !grant.holder().expiresOnClose()) {
+        toRelease.add(grant);
+        ended.add(grant);
+      } else {
+        keepSession = true;
+        releaser.leaveToExpire(grant.token());
+        grant.holder().lostByClose(grant);
+      }
+    }
+    Set<Grant> released = new HashSet<>();
+    Iterator<PendingCommand> releases =
+        toRelease.stream().map(grant -> releaseOnClose(grant, released)).iterator();
+    Timer.Cancellable timeout =
+        runtime.after(config.closeTimeout(), () -> closed(ended, released, false, closed));
+    Consumer<Boolean> done =
+        confirmed -> {
+          timeout.cancel();
+          closed(ended, released, confirmed, closed);
+        };
+    if (keepSession) { // closing the session would free the leases that must expire
+      releases.forEachRemaining(session::send);
+      session.send(
+          PendingCommand.BARRIER,
+          answer -> done.accept(!(answer instanceof CommandResult.Stopped)));
+    } else {
+      session.closeSession(releases, done);
+    }
+  }
+
+  private static PendingCommand releaseOnClose(Grant grant, Set<Grant> released) {
+    return new PendingCommand(
+        new Command.Release(grant.holder().name(), grant.token()),
+        answer -> {
+          if (answer instanceof CommandResult.Applied) {
+            released.add(grant);
+          }
+        });
+  }
+
+  private void closed(
+      List<Grant> ended,
+      Set<Grant> released,
+      boolean confirmed,
+      CompletableFuture<Boolean> closed) {
+    if (stopped) {
+      return; // stopping answers what is unanswered, the closing among it
+    }
+    stopped = true;
+    if (!confirmed) {
+      ended.stream()
+          .filter(grant -> !released.contains(grant))
+          .forEach(grant -> grant.holder().lostByClose(grant));
+    }
+    session.stop(ClientRuntime.CLOSED);
+    grants.stop();
+    lossLog.flush();
+    events.close();
+    closed.complete(confirmed);
+  }
+
+  // Visible for the invariant checks of the simulation.
+
+  SessionClient session() {
+    return session;
+  }
+
+  GrantTable grants() {
+    return grants;
+  }
+
+  LeaseRegistry registry() {
+    return registry;
+  }
+}

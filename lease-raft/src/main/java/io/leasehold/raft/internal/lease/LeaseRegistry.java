@@ -1,0 +1,84 @@
+package io.leasehold.raft.internal.lease;
+
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the one claimant for each name and owner. A claimant that nobody uses any more is
+ * forgotten, so that memory follows what is in use and not what ever was: handles, holds, attempts
+ * and registered handlers keep theirs. Safe for many threads.
+ */
+final class LeaseRegistry {
+
+  private final BiFunction<String, String, LeaseState> create;
+  private final ConcurrentHashMap<Key, Entry> entries = new ConcurrentHashMap<>();
+  private final ReferenceQueue<LeaseState> forgotten = new ReferenceQueue<>();
+
+  LeaseRegistry(BiFunction<String, String, LeaseState> create) {
+    this.create = create;
+  }
+
+  LeaseState get(String name, String owner) {
+    removeForgotten();
+    Key key = new Key(name, owner);
+    while (true) {
+      LeaseState present = find(key);
+      if (present != null) {
+        return present;
+      }
+      LeaseState created = create.apply(name, owner);
+      Entry entry = new Entry(key, created, forgotten);
+      Entry raced = entries.putIfAbsent(key, entry);
+      if (raced == null) {
+        return created;
+      }
+      if (raced.get() == null) {
+        entries.remove(key, raced);
+      }
+    }
+  }
+
+  /** Returns the claimant if anybody uses it. */
+  @Nullable LeaseState find(String name, String owner) {
+    return find(new Key(name, owner));
+  }
+
+  private @Nullable LeaseState find(Key key) {
+    Entry entry = entries.get(key);
+    return entry == null ? null : entry.get();
+  }
+
+  void forEach(Consumer<LeaseState> action) {
+    for (Entry entry : entries.values()) {
+      LeaseState holder = entry.get();
+      if (holder != null) {
+        action.accept(holder);
+      }
+    }
+  }
+
+  private void removeForgotten() {
+    for (Reference<?> reference = forgotten.poll();
+        reference != null;
+        reference = forgotten.poll()) {
+      Entry entry = (Entry) reference;
+      entries.remove(entry.key, entry);
+    }
+  }
+
+  private record Key(String name, String owner) {}
+
+  private static final class Entry extends WeakReference<LeaseState> {
+    final Key key;
+
+    Entry(Key key, LeaseState holder, ReferenceQueue<LeaseState> queue) {
+      super(holder, queue);
+      this.key = key;
+    }
+  }
+}

@@ -1,0 +1,274 @@
+package io.leasehold.raft.internal.lease;
+
+import io.leasehold.LeaseEvent;
+import io.leasehold.Subscription;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.session.AdminClient;
+import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.raft.internal.transport.Transport;
+import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.raft.meters.ClientMetrics.Reread;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.core.Event;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What one observer is told: the state first, then every change in order. It begins by listening to
+ * the replica, then reads the table, and passes on what came after that reading. When the observer
+ * falls behind, or the replica's table was replaced by a snapshot, it begins anew, and so never
+ * misses the last state silently. Confined to the node's strand; the observer is called on the
+ * callback executor, one event at a time.
+ */
+final class LeaseWatch implements LeaseStore.Watcher {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LeaseWatch.class);
+  private static final int BACKLOG_MAX = 100_000;
+  private static final Duration RETRY = Duration.ofMillis(500);
+
+  private final ClientRuntime runtime;
+  private final AdminClient admin;
+  private final ClientSettings config;
+  private final ClientMetrics meters;
+  private final Optional<String> name;
+  private final Consumer<LeaseEvent> observer;
+  private final Deque<Indexed> buffered = new ArrayDeque<>();
+  private final Deque<LeaseEvent> backlog = new ArrayDeque<>();
+  private final Set<String> reportedHeld = new HashSet<>();
+  private boolean delivering;
+  private boolean readingPage;
+  private boolean closed;
+  private long round;
+
+  /** Null until the table has been read in this round. */
+  private @Nullable InitialState state;
+
+  private Timer.@Nullable Cancellable retry;
+
+  LeaseWatch(
+      ClientRuntime runtime,
+      AdminClient admin,
+      ClientSettings config,
+      ClientMetrics meters,
+      Optional<String> name,
+      Consumer<LeaseEvent> observer) {
+    this.runtime = runtime;
+    this.admin = admin;
+    this.config = config;
+    this.meters = meters;
+    this.name = name;
+    this.observer = observer;
+  }
+
+  Subscription start(Transport transport) {
+    Subscription events = transport.watch(this);
+    runtime.run(this::begin);
+    return () -> {
+      events.close();
+      runtime.run(this::close);
+    };
+  }
+
+  @Override
+  public void applied(long index, List<Event> events) {
+    List<LeaseEvent> relevant = new ArrayList<>();
+    for (Event event : events) {
+      LeaseEvent told = leaseEvent(event);
+      if (told != null && name.map(told.name()::equals).orElse(true)) {
+        relevant.add(told);
+      }
+    }
+    if (!relevant.isEmpty()) {
+      runtime.run(() -> relevant.forEach(event -> heard(new Indexed(index, event))));
+    }
+  }
+
+  @Override
+  public void replaced(long index) {
+    runtime.run(() -> restart(Reread.REPLACED));
+  }
+
+  private void restart(Reread cause) {
+    if (!closed) {
+      meters.reread(cause);
+    }
+    begin();
+  }
+
+  private void heard(Indexed heard) {
+    if (closed) {
+      return;
+    }
+    if (state != null && !readingPage) {
+      deliverIfNew(heard);
+    } else if (buffered.size() < BACKLOG_MAX) {
+      buffered.add(heard);
+    } else {
+      restart(Reread.BEHIND);
+    }
+  }
+
+  private void begin() {
+    if (closed) {
+      return;
+    }
+    state = null;
+    buffered.clear();
+    backlog.clear();
+    long thisRound = ++round;
+    CompletableFuture<Void> unused =
+        admin
+            .read("a watch of the leases")
+            .handle(
+                (view, failure) -> {
+                  runtime.run(() -> read(thisRound, view, failure));
+                  return null;
+                });
+  }
+
+  private void read(long ofRound, Transport.@Nullable View view, @Nullable Throwable failure) {
+    if (closed || ofRound != round) {
+      return;
+    }
+    if (view == null) {
+      retryLater(failure);
+      return;
+    }
+    state = new InitialState(view, name, config.batchSize(), reportedHeld);
+    readPage(state);
+  }
+
+  /** Events are buffered meanwhile, since only the page's index shows whether it includes them. */
+  private void readPage(InitialState initial) {
+    CompletionStage<LeaseStore.Moment> read = initial.readPage();
+    readingPage = true;
+    runtime.continueWith(
+        read,
+        (page, failure) -> {
+          if (closed || state != initial) {
+            return;
+          }
+          readingPage = false;
+          if (page == null) {
+            retryLater(failure);
+            return;
+          }
+          initial.addPage(page);
+          deliverNext();
+          while (!buffered.isEmpty()) {
+            deliverIfNew(buffered.remove());
+          }
+        });
+  }
+
+  private void retryLater(@Nullable Throwable failure) {
+    LOG.debug("A watch could not read the leases; trying again", failure);
+    state = null;
+    retry = runtime.after(RETRY, this::begin);
+  }
+
+  /** The replica writes its table before it tells, so the state may be ahead of what is heard. */
+  private void deliverIfNew(Indexed heard) {
+    if (state != null && !state.includes(heard.event().name(), heard.index())) {
+      deliver(heard.event());
+    }
+  }
+
+  private void deliver(LeaseEvent event) {
+    if (backlog.size() >= BACKLOG_MAX) {
+      LOG.warn(
+          "An observer of {} fell behind by {} events; it starts anew",
+          name.orElse("all leases"),
+          BACKLOG_MAX);
+      restart(Reread.BEHIND);
+      return;
+    }
+    backlog.add(event);
+    deliverNext();
+  }
+
+  private @Nullable LeaseEvent nextEvent() {
+    if (state == null || readingPage) {
+      return null;
+    }
+    if (state.needsPage()) {
+      readPage(state); // resumes the delivery
+      return null;
+    }
+    LeaseEvent initial = state.next();
+    return initial != null ? initial : backlog.poll();
+  }
+
+  private void deliverNext() {
+    LeaseEvent next = delivering || closed ? null : nextEvent();
+    if (next == null) {
+      return;
+    }
+    delivering = true;
+    // Only now, for what is in the backlog is forgotten when the feed begins anew.
+    switch (next.kind()) {
+      case CURRENT, GRANTED -> reportedHeld.add(next.name());
+      case FREE, RELEASED, EXPIRED, TAKEN_OVER -> reportedHeld.remove(next.name());
+      case REVOKED -> {} // its end is still to be told, as FREE if the event is missed
+    }
+    runtime
+        .callbacks()
+        .execute(
+            () -> {
+              try {
+                observer.accept(next);
+              } catch (RuntimeException | Error e) {
+                LOG.warn("An observer failed on {}", next, e);
+              } finally {
+                runtime.run(
+                    () -> {
+                      delivering = false;
+                      deliverNext();
+                    });
+              }
+            });
+  }
+
+  private void close() {
+    closed = true;
+    backlog.clear();
+    buffered.clear();
+    if (retry != null) {
+      retry.cancel();
+    }
+  }
+
+  private static @Nullable LeaseEvent leaseEvent(Event event) {
+    if (event instanceof Event.Granted granted) {
+      return of(LeaseEvent.Kind.GRANTED, granted.name(), event, granted.token());
+    } else if (event instanceof Event.Released released) {
+      return of(LeaseEvent.Kind.RELEASED, released.name(), event, released.token());
+    } else if (event instanceof Event.Expired expired) {
+      return of(LeaseEvent.Kind.EXPIRED, expired.name(), event, expired.token());
+    } else if (event instanceof Event.TakenOver takenOver) {
+      return of(LeaseEvent.Kind.TAKEN_OVER, takenOver.name(), event, takenOver.token());
+    } else if (event instanceof Event.Revoked revoked) {
+      return of(LeaseEvent.Kind.REVOKED, revoked.name(), event, revoked.token());
+    }
+    return null;
+  }
+
+  private static LeaseEvent of(LeaseEvent.Kind kind, String name, Event event, long token) {
+    return new LeaseEvent(kind, name, event.holder().owner(), event.holder().node(), token);
+  }
+
+  private record Indexed(long index, LeaseEvent event) {}
+}

@@ -1,0 +1,169 @@
+package io.leasehold.raft.internal.lease;
+
+import io.leasehold.LeaseEvent;
+import io.leasehold.LeaseException;
+import io.leasehold.LeaseInspector;
+import io.leasehold.LeaseLimits;
+import io.leasehold.LeaseStatus;
+import io.leasehold.LeaseUnavailableException;
+import io.leasehold.Subscription;
+import io.leasehold.concurrent.Futures;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.session.AdminClient;
+import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.raft.internal.transport.Transport;
+import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.store.LeaseReading;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Reply;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The view for observers and operators. A read goes through the log first: Ratis' own linearizable
+ * reads have been seen stale on a leader just cut off, so the answer to an empty command says how
+ * far the local replica has to be, and then the local table is read. Safe for many threads.
+ */
+final class RaftInspector implements LeaseInspector {
+
+  private final ClientRuntime runtime;
+  private final AdminClient admin;
+  private final ClientSettings config;
+  private final ClientMetrics meters;
+  private final Transport transport;
+
+  RaftInspector(
+      ClientRuntime runtime,
+      AdminClient admin,
+      ClientSettings config,
+      ClientMetrics meters,
+      Transport transport) {
+    this.runtime = runtime;
+    this.admin = admin;
+    this.config = config;
+    this.meters = meters;
+    this.transport = transport;
+  }
+
+  @Override
+  public CompletionStage<List<LeaseStatus>> list() {
+    return read(Transport.View::all, Stream::toList);
+  }
+
+  @Override
+  public CompletionStage<List<LeaseStatus>> list(String after, int limit) {
+    LeaseInspector.checkPage(after, limit);
+    return read(view -> view.page(after, limit), Stream::toList);
+  }
+
+  @Override
+  public CompletionStage<Optional<LeaseStatus>> find(String name) {
+    checkName(name);
+    return read(view -> view.find(name), Stream::findFirst);
+  }
+
+  @Override
+  public Subscription watch(String name, Consumer<LeaseEvent> observer) {
+    checkName(name);
+    Arguments.checkNotNull("observer", observer);
+    return new LeaseWatch(runtime, admin, config, meters, Optional.of(name), observer)
+        .start(transport);
+  }
+
+  @Override
+  public Subscription watchAll(Consumer<LeaseEvent> observer) {
+    Arguments.checkNotNull("observer", observer);
+    return new LeaseWatch(runtime, admin, config, meters, Optional.empty(), observer)
+        .start(transport);
+  }
+
+  @Override
+  public CompletionStage<Boolean> revoke(String name, long expectedToken, String reason) {
+    return revoke(name, expectedToken, reason, false);
+  }
+
+  @Override
+  public CompletionStage<Boolean> revokeUnsafely(String name, long expectedToken, String reason) {
+    return revoke(name, expectedToken, reason, true);
+  }
+
+  private CompletionStage<Boolean> revoke(
+      String name, long expectedToken, String reason, boolean unsafe) {
+    checkName(name);
+    Arguments.check("reason", LeaseLimits.faultInReason(reason));
+    return onCallbacks(
+        admin
+            .request(
+                new Command.Revoke(name, expectedToken, reason, unsafe),
+                "the revocation of lease '" + name + "'",
+                true)
+            .thenApply(
+                applied -> {
+                  if (applied.reply() instanceof Reply.Refused refused) {
+                    throw new LeaseUnavailableException(
+                        "The store refused to revoke lease '%s': %s"
+                            .formatted(name, refused.reason()));
+                  }
+                  return applied.reply() instanceof Reply.Revoked;
+                }));
+  }
+
+  private <T> CompletionStage<T> read(
+      Function<Transport.View, CompletionStage<LeaseStore.Moment>> query,
+      Function<Stream<LeaseStatus>, T> collect) {
+    return onCallbacks(
+        admin
+            .read("a read of the leases")
+            .thenComposeAsync(
+                view ->
+                    query
+                        .apply(view)
+                        .thenApply(
+                            rows ->
+                                collect.apply(rows.leases().stream().map(RaftInspector::status))),
+                runtime.callbacks()));
+  }
+
+  /**
+   * Brings the result to where the user's code may run, with no exception but the two of leases.
+   */
+  private <T> CompletionStage<T> onCallbacks(CompletableFuture<T> source) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    CompletableFuture<T> unused =
+        source.whenComplete(
+            (value, failure) ->
+                runtime.complete(result, value, failure == null ? null : leaseException(failure)));
+    return result;
+  }
+
+  private static LeaseException leaseException(Throwable failure) {
+    Throwable cause = Futures.unwrap(failure);
+    return cause instanceof LeaseException known
+        ? known
+        : new LeaseUnavailableException(
+            "The leases could not be read: " + cause.getMessage(), cause);
+  }
+
+  private static LeaseStatus status(LeaseReading reading) {
+    return new LeaseStatus(
+        reading.lease().name(),
+        reading.lease().holder().owner(),
+        reading.lease().holder().node(),
+        reading.lease().token(),
+        Duration.ofNanos(reading.lease().ttlNanos()),
+        Duration.ofNanos(reading.remainingNanos()),
+        reading.lease().queue().size(),
+        reading.lease().isRevoked());
+  }
+
+  private static void checkName(String name) {
+    Arguments.check("name", LeaseLimits.faultInName(name));
+  }
+}

@@ -1,0 +1,131 @@
+package io.leasehold.raft.internal.lease;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseLimits;
+import io.leasehold.LeaseLost;
+import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseUnavailableException;
+import io.leasehold.Subscription;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.runtime.Completion;
+import io.leasehold.raft.internal.session.SessionClient;
+import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.raft.meters.ClientMetrics.AcquireOutcome;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** A handle: one user's view of a claimant, with the settings for what is acquired through it. */
+final class RaftLease implements Lease {
+
+  /** Longer waits than anybody means; keeps the arithmetic of nanoseconds from overflowing. */
+  private static final Duration WAIT_MAX = Duration.ofDays(3650);
+
+  private final ClientRuntime runtime;
+  private final SessionClient session;
+  private final ClientMetrics meters;
+  private final LeaseState holder;
+  private final LeaseSettings settings;
+
+  RaftLease(
+      ClientRuntime runtime,
+      SessionClient session,
+      ClientMetrics meters,
+      LeaseState holder,
+      LeaseSettings settings) {
+    this.runtime = runtime;
+    this.session = session;
+    this.meters = meters;
+    this.holder = holder;
+    this.settings = settings;
+  }
+
+  @Override
+  public LeaseSettings settings() {
+    return settings;
+  }
+
+  @Override
+  public CompletionStage<Boolean> acquire() {
+    return acquire(Duration.ZERO);
+  }
+
+  @Override
+  public CompletionStage<Boolean> acquire(Duration maxWait) {
+    Arguments.check("maxWait", LeaseLimits.faultInMaxWait(maxWait));
+    long calledNanos = runtime.nowNanos();
+    boolean waits = !maxWait.isZero();
+    CallMetrics.OfAcquire measure =
+        new CallMetrics.OfAcquire(runtime, meters, settings.name(), waits, calledNanos);
+    if (runtime.isClosing()) {
+      measure.ended(AcquireOutcome.UNAVAILABLE);
+      return CompletableFuture.failedFuture(
+          new LeaseUnavailableException(
+              "The provider is closed; lease '%s' was not asked for".formatted(settings.name())));
+    }
+    Completion<Boolean> future = completion(() -> runtime.run(holder::callerGone), measure);
+    long waitNanos = (maxWait.compareTo(WAIT_MAX) < 0 ? maxWait : WAIT_MAX).toNanos();
+    AcquireCaller caller = new AcquireCaller(future, waits, calledNanos + waitNanos);
+    runtime.run(() -> holder.acquire(settings, caller));
+    return future;
+  }
+
+  @Override
+  public CompletionStage<Void> release() {
+    Grant grant = holder.grant();
+    Completion<Void> future =
+        completion(
+            () -> {},
+            new CallMetrics.OfRelease(
+                runtime, meters, settings.name(), grant != null, runtime.nowNanos()));
+    Grant ended =
+        grant != null && grant.isAliveAt(runtime.nowNanos()) && grant.end() ? grant : null;
+    runtime.run(() -> holder.release(ended, future));
+    return future;
+  }
+
+  @Override
+  public void expireOnClose() {
+    holder.expireOnClose();
+  }
+
+  @Override
+  public boolean checkAlive() {
+    Grant grant = holder.grant();
+    return grant != null && grant.isAliveAt(runtime.nowNanos());
+  }
+
+  @Override
+  public Duration remaining() {
+    Grant grant = holder.grant();
+    if (grant == null || !grant.isAliveAt(runtime.nowNanos())) {
+      return Duration.ZERO;
+    }
+    return Duration.ofNanos(Math.max(0, grant.remainingNanos(runtime.nowNanos())));
+  }
+
+  @Override
+  public OptionalLong fencingToken() {
+    Grant grant = holder.grant();
+    return grant != null && grant.isAliveAt(runtime.nowNanos())
+        ? OptionalLong.of(grant.token())
+        : OptionalLong.empty();
+  }
+
+  @Override
+  public Subscription onLost(Consumer<LeaseLost> handler) {
+    Arguments.checkNotNull("handler", handler);
+    return holder.onLost(handler);
+  }
+
+  @Override
+  public String toString() {
+    return "RaftLease[" + settings.name() + ", " + settings.owner() + "]";
+  }
+
+  private <T> Completion<T> completion(Runnable onCancel, Completion.Measure<T> measure) {
+    return new Completion<>(runtime::callback, session::callerAnswered, onCancel, measure);
+  }
+}

@@ -1,0 +1,190 @@
+package io.leasehold.raft.internal.lease;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.leasehold.LeaseLimits;
+import io.leasehold.TimedLease;
+import io.leasehold.raft.internal.lease.TimedCalls.PendingCall;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.session.TimedSession;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Reply;
+import io.leasehold.time.DurationText;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A timed lease, stored as an ordinary lease in a {@link TimedSession} of its own.
+ *
+ * <p>A grant's TTL cannot change, so a new duration needs a new grant. A newer session reclaims the
+ * lease, which is atomic and bypasses the queue. Acquiring again in the same session would hand the
+ * lease to the first waiter.
+ *
+ * <p>Operations run one at a time, each until the store responds, even if its caller has timed out.
+ * The next operation therefore always knows which session holds the lease. Thread-safe; the state
+ * is confined to the strand.
+ */
+final class RaftTimedLease implements TimedLease {
+
+  private final TimedCalls calls;
+  private final ClientRuntime runtime;
+  private final String name;
+  private final String owner;
+  private CompletionStage<Boolean> lastOperation = completedFuture(true);
+  private @Nullable TimedGrant grant;
+
+  private record TimedGrant(TimedSession session, long token, Duration ttl) {}
+
+  RaftTimedLease(TimedCalls calls, ClientRuntime runtime, String name, String owner) {
+    this.calls = calls;
+    this.runtime = runtime;
+    this.name = name;
+    this.owner = owner;
+  }
+
+  @Override
+  public CompletionStage<Boolean> acquire(Duration duration) {
+    Arguments.check("duration", LeaseLimits.faultInTtl(duration));
+    return calls.call(
+        name,
+        call -> enqueue(() -> inNewSession(call, session -> acquireIn(session, duration, call))));
+  }
+
+  @Override
+  public CompletionStage<Boolean> expireAfter(Duration duration) {
+    Arguments.check("duration", LeaseLimits.faultInTtl(duration));
+    return calls.call(name, call -> enqueue(() -> changeExpiry(duration, call)));
+  }
+
+  @Override
+  public CompletionStage<Void> release() {
+    return calls
+        .call(
+            name,
+            call -> {
+              call.mayTakeEffect();
+              return enqueue(this::dropGrant);
+            })
+        .thenAccept(held -> {});
+  }
+
+  private CompletionStage<Boolean> enqueue(Supplier<CompletionStage<Boolean>> operation) {
+    lastOperation =
+        lastOperation.exceptionally(failure -> false).thenCompose(previous -> operation.get());
+    return lastOperation;
+  }
+
+  private CompletionStage<Boolean> inNewSession(
+      PendingCall call, Function<TimedSession, CompletionStage<Boolean>> operation) {
+    TimedSession session = calls.newSession();
+    return session
+        .open(call::isAwaited)
+        .thenCompose(
+            opened -> {
+              if (!call.isAwaited()) {
+                return discard(session);
+              }
+              call.mayTakeEffect();
+              return operation.apply(session);
+            });
+  }
+
+  private CompletionStage<Boolean> acquireIn(TimedSession session, Duration ttl, PendingCall call) {
+    long sentNanos = runtime.nowNanos();
+    return session
+        .send(List.of(acquireCommand(ttl, 1, false)))
+        .thenCompose(
+            replies -> {
+              Reply reply = replies.isEmpty() ? null : replies.get(0);
+              if (reply instanceof Reply.Granted granted
+                  && call.isAwaited()
+                  && isWithin(ttl, sentNanos)) {
+                grant = new TimedGrant(session, granted.token(), ttl);
+                return completedFuture(true);
+              }
+              if (reply instanceof Reply.Refused refused) {
+                call.fail(refused.reason());
+              } else if (!(reply instanceof Reply.HeldByOther)) {
+                call.fail(
+                    "the response arrived too late for a duration of " + DurationText.of(ttl));
+              }
+              return discard(session);
+            });
+  }
+
+  private CompletionStage<Boolean> changeExpiry(Duration ttl, PendingCall call) {
+    TimedGrant held = grant;
+    if (held == null || !call.isAwaited()) {
+      return completedFuture(false);
+    }
+    if (!held.ttl().equals(ttl)) {
+      return inNewSession(call, session -> moveTo(session, held, ttl, call));
+    }
+    call.mayTakeEffect();
+    long sentNanos = runtime.nowNanos();
+    return held.session()
+        .send(List.of(new Command.Confirm(name, held.token())))
+        .thenCompose(
+            replies ->
+                replies.contains(new Reply.Confirmed())
+                    ? confirmed(ttl, sentNanos, call)
+                    : dropGrant());
+  }
+
+  private CompletionStage<Boolean> moveTo(
+      TimedSession session, TimedGrant held, Duration ttl, PendingCall call) {
+    long sentNanos = runtime.nowNanos();
+    // The first command shows, within the same log entry, whether the old grant still exists.
+    return session
+        .send(List.of(acquireCommand(ttl, 1, false), acquireCommand(ttl, 2, true)))
+        .thenCompose(
+            replies -> {
+              if (replies.isEmpty()) {
+                call.fail("its session expired before the request arrived; retry");
+                return completedFuture(false);
+              }
+              var unused = held.session().close();
+              if (replies.get(0) instanceof Reply.HeldByOther before
+                  && before.token() == held.token()
+                  && replies.get(1) instanceof Reply.Granted granted) {
+                grant = new TimedGrant(session, granted.token(), ttl);
+                return confirmed(ttl, sentNanos, call);
+              }
+              grant = null;
+              return session.close().thenApply(closed -> false);
+            });
+  }
+
+  /** A late response proves neither that the lease is still held nor that it has expired. */
+  private CompletionStage<Boolean> confirmed(Duration ttl, long sentNanos, PendingCall call) {
+    if (!isWithin(ttl, sentNanos)) {
+      call.fail("the response arrived too late for a duration of " + DurationText.of(ttl));
+    }
+    return completedFuture(true);
+  }
+
+  private CompletionStage<Boolean> dropGrant() {
+    TimedGrant held = grant;
+    grant = null;
+    return held == null
+        ? completedFuture(false)
+        : held.session().close().thenApply(closed -> false);
+  }
+
+  private static CompletionStage<Boolean> discard(TimedSession session) {
+    var unused = session.close();
+    return completedFuture(false);
+  }
+
+  private boolean isWithin(Duration ttl, long sentNanos) {
+    return runtime.nowNanos() - sentNanos < ttl.toNanos();
+  }
+
+  private Command acquireCommand(Duration ttl, long acquisitionId, boolean reclaim) {
+    return new Command.Acquire(name, owner, ttl.toNanos(), acquisitionId, false, reclaim);
+  }
+}

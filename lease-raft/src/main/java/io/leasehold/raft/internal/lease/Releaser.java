@@ -1,0 +1,50 @@
+package io.leasehold.raft.internal.lease;
+
+import io.leasehold.raft.internal.session.CommandResult;
+import io.leasehold.raft.internal.session.SessionClient;
+import io.leasehold.store.core.Command;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Releases grants in the store and tracks the unconfirmed releases. Confined to the strand. */
+final class Releaser {
+
+  private final Set<Long> releasing = new HashSet<>();
+  private final SessionClient session;
+
+  Releaser(SessionClient session) {
+    this.session = session;
+  }
+
+  /**
+   * Frees a hold in the store, this one and no other; repeated until the store answers or the
+   * session is gone.
+   */
+  void release(String name, long token, Consumer<CommandResult> onResult) {
+    releasing.add(token);
+    session.send(
+        new Command.Release(name, token),
+        answer -> {
+          releasing.remove(token);
+          onResult.accept(answer);
+        });
+  }
+
+  /** Whether a hold is being freed in the store, so that it is not to be believed in. */
+  boolean isReleasing(long token) {
+    return releasing.contains(token);
+  }
+
+  /** Frees in the store what nobody here believes in, unless that is under way. */
+  void releaseInBackground(String name, long token) {
+    if (!releasing.contains(token)) {
+      release(name, token, answer -> {});
+    }
+  }
+
+  /** Keeps reconciliation from releasing a grant that must expire instead. */
+  void leaveToExpire(long token) {
+    releasing.add(token);
+  }
+}

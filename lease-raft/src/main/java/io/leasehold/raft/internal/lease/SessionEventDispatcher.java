@@ -1,0 +1,175 @@
+package io.leasehold.raft.internal.lease;
+
+import io.leasehold.LeaseLost;
+import io.leasehold.raft.internal.session.LiveSession;
+import io.leasehold.raft.internal.session.SessionListener;
+import io.leasehold.store.core.Event;
+import io.leasehold.store.core.Reply;
+import io.leasehold.time.DurationText;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * Brings what is told of this node's session to the claimants concerned, whoever tells it first: a
+ * reply, which is certain and complete, or the replica, which is only faster. Methods are for the
+ * strand unless they say otherwise.
+ */
+final class SessionEventDispatcher implements SessionListener {
+
+  private final LeaseRegistry registry;
+  private final GrantTable grants;
+  private final Releaser releaser;
+  private final AcquireCounters counters;
+  private final Duration sessionTtl;
+
+  /**
+   * @param sessionTtl how long the store remembers a silent session
+   */
+  SessionEventDispatcher(
+      LeaseRegistry registry,
+      GrantTable grants,
+      Releaser releaser,
+      AcquireCounters counters,
+      Duration sessionTtl) {
+    this.registry = registry;
+    this.grants = grants;
+    this.releaser = releaser;
+    this.counters = counters;
+    this.sessionTtl = sessionTtl;
+  }
+
+  @Override
+  public void handedOver(Event.Granted granted, long index) {
+    handedOver(
+        granted.name(), granted.holder().owner(), granted.token(), granted.acquisitionId(), index);
+  }
+
+  private void handedOver(String name, String owner, long token, long acquisitionId, long index) {
+    LeaseState holder = registry.find(name, owner);
+    if (holder == null || !holder.handedOver(token, acquisitionId, index)) {
+      releaser.releaseInBackground(name, token);
+    }
+  }
+
+  @Override
+  public void sessionLost(LiveSession lost) {
+    for (Grant grant : grants.all()) {
+      grant
+          .holder()
+          .lose(
+              grant,
+              LeaseLost.Reason.SESSION_LOST,
+              "The store does not know this node's session any more; it was not renewed for "
+                  + DurationText.of(sessionTtl));
+    }
+    registry.forEach(LeaseState::sessionLost);
+  }
+
+  @Override
+  public void endedUnless(Set<Long> heldTokens, long index) {
+    for (Grant grant : grants.all()) {
+      if (grant.grantedIndex() <= index && !heldTokens.contains(grant.token())) {
+        grant
+            .holder()
+            .lose(grant, LeaseLost.Reason.EXPIRED, "The store does not have this hold any more");
+        releaser.releaseInBackground(
+            grant.holder().name(), grant.token()); // it may only be revoked
+      }
+    }
+  }
+
+  @Override
+  public void held(Reply.Held held, long index) {
+    held.holds()
+        .forEach(
+            grant ->
+                handedOver(
+                    grant.name(), grant.owner(), grant.token(), grant.acquisitionId(), index));
+    Set<Long> waiting = Set.copyOf(held.waiting());
+    registry.forEach(holder -> holder.queuedOnlyIf(waiting, index));
+  }
+
+  @Override
+  public int queuedAcquires() {
+    return counters.queued();
+  }
+
+  @Override
+  public void endOverdue() {
+    grants.endOverdue();
+  }
+
+  @Override
+  public void renew(LiveSession renewed, long firstSentNanos) {
+    grants.renew(renewed, firstSentNanos);
+  }
+
+  @Override
+  public void rescheduleDeadlines() {
+    grants.reschedule();
+  }
+
+  @Override
+  public void storeStopped(String why) {
+    registry.forEach(holder -> holder.storeStopped(why));
+  }
+
+  @Override
+  public void handedOverEarly(Event.Granted granted, long index) {
+    LeaseState holder = registry.find(granted.name(), granted.holder().owner());
+    if (holder != null) {
+      boolean unused = holder.handedOver(granted.token(), granted.acquisitionId(), index);
+    }
+  }
+
+  @Override
+  public void ended(Event event) {
+    if (event instanceof Event.Expired expired) {
+      lose(
+          expired.name(),
+          expired.holder().owner(),
+          expired.token(),
+          LeaseLost.Reason.EXPIRED,
+          "The store ended it because it was not renewed for its ttl");
+    } else if (event instanceof Event.TakenOver takenOver) {
+      lose(
+          takenOver.name(),
+          takenOver.holder().owner(),
+          takenOver.token(),
+          LeaseLost.Reason.TAKEN_OVER,
+          "It is now held by '%s' on node %s"
+              .formatted(takenOver.by().owner(), takenOver.by().node()));
+    } else if (event instanceof Event.Revoked revoked) {
+      lose(
+          revoked.name(),
+          revoked.holder().owner(),
+          revoked.token(),
+          LeaseLost.Reason.REVOKED,
+          "An operator revoked it: " + revoked.reason());
+      if (!revoked.freed()) {
+        releaser.releaseInBackground(revoked.name(), revoked.token());
+      }
+    } else if (event instanceof Event.Skipped skipped) {
+      LeaseState holder = registry.find(skipped.name(), skipped.holder().owner());
+      if (holder != null) {
+        holder.skipped(skipped.acquisitionId());
+      }
+    } else if (event instanceof Event.Released released) {
+      // A no-op wherever this node has asked for it: it does not believe in the hold any more.
+      lose(
+          released.name(),
+          released.holder().owner(),
+          released.token(),
+          LeaseLost.Reason.EXPIRED,
+          "The store has released it without being asked by this handle");
+    }
+  }
+
+  private void lose(
+      String name, String owner, long token, LeaseLost.Reason reason, String message) {
+    LeaseState holder = registry.find(name, owner);
+    if (holder != null) {
+      holder.lose(token, reason, message);
+    }
+  }
+}

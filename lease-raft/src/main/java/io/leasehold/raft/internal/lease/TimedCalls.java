@@ -1,0 +1,135 @@
+package io.leasehold.raft.internal.lease;
+
+import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.LeaseUnavailableException;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.raft.internal.session.TimedSession;
+import io.leasehold.raft.internal.transport.Transport;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.time.DurationText;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Creates a node's timed leases and tracks their pending calls. Thread-safe. */
+public final class TimedCalls {
+
+  /** Limit on unfinished calls, including those that are still being retried after a timeout. */
+  public static final int PENDING_MAX = 1_000;
+
+  private final ClientRuntime runtime;
+  private final ClientSettings config;
+  private final Transport transport;
+  private final Supplier<SessionId> newIds;
+
+  /** Confined to the strand. */
+  private final Set<PendingCall> pending = new HashSet<>();
+
+  TimedCalls(
+      ClientRuntime runtime,
+      ClientSettings config,
+      Transport transport,
+      Supplier<SessionId> newIds) {
+    this.runtime = runtime;
+    this.config = config;
+    this.transport = transport;
+    this.newIds = newIds;
+  }
+
+  TimedSession newSession() {
+    return new TimedSession(runtime, transport, newIds.get());
+  }
+
+  /**
+   * Runs an operation on the strand.
+   *
+   * @return its result, or a failure after the request timeout or when the provider closes
+   */
+  CompletionStage<Boolean> call(
+      String name, Function<PendingCall, CompletionStage<Boolean>> operation) {
+    PendingCall call = new PendingCall(name);
+    runtime.run(
+        () -> {
+          if (runtime.isClosing()) {
+            call.fail(ClientRuntime.CLOSED);
+          } else if (pending.size() >= PENDING_MAX) {
+            call.fail(PENDING_MAX + " requests are already pending; retry later");
+          } else {
+            start(call, operation);
+          }
+        });
+    return call.result;
+  }
+
+  private void start(PendingCall call, Function<PendingCall, CompletionStage<Boolean>> operation) {
+    pending.add(call);
+    Duration limit = config.requestTimeout();
+    Timer.Cancellable timeout =
+        runtime.after(
+            limit,
+            () ->
+                call.fail(
+                    "no response within "
+                        + DurationText.of(limit)
+                        + "; check that the cluster has a quorum"));
+    var unused =
+        operation
+            .apply(call)
+            .whenComplete(
+                (value, failure) -> {
+                  timeout.cancel();
+                  pending.remove(call);
+                  call.complete(value, failure);
+                });
+  }
+
+  /** Fails the pending calls, whose timeouts stop with the node's timer. Releases nothing. */
+  void close() {
+    runtime.run(() -> List.copyOf(pending).forEach(call -> call.fail(ClientRuntime.CLOSED)));
+  }
+
+  /** The caller's side of one operation. Confined to the strand. */
+  final class PendingCall {
+    private final String name;
+    private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+    private boolean mayTakeEffect;
+    private boolean completed;
+
+    private PendingCall(String name) {
+      this.name = name;
+    }
+
+    boolean isAwaited() {
+      return !completed && !result.isDone();
+    }
+
+    /** From now on, a failure is indeterminate. */
+    void mayTakeEffect() {
+      mayTakeEffect = true;
+    }
+
+    void fail(String cause) {
+      String message = "Request for timed lease '" + name + "' failed: " + cause;
+      complete(
+          null,
+          mayTakeEffect
+              ? new LeaseIndeterminateException(message)
+              : new LeaseUnavailableException(message));
+    }
+
+    private void complete(@Nullable Boolean value, @Nullable Throwable failure) {
+      if (!completed) {
+        completed = true;
+        runtime.complete(result, value, failure);
+      }
+    }
+  }
+}

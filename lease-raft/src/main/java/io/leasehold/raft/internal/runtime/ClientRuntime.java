@@ -1,0 +1,152 @@
+package io.leasehold.raft.internal.runtime;
+
+import io.leasehold.concurrent.Strand;
+import io.leasehold.time.Ticker;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The clock, timer, strand and callback executor of one client. Thread-safe.
+ *
+ * <p>The strand runs the client's tasks one at a time on the submitting thread, which may be Ratis'
+ * apply thread or a Netty event loop. Tasks must not block or call application code.
+ */
+public final class ClientRuntime {
+
+  /** The cause in the messages of calls that fail because of a shutdown. */
+  public static final String CLOSED = "the provider was closed";
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClientRuntime.class);
+
+  /** Limits how long the strand borrows a thread that has other work. */
+  private static final int TASKS_PER_DRAIN = 1_024;
+
+  private final Ticker ticker;
+  private final Timer timer;
+  private final Executor callbacks;
+  private final Strand strand;
+  private final AtomicBoolean closing = new AtomicBoolean();
+
+  /**
+   * @param callbacks runs application code
+   * @param overflow continues a long run of strand tasks; must either run or reject each task
+   * @param onFatalError receives an {@link Error} thrown by a strand task; must not allocate
+   */
+  public ClientRuntime(
+      Ticker ticker,
+      Timer timer,
+      Executor callbacks,
+      Executor overflow,
+      Consumer<Throwable> onFatalError) {
+    this.ticker = ticker;
+    this.timer = timer;
+    this.callbacks = callbacks;
+    this.strand =
+        new Strand(
+            failure -> {
+              if (failure instanceof Error) {
+                onFatalError.accept(failure); // first, because logging needs memory
+              }
+              LOG.error("A task of the lease node failed", failure);
+            },
+            TASKS_PER_DRAIN,
+            overflow);
+  }
+
+  public Timer timer() {
+    return timer;
+  }
+
+  public long nowNanos() {
+    return ticker.nanos();
+  }
+
+  public Executor callbacks() {
+    return callbacks;
+  }
+
+  /** Runs a task on the strand. */
+  public void run(Runnable task) {
+    strand.execute(task);
+  }
+
+  /** Runs a task on the strand after a delay, unless it is cancelled on the strand before. */
+  public Timer.Cancellable after(Duration delay, Runnable task) {
+    AtomicBoolean cancelled = new AtomicBoolean();
+    Timer.Cancellable scheduled =
+        timer.schedule(
+            delay,
+            () ->
+                strand.execute(
+                    () -> {
+                      if (!cancelled.get()) {
+                        task.run();
+                      }
+                    }));
+    return () -> {
+      cancelled.set(true);
+      scheduled.cancel();
+    };
+  }
+
+  /** Like {@link #after}, but cancelling has no effect once the timer has fired. */
+  public Timer.Cancellable wakeAfter(long delayNanos, Runnable task) {
+    return timer.schedule(Duration.ofNanos(delayNanos), () -> strand.execute(task));
+  }
+
+  /** Continues a strand task when a stage completes; immediately if it already has. */
+  public <T> void continueWith(
+      CompletionStage<T> stage, BiConsumer<@Nullable T, @Nullable Throwable> next) {
+    CompletableFuture<Runnable> step =
+        stage
+            .<Runnable>handle((value, failure) -> () -> next.accept(value, failure))
+            .toCompletableFuture();
+    if (step.isDone()) {
+      step.join().run();
+    } else {
+      var unused = step.thenAccept(strand::execute);
+    }
+  }
+
+  /** Completes a caller's future where the caller's code may run. */
+  public <T> void complete(
+      CompletableFuture<T> future, @Nullable T value, @Nullable Throwable failure) {
+    callback(
+        () -> {
+          if (failure != null) {
+            future.completeExceptionally(failure);
+          } else {
+            future.complete(value);
+          }
+        });
+  }
+
+  /** Runs application code on the callback executor, or on this thread once that is closed. */
+  public void callback(Runnable task) {
+    try {
+      callbacks.execute(task);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("The provider is closed; completing on this thread", e);
+      task.run();
+    }
+  }
+
+  /** Marks the client as closing; returns true for the first call only. */
+  public boolean beginClose() {
+    return closing.compareAndSet(false, true);
+  }
+
+  public boolean isClosing() {
+    return closing.get();
+  }
+}

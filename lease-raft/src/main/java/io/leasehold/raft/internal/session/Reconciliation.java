@@ -1,0 +1,233 @@
+package io.leasehold.raft.internal.session;
+
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.transport.Transport;
+import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.raft.meters.ClientMetrics.RenewalOutcome;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Event;
+import io.leasehold.store.core.Reply;
+import io.leasehold.store.core.SessionId;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings what this node takes for held into line with each reply of the store, in the one order
+ * that is safe: what has ended is told, then what is left is renewed, then what has begun is told.
+ * Where both do not agree after that, nothing is renewed until the store has been asked for all
+ * that it holds.
+ *
+ * <p>A small session asks with {@link Command.Reconcile}. A large one uses the local replica: the
+ * {@link ReplicaJournal} if that is complete, and a paged scan otherwise. Confined to the strand.
+ */
+final class Reconciliation {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Reconciliation.class);
+
+  private final SessionListener listener;
+  private final Sender sender;
+  private final Transport transport;
+  private final ClientRuntime runtime;
+  private final ClientMetrics meters;
+  private final ClaimScanner scanner;
+  private final int smallSessionMax;
+  private final GrantLedger ledger = new GrantLedger();
+  private final ReplicaJournal journal = new ReplicaJournal();
+  private @Nullable CompletableFuture<Reply.Held> scan;
+  private boolean reconciling;
+
+  /** Whether events were lost that no comparison has made up for yet. */
+  private boolean eventsMissing;
+
+  Reconciliation(
+      Transport transport,
+      ClientRuntime runtime,
+      ClientSettings settings,
+      SessionListener listener,
+      Sender sender,
+      ClientMetrics meters) {
+    this.transport = transport;
+    this.runtime = runtime;
+    this.listener = listener;
+    this.sender = sender;
+    this.meters = meters;
+    this.scanner = new ClaimScanner(transport, runtime.timer(), settings.batchSize());
+    this.smallSessionMax = settings.smallSessionMax();
+  }
+
+  /** Sends the session's batches. */
+  interface Sender {
+
+    void send(PendingCommand call);
+
+    /** Continues sending after a scan. */
+    void resume();
+
+    boolean isClosing();
+  }
+
+  /** A session begins, or has gone: nothing is held in it. */
+  void clear() {
+    ledger.clear();
+    journal.clear();
+    eventsMissing = false;
+    cancelScan();
+  }
+
+  ReplicaJournal journal() {
+    return journal;
+  }
+
+  /** Whether the session may have too many claims to list or end in one entry. */
+  boolean isLarge() {
+    return ledger.size() + journal.size() + listener.queuedAcquires() > smallSessionMax;
+  }
+
+  /** Whether a scan is running. The session must not send a batch meanwhile. */
+  boolean isScanning() {
+    return scan != null;
+  }
+
+  void cancelScan() {
+    CompletableFuture<Reply.Held> cancelled = scan;
+    scan = null;
+    if (cancelled != null) {
+      cancelled.cancel(false);
+    }
+  }
+
+  /**
+   * Delays a response whose events were dropped until the journal has them, or until the read from
+   * the replica times out. Safe on any thread.
+   */
+  CompletionStage<BatchReply> awaitJournal(BatchReply reply) {
+    if (!reply.newsLost()) {
+      return CompletableFuture.completedFuture(reply);
+    }
+    long previous = reply.index() - 1;
+    return transport
+        .readAt(previous)
+        .thenRun(() -> runtime.run(() -> journal.caughtUp(previous)))
+        .handle((caughtUp, failure) -> reply);
+  }
+
+  /**
+   * @param renewed the session that the batch was sent in
+   */
+  void applied(BatchSender.InFlightBatch sent, BatchReply received, LiveSession renewed) {
+    BatchReply reply = journal.restore(received);
+    eventsMissing |= reply.newsLost();
+    // A renewal that comes late revives nothing.
+    listener.endOverdue();
+    if (heldIn(reply).isPresent()) {
+      eventsMissing = false;
+      reconciling = false; // also where an error keeps its answer from being given below
+    }
+    // The ledger last: if an error leaves some end untold it does not agree, and nothing is renewed
+    // until a comparison has found that end.
+    dispatchEnded(reply);
+    reply.news().forEach(ledger::note);
+    reply.replies().forEach(ledger::note);
+    boolean agreed = ledger.agreesWith(reply.heldDigest());
+    if (agreed && sent.renews()) {
+      // The store vouches for all that is left, and only for that (CORRECTNESS.md, P8).
+      listener.renew(renewed, sent.firstSentNanos);
+    }
+    meters.renewalEnded(
+        agreed && sent.renews() ? RenewalOutcome.ACKNOWLEDGED : RenewalOutcome.UNCONFIRMED,
+        runtime.nowNanos() - sent.firstSentNanos);
+    dispatchGranted(reply);
+    for (int i = 0; i < sent.calls.size(); i++) {
+      sent.calls.get(i).answer(new CommandResult.Applied(reply.replies().get(i), reply.index()));
+    }
+    heldIn(reply).ifPresent(held -> listener.held(held, reply.index()));
+    if (eventsMissing || !agreed) {
+      reconcile(renewed.id(), reply.index());
+    }
+  }
+
+  private void dispatchEnded(BatchReply reply) {
+    for (Event event : reply.news()) {
+      if (!(event instanceof Event.Granted)) {
+        listener.ended(event);
+      }
+    }
+    heldIn(reply).ifPresent(held -> endAllBut(held, reply.index()));
+  }
+
+  private void endAllBut(Reply.Held held, long index) {
+    listener.endedUnless(
+        held.holds().stream().map(Reply.Hold::token).collect(Collectors.toSet()), index);
+  }
+
+  private void dispatchGranted(BatchReply reply) {
+    for (Event event : reply.news()) {
+      if (event instanceof Event.Granted granted) {
+        listener.handedOver(granted, reply.index());
+      }
+    }
+  }
+
+  private static Optional<Reply.Held> heldIn(BatchReply reply) {
+    return reply.replies().stream()
+        .filter(Reply.Held.class::isInstance)
+        .map(Reply.Held.class::cast)
+        .findFirst();
+  }
+
+  private void reconcile(SessionId session, long index) {
+    if (reconciling || sender.isClosing()) {
+      return;
+    }
+    if (!eventsMissing) {
+      LOG.warn(
+          "This node and the store disagree about what it holds at index {}; comparing", index);
+      eventsMissing = true;
+    }
+    if (isLarge()) {
+      CompletableFuture<Reply.Held> started = scanner.scan(session, index);
+      scan = started;
+      var unused =
+          started.whenComplete(
+              (held, failure) -> runtime.run(() -> scanned(started, held, failure, index)));
+    } else {
+      reconciling = true;
+      sender.send(new PendingCommand(new Command.Reconcile(), answer -> reconciling = false));
+    }
+  }
+
+  /**
+   * The pages show different moments from {@code index} on. The session has sent nothing since, so
+   * all those changes are events of the next response, and the ledger ignores the ones it already
+   * has. Only that response renews, if its digest matches.
+   */
+  private void scanned(
+      CompletableFuture<Reply.Held> finished,
+      Reply.@Nullable Held held,
+      @Nullable Throwable failure,
+      long index) {
+    if (scan != finished) {
+      return;
+    }
+    try {
+      if (held == null) {
+        LOG.debug("Cannot read this session's claims; retrying after the next response", failure);
+        return;
+      }
+      endAllBut(held, index);
+      ledger.note(held);
+      listener.held(held, index + 1); // the scan also covers acquires queued by that entry
+      eventsMissing = false;
+      sender.send(new PendingCommand(PendingCommand.BARRIER, answer -> {}));
+    } finally {
+      scan = null;
+      sender.resume();
+    }
+  }
+}

@@ -1,0 +1,508 @@
+package io.leasehold.raft.internal.session;
+
+import io.leasehold.Subscription;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.transport.Transport;
+import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.raft.meters.ClientMetrics.Limit;
+import io.leasehold.raft.meters.ClientMetrics.RenewalOutcome;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Event;
+import io.leasehold.store.core.Reply;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.time.Timer;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node's client to the store: its session, what is to be said in it, and what is answered.
+ *
+ * <p>A command that finds nothing in flight goes at once, unless it is likely not to be the only
+ * one ({@link BatchLinger}); those that arrive meanwhile go together in the next batch. So there is
+ * neither a timer nor a wait when idle, and under load the price of a log entry is shared (the same
+ * idea as group commit). Every batch renews the session; when there is nothing else to say and the
+ * renewal is due, an empty one does.
+ *
+ * <p>How a batch gets there and back is the {@link BatchSender}'s concern. One that comes back
+ * rejected is taken apart, and its commands go into a batch with a sequence of its own. What a
+ * reply means for what is held is the {@link Reconciliation}'s.
+ *
+ * <p>Confined to the strand.
+ */
+public final class SessionClient implements BatchSender.Owner, Reconciliation.Sender {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SessionClient.class);
+
+  private final Transport transport;
+  private final ClientRuntime runtime;
+  private final Supplier<SessionId> newIds;
+  private final ClientSettings settings;
+  private final RenewalSchedule schedule;
+  private final ClientMetrics meters;
+  private final BatchSender sender;
+  private final BatchLinger linger;
+  private final Outbox outbox = new Outbox();
+
+  @SuppressWarnings("NullAway.Init") // set by start
+  private SessionListener listener;
+
+  @SuppressWarnings("NullAway.Init") // set by start
+  private Reconciliation reconciliation;
+
+  private State state = State.NEW;
+  private volatile @Nullable LiveSession session;
+  private Timer.@Nullable Cancellable wakeUp;
+  private long sequence;
+  private long lastSentNanos;
+  private long answeredIndex;
+  private String stopReason = "";
+
+  /** Supplies the remaining batches once a close is requested; null before. */
+  private @Nullable IntFunction<List<PendingCommand>> finalBatches;
+
+  /** Determines when the next batch may be sent. Opening and closing use the same states. */
+  private enum State {
+    /** Not started; commands are only queued. */
+    NEW,
+    /** Sends as soon as no batch is in flight and a command or renewal is due. */
+    ACTIVE,
+    /** Waits briefly for more commands. */
+    LINGERING,
+    /** Waits after a failure, until the backoff ends or a leader is known. */
+    BACKING_OFF,
+    /** Dispatches a response and collects the resulting commands for one batch. */
+    DISPATCHING,
+    /** Final; every command fails immediately. */
+    STOPPED
+  }
+
+  public SessionClient(
+      Transport transport,
+      ClientRuntime runtime,
+      Supplier<SessionId> newIds,
+      ClientSettings settings,
+      ClientMetrics meters) {
+    this.transport = transport;
+    this.runtime = runtime;
+    this.newIds = newIds;
+    this.settings = settings;
+    this.meters = meters;
+    this.schedule = new RenewalSchedule(settings.sessionTtl().dividedBy(3).toNanos());
+    this.linger = new BatchLinger(runtime::nowNanos);
+    this.sender = new BatchSender(runtime, schedule, this, meters);
+  }
+
+  /**
+   * Opens the session as soon as the store is reachable. Call once, before any other use.
+   *
+   * @return the subscription to the transport's events
+   */
+  public Subscription start(SessionListener listener) {
+    this.listener = listener;
+    reconciliation = new Reconciliation(transport, runtime, settings, listener, this, meters);
+    Subscription events = transport.watch(new Subscriber());
+    runtime.run(
+        () -> {
+          activateFrom(State.NEW);
+          sendWhenReady();
+        });
+    return events;
+  }
+
+  private void activateFrom(State expected) {
+    if (state == expected) {
+      state = State.ACTIVE;
+    }
+  }
+
+  public RenewalSchedule schedule() {
+    return schedule;
+  }
+
+  /** See {@link Transport#notReadyReason}. */
+  public Optional<String> notReadyReason() {
+    return transport.notReadyReason();
+  }
+
+  /** Whether nothing may be asked for now, which whoever is about to has to tell its caller. */
+  public boolean isOverloaded() {
+    boolean overloaded = outbox.size() >= settings.callsMax();
+    if (overloaded) {
+      meters.limitReached(Limit.NODE);
+    }
+    return overloaded;
+  }
+
+  /** A caller has been answered, and may call again. */
+  public void callerAnswered() {
+    linger.callerAnswered();
+  }
+
+  /** Another leader is known, to which what waits for one can go. */
+  private void leaderKnown() {
+    if (sender.leaderKnown() && state == State.BACKING_OFF) {
+      sendNextBatch();
+    }
+  }
+
+  /** Returns the session; null until it is open. */
+  public @Nullable LiveSession current() {
+    return session;
+  }
+
+  /**
+   * The clock has stood still: how long ago anything was handed over is not known, so no deadline
+   * counts from that.
+   */
+  public void distrustClock() {
+    if (session != null) {
+      session.distrust(runtime.nowNanos());
+    }
+    sender.distrustClock();
+  }
+
+  @Override
+  public boolean isClosing() {
+    return finalBatches != null;
+  }
+
+  @Override
+  public void resume() {
+    sendWhenReady();
+  }
+
+  public PendingCommand send(Command command, Consumer<CommandResult> onResult) {
+    PendingCommand call = new PendingCommand(command, onResult);
+    send(call);
+    return call;
+  }
+
+  /**
+   * Sends a command as soon as nothing else is in flight. It is answered exactly once, unless it is
+   * withdrawn.
+   */
+  @Override
+  public void send(PendingCommand call) {
+    if (state == State.STOPPED) {
+      call.answer(new CommandResult.Stopped(stopReason, false));
+      return;
+    }
+    outbox.add(call);
+    meters.unsent(outbox.size());
+    sendWhenReady();
+  }
+
+  /**
+   * Ends the session, after what waits to be sent; no other one is opened.
+   *
+   * @param releases one call per held lease, used only if a large session cannot be abandoned
+   * @param onClosed told whether the store has confirmed that nothing is held any more
+   */
+  public void closeSession(Iterator<PendingCommand> releases, Consumer<Boolean> onClosed) {
+    finalBatches = outbox::next;
+    if (session == null && !sender.isBusy()) {
+      onClosed.accept(true);
+      return;
+    }
+    reconciliation.cancelScan();
+    if (reconciliation.isLarge()) {
+      finalBatches = new LargeSessionClose(outbox, releases)::nextBatch;
+    }
+    send(
+        new PendingCommand(
+            new Command.CloseSession(),
+            answer -> onClosed.accept(!(answer instanceof CommandResult.Stopped))));
+  }
+
+  /**
+   * Answers all calls, and those that come later, and sends nothing any more.
+   *
+   * @param why as the end of a sentence
+   */
+  public void stop(String why) {
+    state = State.STOPPED;
+    stopReason = why;
+    reconciliation.cancelScan();
+    cancelWakeUp();
+    BatchSender.InFlightBatch sent = sender.abandon();
+    if (sent != null) {
+      sent.calls.forEach(call -> call.answer(new CommandResult.Stopped(why, true)));
+    }
+    answerWaiting(new CommandResult.Stopped(why, false));
+  }
+
+  private void answerWaiting(CommandResult answer) {
+    outbox.drain(call -> call.answer(answer));
+  }
+
+  private void sendWhenReady() {
+    if ((state != State.ACTIVE && state != State.LINGERING) || sender.isBusy()) {
+      return;
+    }
+    long pauseNanos = sender.pauseNanos();
+    if (pauseNanos > 0) {
+      wakeUpAfter(pauseNanos, this::sendNextBatch);
+      state = State.BACKING_OFF; // and what is sent meanwhile does not put it off
+    } else if (outbox.isEmpty() || linger.isComplete(outbox.size())) {
+      sendNextBatch();
+    } else if (state != State.LINGERING) {
+      startLinger();
+    }
+  }
+
+  private void startLinger() {
+    wakeUpAfter(BatchLinger.PAUSE_NANOS, this::onLingerTimeout);
+    state = State.LINGERING;
+  }
+
+  private void onLingerTimeout() {
+    if (state != State.LINGERING) {
+      return;
+    }
+    if (linger.isCompleteAfterPause(outbox.size())) {
+      sendNextBatch();
+    } else {
+      startLinger();
+    }
+  }
+
+  private void sendNextBatch() {
+    if (state == State.STOPPED || sender.isBusy()) {
+      return;
+    }
+    cancelWakeUp();
+    if (reconciliation.isScanning()) {
+      return;
+    }
+    LiveSession open = session;
+    if (open == null && isClosing()) {
+      answerWaiting(new CommandResult.SessionGone());
+      return;
+    }
+    if (open == null) {
+      Command opening = new Command.OpenSession(transport.node(), settings.sessionTtl().toNanos());
+      sequence = 0;
+      sendBatch(newIds.get(), List.of(opening), List.of());
+      return;
+    }
+    List<PendingCommand> calls =
+        finalBatches == null
+            ? outbox.next(settings.batchSize())
+            : finalBatches.apply(settings.batchSize());
+    meters.unsent(outbox.size());
+    long untilRenewalNanos = schedule.intervalNanos() - (runtime.nowNanos() - lastSentNanos);
+    if (calls.isEmpty() && untilRenewalNanos > 0) {
+      wakeUpAfter(untilRenewalNanos, this::sendNextBatch);
+      return;
+    }
+    sendBatch(open.id(), calls.stream().map(PendingCommand::command).toList(), calls);
+  }
+
+  private void sendBatch(SessionId id, List<Command> commands, List<PendingCommand> calls) {
+    sequence++;
+    meters.batchSent(calls.size());
+    lastSentNanos = sender.send(Batch.of(id, sequence, commands), calls);
+  }
+
+  @Override
+  public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
+    CompletionStage<BatchReply> reply = transport.propose(batch, attempt);
+    return reconciliation.isLarge() && !isClosing()
+        ? reply.thenCompose(reconciliation::awaitJournal)
+        : reply;
+  }
+
+  @Override
+  public void rejected(BatchSender.InFlightBatch sent) {
+    ended(sent, RenewalOutcome.REJECTED);
+    sent.calls.forEach(PendingCommand::rejected);
+    outbox.putBack(sent.calls);
+    meters.unsent(outbox.size());
+    sendWhenReady();
+  }
+
+  private void ended(BatchSender.InFlightBatch sent, RenewalOutcome outcome) {
+    meters.renewalEnded(outcome, runtime.nowNanos() - sent.firstSentNanos);
+  }
+
+  @Override
+  public void onReply(BatchSender.InFlightBatch sent, BatchReply reply) {
+    // What the answers set off goes together in one batch.
+    state = State.DISPATCHING;
+    try {
+      answered(sent, reply);
+    } finally {
+      activateFrom(State.DISPATCHING);
+      linger.onReply(outbox.size());
+      sendWhenReady(); // also after an error: what there is has to be renewed
+    }
+  }
+
+  private void answered(BatchSender.InFlightBatch sent, BatchReply reply) {
+    switch (reply.status()) {
+      case APPLIED -> applied(sent, reply);
+      case SESSION_UNKNOWN, STALE -> lost(sent, reply.status());
+      case REFUSED -> refused(sent);
+    }
+  }
+
+  private void applied(BatchSender.InFlightBatch sent, BatchReply reply) {
+    LiveSession renewed = session;
+    if (renewed == null) {
+      opened(sent, reply);
+      return;
+    }
+    answeredIndex = reply.index();
+    reconciliation.applied(sent, reply, renewed);
+  }
+
+  private void opened(BatchSender.InFlightBatch sent, BatchReply reply) {
+    sequence = reply.index(); // from where the store counts a session's batches
+    SessionId id = sent.batch.origin().orElseThrow().session();
+    LiveSession opened = new LiveSession(id, sent.firstSentNanos);
+    if (!sent.renews()) {
+      opened.distrust(runtime.nowNanos());
+    }
+    ended(sent, sent.renews() ? RenewalOutcome.ACKNOWLEDGED : RenewalOutcome.UNCONFIRMED);
+    session = opened;
+    reconciliation.clear();
+    LOG.info("Session of node {} is open", transport.node());
+  }
+
+  private void lost(BatchSender.InFlightBatch sent, BatchReply.Status status) {
+    if (status == BatchReply.Status.STALE) {
+      LOG.error(
+          "The store has a later batch of this session than this node ever sent; starting a new session");
+    }
+    ended(sent, RenewalOutcome.SESSION_LOST);
+    sessionGone();
+    sent.calls.forEach(call -> call.answer(new CommandResult.SessionGone()));
+  }
+
+  /** The store has ended the session, whoever says so. */
+  private void sessionEnded(SessionId id) {
+    LiveSession current = session;
+    if (current != null && current.id().equals(id)) {
+      sessionGone();
+      BatchSender.InFlightBatch sent = sender.abandon();
+      cancelWakeUp();
+      if (sent != null) {
+        sent.calls.forEach(call -> call.answer(new CommandResult.SessionGone()));
+      }
+      sendWhenReady();
+    }
+  }
+
+  private void sessionGone() {
+    LiveSession gone = session;
+    session = null;
+    reconciliation.clear();
+    if (gone != null) {
+      listener.sessionLost(gone);
+    }
+  }
+
+  private void refused(BatchSender.InFlightBatch sent) {
+    LOG.error(
+        "The store refused a batch of {} commands; its session limit may be reached",
+        sent.calls.size());
+    ended(sent, RenewalOutcome.REFUSED);
+    sender.slowDown();
+    sent.calls.forEach(
+        call ->
+            call.answer(new CommandResult.Applied(new Reply.Refused("the batch was refused"), 0)));
+  }
+
+  private void wakeUpAfter(long delayNanos, Runnable task) {
+    cancelWakeUp();
+    wakeUp = runtime.wakeAfter(delayNanos, task);
+  }
+
+  private void cancelWakeUp() {
+    activateFrom(State.BACKING_OFF);
+    activateFrom(State.LINGERING);
+    if (wakeUp != null) {
+      wakeUp.cancel();
+      wakeUp = null;
+    }
+  }
+
+  /** Moves the transport's events for this session onto the strand. */
+  private final class Subscriber implements LeaseStore.Watcher {
+
+    @Override
+    public void applied(long index, List<Event> events) {
+      LiveSession current = session;
+      if (current == null) {
+        return;
+      }
+      for (Event event : events) {
+        if (event.holder().session().equals(current.id())) {
+          runtime.run(() -> onEvent(event, index));
+        }
+      }
+    }
+
+    /**
+     * Responses report the same events and are authoritative; the stream is usually just faster. A
+     * lagging replica can report a grant that has since ended, so those up to the last response are
+     * ignored.
+     */
+    private void onEvent(Event event, long index) {
+      if (event instanceof Event.SessionEnded ended) {
+        sessionEnded(ended.holder().session());
+        return;
+      }
+      LiveSession current = session;
+      if (current == null || !current.id().equals(event.holder().session())) {
+        return;
+      }
+      reconciliation.journal().add(index, event);
+      if (event instanceof Event.Granted granted) {
+        if (index > answeredIndex) {
+          listener.handedOverEarly(granted, index);
+        }
+      } else {
+        listener.ended(event);
+      }
+    }
+
+    @Override
+    public void replaced(long index) {
+      runtime.run(
+          () -> {
+            reconciliation.journal().snapshotInstalled(index);
+            send(PendingCommand.BARRIER, answer -> {}); // its response has the skipped events
+          });
+    }
+
+    @Override
+    public void leaderChanged(Optional<String> leader) {
+      if (leader.isPresent()) {
+        runtime.run(SessionClient.this::leaderKnown);
+      }
+    }
+
+    /** Grants stay valid until their deadlines, since the cluster still honors them. */
+    @Override
+    public void stopped(String why) {
+      runtime.run(listener::rescheduleDeadlines);
+      runtime.run(
+          () -> {
+            stop(why);
+            listener.storeStopped(why);
+          });
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.leasehold.raft.internal.session;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.LeaseUnavailableException;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.transport.Transport;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Reply;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store session for one timed lease. It sends no heartbeats, so the lease expires one TTL after
+ * the last batch. Batches are retried under the same sequence number; the store applies each once.
+ * Confined to the strand, where its futures complete.
+ */
+public final class TimedSession {
+
+  /** How long the store keeps the session without a lease. It is never removed while it has one. */
+  private static final Duration EMPTY_TTL = Duration.ofMinutes(1);
+
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(500);
+  private static final long BACKOFF_MILLIS = 10;
+  private static final int BACKOFF_DOUBLINGS = 5;
+
+  private final ClientRuntime runtime;
+  private final Transport transport;
+  private final SessionId id;
+  private long sequence;
+
+  public TimedSession(ClientRuntime runtime, Transport transport, SessionId id) {
+    this.runtime = runtime;
+    this.transport = transport;
+    this.id = id;
+  }
+
+  /** Opens the session, retrying while it is still wanted. */
+  public CompletableFuture<Void> open(BooleanSupplier wanted) {
+    return new Request(
+            List.of(new Command.OpenSession(transport.node(), EMPTY_TTL.toNanos())), wanted)
+        .start()
+        .thenAccept(
+            reply -> {
+              if (reply.status() != BatchReply.Status.APPLIED) {
+                throw new LeaseUnavailableException(
+                    "The store rejected a session for a timed lease; its session limit may be reached");
+              }
+              sequence = reply.index();
+            });
+  }
+
+  /**
+   * Sends a batch, retrying until the store responds or the provider closes.
+   *
+   * @return one reply per command; none if the session has expired
+   */
+  public CompletableFuture<List<Reply>> send(List<Command> commands) {
+    return new Request(commands, () -> true).start().thenApply(BatchReply::replies);
+  }
+
+  /** Ends the session and releases its lease. */
+  public CompletableFuture<?> close() {
+    return send(List.of(new Command.CloseSession()));
+  }
+
+  private final class Request {
+    private final Batch batch;
+    private final BooleanSupplier wanted;
+    private final CompletableFuture<BatchReply> response = new CompletableFuture<>();
+    private Timer.Cancellable retry = () -> {};
+    private int attempts;
+
+    Request(List<Command> commands, BooleanSupplier wanted) {
+      this.batch = Batch.of(id, ++sequence, commands);
+      this.wanted = wanted;
+    }
+
+    CompletableFuture<BatchReply> start() {
+      attempt();
+      return response;
+    }
+
+    private void attempt() {
+      if (runtime.isClosing() || !wanted.getAsBoolean()) {
+        // Only a closing provider still has a caller to report to.
+        response.completeExceptionally(
+            new LeaseIndeterminateException(
+                "Request for a timed lease was not confirmed: " + ClientRuntime.CLOSED));
+        return;
+      }
+      int attempt = attempts++;
+      retry = runtime.after(ATTEMPT_TIMEOUT, this::attempt);
+      var unused =
+          completedFuture(batch)
+              .thenCompose(sent -> transport.propose(sent, attempt))
+              .whenComplete((reply, failure) -> runtime.run(() -> onAttemptEnd(attempt, reply)));
+    }
+
+    private void onAttemptEnd(int attempt, @Nullable BatchReply reply) {
+      if (reply != null) {
+        retry.cancel();
+        response.complete(reply);
+      } else if (!response.isDone() && attempt == attempts - 1) {
+        retry.cancel();
+        retry =
+            runtime.after(
+                Duration.ofMillis(BACKOFF_MILLIS << Math.min(attempt, BACKOFF_DOUBLINGS)),
+                this::attempt);
+      }
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package io.leasehold.raft.internal.transport;
+
+import io.leasehold.Subscription;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.ProposeException;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Claim;
+import io.leasehold.store.core.ClaimPage;
+import io.leasehold.store.core.SessionId;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A client's connection to the store. Implementations are thread-safe, and may complete stages and
+ * call subscribers on their I/O threads.
+ */
+public interface Transport {
+
+  /** Returns the node name under which this client opens sessions. */
+  String node();
+
+  /**
+   * Makes one attempt to commit a batch, as {@link LeaseStore#propose} does. The caller handles
+   * timeouts and retries.
+   */
+  CompletionStage<BatchReply> propose(Batch batch, int attempt);
+
+  /**
+   * Subscribes to session and lease events in log order. A gap must be reported as {@link
+   * LeaseStore.Watcher#replaced}.
+   */
+  Subscription watch(LeaseStore.Watcher subscriber);
+
+  /**
+   * Returns a view of the table once the log is applied up to an index; fails on a timeout.
+   * Reconciliation relies on subscribers having received the events up to that index.
+   */
+  CompletionStage<View> readAt(long index);
+
+  /** Returns why the store cannot serve this client yet, if known, for timeout messages. */
+  Optional<String> notReadyReason();
+
+  /**
+   * Asynchronous form of {@link LeaseStore.Reading}. Each read reflects at least the view's index
+   * and all events delivered before the call, or fails with {@link ProposeException}.
+   */
+  interface View {
+    CompletionStage<LeaseStore.Moment> find(String name);
+
+    CompletionStage<LeaseStore.Moment> page(String after, int limit);
+
+    /** Reads all leases at a single log index. */
+    CompletionStage<LeaseStore.Moment> all();
+
+    CompletionStage<ClaimPage> claims(SessionId session, Optional<Claim> after, int limit);
+  }
+}
