@@ -12,8 +12,7 @@ import java.time.Clock;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One replica of the store, embedded in this process: the way into this module. Safe for many
- * threads.
+ * One replica of the store, embedded in this process; the entry point of this module. Thread-safe.
  *
  * <pre>{@code
  * try (StoreNode node = StoreNode.start(StoreConfig.of("orders", "n1", members, folder))) {
@@ -30,12 +29,11 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
   }
 
   /**
-   * Starts this node's replica. When it returns, the node takes part in the group, or looks for it:
-   * a new cluster begins when all members that it was started with have been up at once, and from
-   * then on a majority has to be up for there to be a leader. {@link #status} says what a node
-   * waits for.
+   * Starts this node's replica, without waiting for a leader. A new cluster bootstraps once all
+   * configured members are running at the same time; afterwards a majority is enough. {@link
+   * #status} reports why a node is waiting.
    *
-   * @throws StoreStartException if it cannot; the message says why and what to do
+   * @throws StoreStartException if the node cannot start; the message gives the cause and remedy
    */
   public static StoreNode start(StoreConfig config) {
     return new StoreNode(Replica.start(config, System::nanoTime, Clock.systemUTC()));
@@ -117,20 +115,18 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
   }
 
   /**
-   * Makes the folder of one member of a new cluster that begins with a backup. To be called for
-   * each of its members, with the same file, before any is started.
+   * Creates the data directory of one member of a new cluster from a backup. Call it for every
+   * member, with the same file, before starting any of them.
    *
-   * <p>Tokens of the new cluster are greater than all that the old one granted until now, if the
-   * clocks of who made the backup and of this machine are not a day apart. Every hold and every
-   * session has its whole time to live from the moment at which the new cluster has a leader. The
-   * old cluster must not run any more: nothing tells its holders. A member of which this is done
-   * again once the new one has begun is a new node to the others, who have to add it.
+   * <p>New fencing tokens exceed all that the old cluster has granted so far, provided that this
+   * machine's clock is within a day of the one that saved the backup. Leases and sessions get their
+   * full TTL once the new cluster has a leader. Stop the old cluster first, because its holders are
+   * not notified. A member that is restored again after bootstrap has a new identity and must be
+   * added.
    *
-   * @param config of the member. Its cluster must have another name than that of the backup, its
-   *     folder has to be empty
-   * @return what the new cluster begins with
-   * @throws StoreStartException if it cannot be made; the message says why and what to do, and the
-   *     folder is as empty as before
+   * @param config the new member, with a new cluster name and an empty data directory
+   * @return a description of the restored backup
+   * @throws StoreStartException if the restore fails; the data directory is left empty
    */
   public static BackupContents restore(Path backup, StoreConfig config) {
     StartChecks.run(config);
@@ -156,8 +152,8 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
   }
 
   /**
-   * Hands the leadership over if this node has it, then stops. Takes a few seconds at most, also
-   * without a quorum; no thread is left. Idempotent.
+   * Transfers leadership if this node has it, then stops the node and its threads. Takes at most a
+   * few seconds, even without a quorum. Idempotent.
    */
   @Override
   public void close() {

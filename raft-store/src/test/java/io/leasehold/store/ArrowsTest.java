@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Who may know whom inside the store, and the promise that its core is pure. */
+/** Enforces the package order and the purity of the core. */
 @AnalyzeClasses(
     packages = "io.leasehold.store",
     importOptions = ImportOption.DoNotIncludeTests.class)

@@ -15,19 +15,19 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes that are on disk when they return, and what else is done with files here. */
+/** Synced writes and recursive deletion. */
 public final class DurableFiles {
 
   private DurableFiles() {}
 
-  /** Returns when a file, or which names are in a folder, is on disk. */
+  /** Syncs a file, or the entries of a directory. */
   public static void force(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }
   }
 
-  /** Puts lines into a file: as a whole, and not at all unless it fits. */
+  /** Replaces a file atomically and durably. */
   public static void replace(Path file, List<String> lines) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".new");
     try (FileChannel out =
@@ -47,7 +47,7 @@ public final class DurableFiles {
     force(file.resolveSibling("."));
   }
 
-  /** Deletes a folder with everything in it, if it is there. */
+  /** Deletes a directory recursively if it exists. */
   public static void deleteTree(Path root) throws IOException {
     try {
       Files.walkFileTree(
@@ -71,7 +71,7 @@ public final class DurableFiles {
             }
           });
     } catch (NoSuchFileException e) {
-      // It is not there, as wanted.
+      // Already deleted.
     }
   }
 }

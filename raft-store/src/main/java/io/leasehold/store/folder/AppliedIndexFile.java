@@ -14,14 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code node.applied}: an entry that this member has applied and has had on its disk. A sector
- * that the disk has lost looks like one that was never written; only what is kept apart from the
- * log tells a damaged one from a torn one (Alagappan et al., Protocol-Aware Recovery for
- * Consensus-Based Storage, section 3.3.3).
+ * {@code node.applied}: an entry that this member has applied and flushed. A lost sector looks like
+ * one that was never written, so only a record outside the log distinguishes corruption from a torn
+ * write (Alagappan et al., Protocol-Aware Recovery for Consensus-Based Storage, section 3.3.3).
  *
- * <p>What is applied is never cut off, so whatever was noted once stays true, and the file need not
- * be forced. It is written on a thread of its own, as the disk may stand still. Safe for many
- * threads.
+ * <p>Applied entries are never truncated, so an old value stays valid and the file needs no sync.
+ * It is written on its own thread because the disk may stall. Thread-safe.
  */
 final class AppliedIndexFile implements AutoCloseable {
 
@@ -47,18 +45,18 @@ final class AppliedIndexFile implements AutoCloseable {
             new ThreadPoolExecutor.DiscardOldestPolicy());
   }
 
-  /** Reads a folder's note; one that is missing or damaged says nothing. */
+  /** Reads the file, ignoring it if it is missing or damaged. */
   static AppliedIndexFile open(Path root, String node) throws IOException {
     Path file = root.resolve(FILE);
     return new AppliedIndexFile(file, node, IndexRecord.read(file));
   }
 
-  /** Returns the entry that is noted; 0 when none is. */
+  /** Returns the recorded index, or 0. */
   long index() {
     return index;
   }
 
-  /** Has an entry noted soon, unless a later one is. */
+  /** Records an index asynchronously, unless a later one is recorded. */
   void advanceTo(long entry) {
     if (entry > index) {
       writer.execute(() -> write(Math.max(entry, index)));
@@ -75,7 +73,7 @@ final class AppliedIndexFile implements AutoCloseable {
     }
   }
 
-  /** Notes nothing more, and waits a moment for what is being written. */
+  /** Stops recording and waits briefly for a pending write. */
   @Override
   public void close() {
     writer.shutdown();

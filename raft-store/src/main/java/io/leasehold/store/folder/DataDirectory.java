@@ -35,24 +35,22 @@ import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's data folder: whose it is, and that one process at a time uses it. Confined to the thread
- * that starts and the one that closes the node, but for what it hands out.
+ * Locks, checks and opens a node's data directory. Opening and closing are not thread-safe.
  *
  * <pre>
- * node.properties   whose folder this is, its format, and whether it has ever been in the group
- * node.term         the term it was in when its vote on disk was empty or old
- * node.applied      an entry that its log has had on disk
+ * node.properties   identity, format, and whether the node has ever joined
+ * node.term         the term, while the vote file is empty or stale
+ * node.applied      an applied and flushed log entry
  * node.flushed      the last log entry that it may have acknowledged
- * node.lock         locked while a process uses the folder
+ * node.lock         locked while a process uses the directory
  * raft/             Ratis' log, votes and snapshots
  * table/            the leases
- * snapshot.new/     a snapshot that is being made
- * backup.new/       copies of the table that are being put into backups
+ * snapshot.new/     a snapshot in progress
+ * backup.new/       backups in progress
  * </pre>
  *
- * <p>A member that has forgotten its vote can help to elect two leaders in one term. So a folder
- * that says it has been in the group and has lost its {@code raft/} is refused, never formatted
- * again.
+ * <p>A member that has forgotten its vote can help to elect two leaders in one term. A member that
+ * has joined and lost {@code raft/} is therefore rejected, never reformatted.
  */
 public final class DataDirectory implements AutoCloseable {
 
@@ -75,15 +73,12 @@ public final class DataDirectory implements AutoCloseable {
     this.config = config;
   }
 
-  /** Opens the folder for this process alone; makes it if it is not there. */
+  /** Locks and checks the directory, creating it if necessary. */
   public static DataDirectory open(StoreConfig config) {
     return open(config, DataDirectory::identify);
   }
 
-  /**
-   * Opens an empty folder, to be given a table from a backup. It becomes this node's at last, by
-   * {@link #begin}.
-   */
+  /** Opens an empty directory for a restore, which {@link #begin} completes. */
   static DataDirectory openEmpty(StoreConfig config) {
     return open(config, DataDirectory::requireEmpty);
   }
@@ -134,12 +129,12 @@ public final class DataDirectory implements AutoCloseable {
     return root;
   }
 
-  /** Where Ratis keeps what it must not forget. */
+  /** Returns the directory of the Raft log, vote and snapshots. */
   public Path raft() {
     return Layout.raft(root);
   }
 
-  /** Where the leases are. */
+  /** Returns the directory of the lease table. */
   public Path table() {
     return Layout.table(root);
   }
@@ -153,7 +148,7 @@ public final class DataDirectory implements AutoCloseable {
     return root.resolve("backup.new");
   }
 
-  /** Returns where a copy of the table may be made for a backup; nobody else gets the same. */
+  /** Returns a unique scratch path for a backup. */
   public Path unfinishedBackup() throws IOException {
     Files.createDirectories(backups());
     return backups().resolve(UUID.randomUUID().toString());
@@ -170,36 +165,26 @@ public final class DataDirectory implements AutoCloseable {
         null);
   }
 
-  /**
-   * Sees to it that nobody else can use the folder while this node does.
-   *
-   * @return false if somebody does
-   */
+  /** Checks and if necessary restores the lock; false if another process has taken it. */
   public boolean isStillOwn() throws IOException {
     return opened(lock).keep();
   }
 
-  /** Returns what is noted for ever of this folder. */
   public NodeIdentity identity() {
     return opened(identity);
   }
 
-  /** The file of this member's vote; there is none before there is a group. */
+  /** The vote file exists only once the node has a group. */
   private VoteFile vote() {
     return opened(vote);
   }
 
-  /**
-   * Looks after this member's vote while its server runs.
-   *
-   * @param term reads in which one the member is
-   * @return whether the vote cannot be written, and could not the last time
-   */
+  /** See {@link VoteFile#isLost}. */
   public boolean isVoteLost(LongSupplier term) throws IOException {
     return vote().isLost(term);
   }
 
-  /** Notes in which term the server has stopped, if its vote does not say so. */
+  /** Records the term of a stopped server if its vote file lacks it. */
   public void keepTerm(long term) throws IOException {
     vote().keep(term);
   }
@@ -250,24 +235,20 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /**
-   * Makes this the folder of a member of a cluster that is to begin with the table that is here.
-   *
-   * @param origin what its cluster begins with
-   */
+  /** Writes the identity of a member whose cluster will bootstrap from the restored table. */
   void begin(NodeIdentity.Origin origin) throws IOException {
     identity = NodeIdentity.restored(root, config, origin);
   }
 
   /**
-   * Makes this the folder of a group, of which it has nothing yet; for ever.
+   * Assigns the directory to a Raft group permanently.
    *
-   * @param founds whether the group begins with this node. Then it begins with the table that is
-   *     here, as if this member had stopped right after a snapshot; otherwise with the others'
+   * @param founds whether this node is an initial member. If so, a restored table becomes its first
+   *     snapshot; otherwise it receives its data from the leader
    */
   public void enter(RaftGroup group, boolean founds) throws IOException {
     Path files = raft().resolve(group.getGroupId().getUuid().toString());
-    DurableFiles.deleteTree(raft()); // of an attempt that was broken off
+    DurableFiles.deleteTree(raft()); // left by an interrupted attempt
     Files.createDirectories(raft());
     VoteFile votes = new VoteFile(root, files, identity().peer().toString());
     if (founds && !identity().origin().equals(NodeIdentity.Origin.NOTHING)) {
@@ -342,9 +323,9 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Refuses a folder whose log cannot make the table by itself.
+   * Checks that the table can be rebuilt from the log alone.
    *
-   * @throws StoreStartException if the log does not begin at its beginning
+   * @throws StoreStartException if the log has been compacted
    */
   void requireWholeLog() throws IOException {
     OptionalLong first = LogTail.firstIndex(raftGroup());
@@ -361,18 +342,18 @@ public final class DataDirectory implements AutoCloseable {
     return opened(flushed);
   }
 
-  /** Has it noted that an entry is applied, and on disk in the log. For any thread; never waits. */
+  /** Records that an entry is applied and flushed. Thread-safe and non-blocking. */
   public void noteApplied(long index) {
     opened(applied).advanceTo(index);
   }
 
   /**
-   * Refuses a folder whose log ends before what it has applied: it has voted for what it lost, and
-   * would help to elect a leader that lacks it. An entry is applied only when it is in the log.
+   * Rejects a log that ends before the last applied entry. The member has acknowledged the lost
+   * entries and could help elect a leader that lacks them.
    *
    * @param tableIndex the last entry that the table has on disk
-   * @param snapshotIndex the last entry of the newest snapshot, -1 without one; the log before it
-   *     may have been purged
+   * @param snapshotIndex the last entry of the newest snapshot, or -1; the log before it may have
+   *     been purged
    */
   void requireLogUpTo(long tableIndex, long snapshotIndex) throws IOException {
     long last = Math.max(snapshotIndex, LogTail.lastIndex(raftGroup()).orElse(-1));
@@ -390,14 +371,10 @@ public final class DataDirectory implements AutoCloseable {
     return raft().resolve(identity().groupId().getUuid().toString());
   }
 
-  /**
-   * Says what has failed and what to do about it.
-   *
-   * @param what could not be done, as a sentence without an end
-   */
+  /** Appends the cause and the remedy to the description of a failed operation. */
   public String explain(String what, Throwable cause) {
     if (cause instanceof UnreadableEntryException unreadable) {
-      return what + ": " + unreadable.getMessage(); // no disk is to blame: Ratis has checksums
+      return what + ": " + unreadable.getMessage(); // not the disk: Ratis has checksums
     }
     Throwable rootCause = Throwables.getRootCause(cause);
     String remedy =
@@ -428,7 +405,7 @@ public final class DataDirectory implements AutoCloseable {
     return message == null || e instanceof Error ? e.toString() : message;
   }
 
-  /** Lets another process use the folder; idempotent. */
+  /** Releases the directory; idempotent. */
   @Override
   public void close() {
     if (applied != null) {

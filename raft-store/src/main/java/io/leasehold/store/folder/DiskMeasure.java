@@ -18,9 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How much disk a node takes. Whoever asks gets what was found last, and has it looked at again
- * elsewhere if that is old: a disk that stands still keeps nobody. While nobody asks, nothing is
- * done. Safe for many threads.
+ * Measures a node's disk usage on demand. Callers get the cached value while a stale one is
+ * refreshed in the background, so a stalled disk never blocks them. Thread-safe.
  */
 public final class DiskMeasure {
 
@@ -28,7 +27,7 @@ public final class DiskMeasure {
 
   private static final Duration PAUSE = Duration.ofSeconds(10);
 
-  /** Less room than a snapshot or two and the log until then may need. */
+  /** Less than this may not hold two snapshots and the log between them. */
   private static final long BYTES_WANTED = 64 << 20;
 
   private final String node;
@@ -46,9 +45,9 @@ public final class DiskMeasure {
   }
 
   /**
-   * Returns what was found last.
+   * Returns the latest measurement.
    *
-   * @param lookAgain whether it may be looked at again; not any more once the node is closed
+   * @param lookAgain whether to refresh a stale value; false once the node is closed
    */
   public DiskUse use(boolean lookAgain) {
     if (lookAgain
@@ -59,10 +58,10 @@ public final class DiskMeasure {
     return found;
   }
 
-  /** That there is hardly any room left, as was found last, and what to do. */
+  /** Returns a warning if the latest measurement found little free space. */
   public Optional<String> warning() {
     double free = found.free();
-    return free < BYTES_WANTED // not where it is not known
+    return free < BYTES_WANTED // false if unmeasured
         ? Optional.of(
             "the disk of %s has %s MiB left, and this node stops when it is full: free some space"
                 .formatted(folder.root(), (long) (free / (1 << 20))))
@@ -91,7 +90,7 @@ public final class DiskMeasure {
     }
   }
 
-  /** Adds up what is there; files may come and go meanwhile. */
+  /** Sums file sizes, tolerating concurrent creation and deletion. */
   private static final class Sizes extends SimpleFileVisitor<Path> {
 
     private final Path root;

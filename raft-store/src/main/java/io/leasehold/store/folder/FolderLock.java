@@ -20,12 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * That one node at a time uses a folder. Two would write over each other's log, and acknowledged
- * entries would be lost.
+ * An exclusive lock on a data directory. Two nodes would overwrite each other's log and lose
+ * acknowledged entries.
  *
- * <p>A lock is as good as its file, and people delete files that look left over. So nobody gets a
- * folder whose log or table is locked, and a node that runs sees to it that its own file is there.
- * Confined to one thread at a time.
+ * <p>Operators delete lock files that look stale, so locking also fails if the log or table is
+ * locked, and a running node recreates its lock file. Not thread-safe.
  */
 final class FolderLock implements AutoCloseable {
 
@@ -34,8 +33,8 @@ final class FolderLock implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FolderLock.class);
 
   /**
-   * Those of this process. Their files must not be opened to find out: to close one again gives up
-   * all locks that the process has on it (fcntl).
+   * Directories locked by this process. Their files cannot be probed: closing any descriptor
+   * releases all of the process's fcntl locks on that file.
    */
   private static final Set<Path> TAKEN = ConcurrentHashMap.newKeySet();
 
@@ -49,11 +48,7 @@ final class FolderLock implements AutoCloseable {
     this.fileKey = fileKey(folder);
   }
 
-  /**
-   * Takes a folder.
-   *
-   * @return empty if a node uses it
-   */
+  /** Locks a directory; empty if it is in use. */
   static Optional<FolderLock> take(Path root) throws IOException {
     Path folder = root.toRealPath();
     if (!TAKEN.add(folder)) {
@@ -84,7 +79,7 @@ final class FolderLock implements AutoCloseable {
     try {
       lock = channel.tryLock();
     } catch (OverlappingFileLockException e) {
-      // Held by this very process; the same as by another one.
+      // Held by this process, so also in use.
     } finally {
       if (lock == null) {
         channel.close();
@@ -93,7 +88,7 @@ final class FolderLock implements AutoCloseable {
     return lock == null ? null : channel;
   }
 
-  /** Whether somebody has Ratis' log or the table open. */
+  /** Whether the Raft log or the table is locked. */
   private static boolean isLockedBelow(Path folder) throws IOException {
     List<Path> locks = new ArrayList<>();
     locks.add(Layout.table(folder).resolve("LOCK"));
@@ -116,9 +111,9 @@ final class FolderLock implements AutoCloseable {
   }
 
   /**
-   * Puts the file back if it was deleted.
+   * Recreates a deleted lock file.
    *
-   * @return false if another process was faster, and uses the folder now
+   * @return false if another process has locked the directory in the meantime
    */
   boolean keep() throws IOException {
     if (fileKey == null || fileKey.equals(fileKey(folder))) {
@@ -137,7 +132,7 @@ final class FolderLock implements AutoCloseable {
     return true;
   }
 
-  /** What tells a file from another one of its name; null where the system has nothing. */
+  /** Returns the lock file's identity, such as its inode; null if unavailable. */
   private static @Nullable Object fileKey(Path folder) throws IOException {
     Path file = folder.resolve(FILE);
     return Files.exists(file)
@@ -145,7 +140,7 @@ final class FolderLock implements AutoCloseable {
         : null;
   }
 
-  /** Lets others use the folder; idempotent. */
+  /** Releases the lock; idempotent. */
   @Override
   public void close() {
     if (!channel.isOpen()) {

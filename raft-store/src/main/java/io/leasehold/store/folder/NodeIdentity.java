@@ -30,15 +30,15 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 
 /**
- * What {@code node.properties} says: whose folder it stands in, in which format, which group it is
- * of, and whether it has ever taken part in it. Safe for many threads.
+ * The content of {@code node.properties}: the data directory's format, node, Raft group and last
+ * known members, and whether the node has ever joined. Thread-safe.
  */
 public final class NodeIdentity {
 
   /** The format that this version writes, and the newest that it reads. */
   static final int FORMAT = 2;
 
-  /** In which a member was its name and the group followed from the members' names. */
+  /** The legacy format: peer ids are member names, and the group id derives from them. */
   private static final String FORMAT_OF_NAMES = "1";
 
   static final String FILE = "node.properties";
@@ -47,7 +47,7 @@ public final class NodeIdentity {
 
   private static final int BYTES_MAX = 1 << 20;
 
-  /** Below the index of any entry, and not the one with which Ratis says that there is none. */
+  /** Below every log index, and distinct from Ratis' invalid index. */
   private static final long NOT_LOGGED = Long.MIN_VALUE;
 
   private static final String PEER = "peer";
@@ -63,10 +63,9 @@ public final class NodeIdentity {
   private RaftPeerId peer;
   private Optional<RaftGroupId> group = Optional.empty();
 
-  /** The members of the group that vote, as far as known, with the addresses they had last. */
+  /** The last known voters and their addresses. */
   private List<RaftPeer> peers = List.of();
 
-  /** Those that do not. */
   private List<RaftPeer> listeners = List.of();
 
   private Origin origin = Origin.NOTHING;
@@ -79,10 +78,10 @@ public final class NodeIdentity {
   }
 
   /**
-   * What its cluster began with.
+   * The data that the cluster was bootstrapped from.
    *
-   * @param backup names the backup; empty if it began with nothing
-   * @param tokenFloor above what its tokens have to be; 0 if it began with nothing
+   * @param backup the backup's name; empty for a fresh cluster
+   * @param tokenFloor the value that fencing tokens must exceed; 0 for a fresh cluster
    */
   public record Origin(String backup, long tokenFloor) {
 
@@ -93,12 +92,12 @@ public final class NodeIdentity {
     return PeerIdentity.create(config, backup, UUID.randomUUID()).peer();
   }
 
-  /** Makes an empty folder this node's. */
+  /** Writes a new identity into an empty directory. */
   static NodeIdentity create(Path root, StoreConfig config) throws IOException {
     return restored(root, config, Origin.NOTHING);
   }
 
-  /** Makes a folder with a table from a backup this node's. */
+  /** Writes a new identity into a directory with a restored table. */
   static NodeIdentity restored(Path root, StoreConfig config, Origin origin) throws IOException {
     NodeIdentity identity = new NodeIdentity(root, config);
     identity.begin(origin);
@@ -112,9 +111,9 @@ public final class NodeIdentity {
   }
 
   /**
-   * Reads it.
+   * Reads and checks the identity.
    *
-   * @throws StoreStartException if the folder is another node's, or that cannot be told
+   * @throws StoreStartException if it is damaged or belongs to another node
    */
   static NodeIdentity read(Path root, StoreConfig config) throws IOException {
     NodeIdentity identity = new NodeIdentity(root, config);
@@ -132,34 +131,32 @@ public final class NodeIdentity {
     return identity;
   }
 
-  /** Returns who this member is to the others. */
+  /** Returns this node's Raft peer id. */
   public synchronized RaftPeerId peer() {
     return peer;
   }
 
-  /** Returns what the cluster began with. */
   public synchronized Origin origin() {
     return origin;
   }
 
-  /** Whether this folder is of a group; once it is, it stays so for ever. */
+  /** Whether a group has been assigned. The assignment is permanent. */
   public synchronized boolean hasGroup() {
     return group.isPresent();
   }
 
   /**
-   * Returns the group that this folder is of.
+   * Returns the group id.
    *
-   * @throws IllegalStateException if it is of none yet
+   * @throws IllegalStateException if there is no group yet
    */
   public synchronized RaftGroupId groupId() {
     return group.orElseThrow(() -> new IllegalStateException("there is no group yet"));
   }
 
   /**
-   * Returns the group with all of its members that are known of, at their addresses. Who is to be a
-   * listener is one from the beginning: Ratis does not make one of a server that it takes for
-   * somebody who may vote.
+   * Returns the group with all known members. A listener has its role from the start, because Ratis
+   * cannot turn a server that started as a voter into one.
    */
   public synchronized RaftGroup group() {
     List<RaftPeer> all = Peers.all(peers, listeners);
@@ -170,29 +167,29 @@ public final class NodeIdentity {
   }
 
   /**
-   * Returns the group as Ratis starts with it. It starts no server with a group that does not name
-   * that server; with one that names nobody it does, and what the log says counts from then on.
+   * Returns the group to start Ratis with. Ratis does not start a server that is missing from its
+   * group, but accepts an empty group and then uses the log's configuration.
    */
   public synchronized RaftGroup groupToStart() {
     RaftGroup known = group();
     return known.getPeer(peer) == null ? RaftGroup.valueOf(groupId()) : known;
   }
 
-  /** Returns who the members are, as far as is noted. */
+  /** Returns the saved membership. */
   public synchronized RaftConfiguration members() {
     return RatisInternals.configuration(peers, listeners, NOT_LOGGED);
   }
 
-  /** Whether this node was a member, as far as is noted. */
+  /** Whether the saved membership includes this node. */
   public synchronized boolean isNamed() {
     return Stream.concat(peers.stream(), listeners.stream())
         .anyMatch(each -> each.getId().equals(peer));
   }
 
   /**
-   * Notes for ever which group this folder is of.
+   * Saves the group permanently.
    *
-   * @param founds whether the group begins with this node, and with what it was to begin with
+   * @param founds whether this node is an initial member, and so keeps its origin
    */
   synchronized void enter(RaftGroup entered, boolean founds) throws IOException {
     if (hasGroup()) {
@@ -209,13 +206,9 @@ public final class NodeIdentity {
     write();
   }
 
-  /**
-   * Notes who the members are now, to find them at the next start.
-   *
-   * @param latest says who they are
-   */
+  /** Saves the current members for the next start. */
   public synchronized void know(Supplier<RaftConfiguration> latest) throws IOException {
-    RaftConfiguration members = latest.get(); // under the lock, so that the last note is the latest
+    RaftConfiguration members = latest.get(); // under the lock, so the newest is written last
     List<RaftPeer> nowVoting =
         located(members.getAllPeers(RaftPeerRole.FOLLOWER), RaftPeerRole.FOLLOWER);
     List<RaftPeer> nowListening =
@@ -229,8 +222,8 @@ public final class NodeIdentity {
   }
 
   /**
-   * Returns where a member is: for one that is noted where it was then, or where the list of
-   * members has moved it since; for any other where it says itself.
+   * Returns a member's saved address, which reflects changes to the configured list, or else the
+   * peer's own address.
    */
   public synchronized String addressOf(RaftPeer member) {
     return Stream.concat(peers.stream(), listeners.stream())
@@ -240,13 +233,13 @@ public final class NodeIdentity {
         .getAddress();
   }
 
-  /** What is noted of a member stands, whatever the log has of it. */
+  /** Saved addresses take precedence over those in the log. */
   private List<RaftPeer> located(Collection<RaftPeer> members, RaftPeerRole role) {
     return Peers.sorted(
         members.stream().map(each -> Peers.peer(each.getId(), addressOf(each), role)));
   }
 
-  /** Members that are in the list are where that has them. */
+  /** Overrides addresses with those in the list. */
   private List<RaftPeer> asListed(
       Map<String, String> list, Collection<RaftPeer> members, RaftPeerRole role) {
     return Peers.sorted(
@@ -262,7 +255,7 @@ public final class NodeIdentity {
     return config.members().stream().collect(Collectors.toMap(Member::id, Member::address));
   }
 
-  /** What the list says of a member that it did not say when this was last written. */
+  /** Returns the configured addresses that have changed since the last write. */
   private Map<String, String> movedSince(Map<String, String> before) {
     Map<String, String> moved = list();
     moved.entrySet().removeAll(before.entrySet());
@@ -273,7 +266,7 @@ public final class NodeIdentity {
     return joined;
   }
 
-  /** Notes for ever that this folder has been in the group. Called before the first vote. */
+  /** Records permanently that the node has joined. Called before the first vote. */
   public synchronized void joined() throws IOException {
     if (!joined) {
       joined = true;
@@ -338,7 +331,7 @@ public final class NodeIdentity {
     }
     String written = identity.getProperty("joined", "");
     if (!written.equals("true") && !written.equals("false")) {
-      // It is written last: what has lost it may have lost the end of any other line.
+      // This key is written last, so without it any other line may be incomplete.
       throw new IllegalArgumentException("truncated");
     }
     return identity;
@@ -394,7 +387,7 @@ public final class NodeIdentity {
     return new Origin(backup, Long.parseLong(floor));
   }
 
-  /** The group's id followed from the list that it began with. */
+  /** Reads the legacy format. */
   private void readNames(String found) {
     List<String> listed = config.members().stream().map(Member::id).toList();
     List<String> names = List.of(found.split(",", -1));
@@ -416,11 +409,10 @@ public final class NodeIdentity {
   }
 
   /**
-   * The id of a group in which members are their names: it was made of the cluster's name and
-   * theirs.
+   * Derives a legacy group id.
    *
-   * @param names of the members with which the group began
-   * @param backup names what it began with; empty for a group that began with nothing
+   * @param names the initial members
+   * @param backup the backup's name; empty for a fresh cluster
    */
   private static RaftGroupId groupIdOfNames(String cluster, List<String> names, String backup) {
     String name =
@@ -447,7 +439,7 @@ public final class NodeIdentity {
       write();
     }
     if (!hasGroup() && !isForThisList()) {
-      begin(origin); // It has promised nothing to anybody, and is to begin with others now.
+      begin(origin); // Safe, because the node has never voted or acknowledged.
     }
   }
 

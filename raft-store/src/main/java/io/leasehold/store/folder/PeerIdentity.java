@@ -12,17 +12,14 @@ import java.util.regex.Pattern;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Who a member is to the others, which is more than its name: {@code n1@} and what is its folder's
- * own. A member that has lost its folder has forgotten what it voted for and acknowledged, so with
- * another folder it is somebody else, who has to be taken in first (Ongaro's dissertation, section
- * 3.8: a server that loses its state cannot safely come back as who it was).
- *
- * <p>Folders of before have the name alone.
+ * A Raft peer id: the member's name, {@code @} and a suffix unique to its data directory. A member
+ * that loses its data forgets its votes and acknowledgements, so it must be added again as a new
+ * peer (Ongaro's dissertation, section 3.8). Legacy ids have no suffix.
  *
  * @param name the member's name
- * @param cluster short for the cluster that it was made for; empty if that is not known
- * @param beginning short for what its cluster was to begin with: which members, which backup
- * @param incarnation which folder of that member
+ * @param cluster a hash of the cluster name; empty if unknown
+ * @param beginning a hash of the initial members and backup
+ * @param incarnation identifies the data directory
  */
 public record PeerIdentity(String name, String cluster, String beginning, String incarnation) {
 
@@ -31,10 +28,9 @@ public record PeerIdentity(String name, String cluster, String beginning, String
           "(?<name>[^@]+)@(?<cluster>[0-9a-f]{4})(?<beginning>[0-9a-f]{4})(?<incarnation>[0-9a-f]{12})");
 
   /**
-   * Makes one for a new folder.
+   * Creates the id for a new data directory.
    *
-   * @param backup names the backup that its cluster begins with; empty if it begins with nothing
-   * @param random says which folder
+   * @param backup the backup's name; empty for a fresh cluster
    */
   public static PeerIdentity create(StoreConfig config, String backup, UUID random) {
     return new PeerIdentity(
@@ -47,7 +43,7 @@ public record PeerIdentity(String name, String cluster, String beginning, String
         String.format(Locale.ROOT, "%016x", random.getLeastSignificantBits()).substring(4));
   }
 
-  /** Reads one that a peer has. */
+  /** Parses a peer id. */
   public static PeerIdentity of(RaftPeerId peer) {
     String text = peer.toString();
     Matcher matcher = FORM.matcher(text);
@@ -60,7 +56,7 @@ public record PeerIdentity(String name, String cluster, String beginning, String
         : new PeerIdentity(text, "", "", "");
   }
 
-  /** The name of the member that a peer is. */
+  /** Returns the member name in a peer id. */
   public static String nameOf(RaftPeerId peer) {
     return of(peer).name();
   }
@@ -70,7 +66,7 @@ public record PeerIdentity(String name, String cluster, String beginning, String
         incarnation.isEmpty() ? name : name + "@" + cluster + beginning + incarnation);
   }
 
-  /** Whether both may be of one cluster. */
+  /** Whether both may belong to the same cluster. */
   public boolean isNear(PeerIdentity other) {
     return cluster.isEmpty() || other.cluster.isEmpty() || cluster.equals(other.cluster);
   }

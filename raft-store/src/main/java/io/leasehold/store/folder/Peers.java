@@ -14,7 +14,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** Members as Ratis has them, and as {@code node.properties} notes them. */
+/** Converts between Ratis peers and their form in {@code node.properties}. */
 public final class Peers {
 
   private Peers() {}
@@ -23,7 +23,7 @@ public final class Peers {
     return RaftPeer.newBuilder().setId(id).setAddress(address).setStartupRole(role).build();
   }
 
-  /** Those that vote and those that listen, in a list of their own; who is both is there once. */
+  /** Returns a new list of voters and listeners, without duplicates. */
   public static List<RaftPeer> all(Collection<RaftPeer> voters, Collection<RaftPeer> listeners) {
     List<RaftPeer> all = new ArrayList<>(voters);
     listeners.stream().filter(each -> !all.contains(each)).forEach(all::add);
@@ -34,15 +34,15 @@ public final class Peers {
     return peers.sorted(Comparator.comparing(each -> each.getId().toString())).toList();
   }
 
-  /** Writes them as {@link #parse} reads them; of their roles it says nothing. */
+  /** Formats peers for {@link #parse}, omitting their roles. */
   static String text(Collection<RaftPeer> peers) {
     return peers.stream().map(each -> each.getId() + "=" + each.getAddress()).collect(joining(","));
   }
 
   /**
-   * Reads them.
+   * Parses a list of {@code id=address}.
    *
-   * @throws IllegalArgumentException naming the part that is none
+   * @throws IllegalArgumentException if an element is malformed
    */
   static List<RaftPeer> parse(String text) {
     return Arrays.stream(text.split(",", -1))
@@ -62,7 +62,7 @@ public final class Peers {
         .build();
   }
 
-  /** Reads where they are, by their ids. */
+  /** Parses a list into addresses by id. */
   static Map<String, String> addresses(String text) {
     return parse(text).stream()
         .collect(toMap(each -> each.getId().toString(), RaftPeer::getAddress));

@@ -18,23 +18,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A snapshot as Ratis has it, which gives its files away only if they are as they were written. A
- * leader whose disk has changed one would send it to whoever needs a snapshot, and keep all of them
- * out. Safe for many threads.
+ * A snapshot that is verified before Ratis sends it. Otherwise a leader with a corrupt snapshot
+ * would prevent every lagging member from catching up. Thread-safe.
  *
- * <p>It is read before it is sent, and again if it has not been asked for in a while. Ratis asks
- * for the files again with every piece that it sends.
+ * <p>Ratis requests the file list for every chunk, so verification repeats only after an idle
+ * period.
  */
 final class SentSnapshot implements SnapshotInfo {
 
   private static final Logger LOG = LoggerFactory.getLogger(SentSnapshot.class);
 
-  /** More than lies between two pieces, less than between two attempts to add a member. */
+  /** Longer than the gap between chunks, shorter than that between attempts to add a member. */
   private static final Duration IDLE_MAX = Duration.ofSeconds(3);
 
   /**
-   * Reading a large one takes longer, and the member that needs it hears nothing of the leader
-   * meanwhile. Ratis sends it a heartbeat then, and tries again at once.
+   * The follower gets no heartbeat during verification. After this timeout Ratis sends one and
+   * retries immediately.
    */
   private static final Duration WAIT_MAX = Duration.ofMillis(200);
 
@@ -44,17 +43,13 @@ final class SentSnapshot implements SnapshotInfo {
   private final Ticker ticker;
   private volatile boolean damaged;
 
-  /** Completes with the files once they have been read and are sound; else never. */
+  /** Completes only if verification succeeds. */
   @GuardedBy("this")
   private @Nullable CompletableFuture<List<FileInfo>> sound;
 
   @GuardedBy("this")
   private long askedNanos;
 
-  /**
-   * @param at the last entry in it
-   * @param folder where its files are
-   */
   SentSnapshot(TermIndex at, Path folder, List<FileInfo> files, Ticker ticker) {
     this.at = at;
     this.folder = folder;
@@ -68,9 +63,9 @@ final class SentSnapshot implements SnapshotInfo {
   }
 
   /**
-   * Returns the files to be sent.
+   * Returns the files to send.
    *
-   * @throws IllegalStateException after a moment, if they are damaged or have not been read yet
+   * @throws IllegalStateException if they are damaged or not verified within {@link #WAIT_MAX}
    */
   @Override
   public List<FileInfo> getFiles() {
@@ -108,7 +103,7 @@ final class SentSnapshot implements SnapshotInfo {
     }
   }
 
-  /** Whether it has been found to be. */
+  /** Whether verification has failed. */
   boolean isDamaged() {
     return damaged;
   }
@@ -118,7 +113,7 @@ final class SentSnapshot implements SnapshotInfo {
     return "the snapshot in " + folder;
   }
 
-  /** Ratis logs it each time, and would with its stack if it had one. */
+  /** Has no stack trace, because Ratis logs every occurrence. */
   private static final class NotSentException extends IllegalStateException {
 
     private static final long serialVersionUID = 1L;

@@ -15,7 +15,7 @@ final class SnapshotCheck {
   /**
    * Reads all of a copy of the table.
    *
-   * @throws TableException unless it is as it was written, and of this entry
+   * @throws TableException if it is corrupt or ends at another entry
    */
   static void verify(Path copy, TermIndex at) {
     if (Files.notExists(copy.resolve("CURRENT"))) {
@@ -27,7 +27,7 @@ final class SnapshotCheck {
     }
   }
 
-  /** Whether what a table shows is what this entry has left. */
+  /** Whether a table ends at this entry. */
   static boolean isOf(TermIndex at, RowCodec.Applied applied) {
     return at.getIndex() == applied.index() && at.getTerm() == applied.term();
   }

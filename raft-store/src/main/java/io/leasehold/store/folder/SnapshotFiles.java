@@ -29,26 +29,25 @@ import org.apache.ratis.statemachine.StateMachineStorage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Snapshots on disk: folders named {@code snapshot.<term>_<index>}, each a complete copy of the
- * table's files. A folder appears under its name only when it is complete. Safe for many threads,
- * of which one at a time makes a snapshot.
+ * Stores snapshots as directories named {@code snapshot.<term>_<index>}, each a full copy of the
+ * table that appears atomically. Thread-safe, but only one snapshot may be created at a time.
  *
- * <p>When the leader sends one, Ratis verifies its files and replaces the whole folder of snapshots
- * by it; beside each file it leaves one with its MD5. Between {@link #replacing} and {@link
- * #installed} nothing else gets into that folder.
+ * <p>To install the leader's snapshot, Ratis verifies the files, adds an MD5 file for each and
+ * replaces the whole parent directory. Nothing is published between {@link #replacing} and {@link
+ * #installed}.
  */
 public final class SnapshotFiles implements StateMachineStorage {
 
-  /** How many are kept: the newest one to install, and the one before it, up to the log. */
+  /** The newest snapshot, and the previous one, at which the retained log starts. */
   static final int RETAINED = 2;
 
-  /** How many are kept at most while a member may be getting one of them. */
+  /** The limit while a member may be downloading an older snapshot. */
   public static final int RETAINED_MAX = 10;
 
   static final String DIGEST = ".md5";
   private static final String TABLE_FILE = ".sst";
 
-  /** For so long after an install Ratis may not have gone on yet, and would forget the next one. */
+  /** For this long after an installation, Ratis may not have resumed and would miss another. */
   private static final Duration SETTLING = Duration.ofSeconds(1);
 
   private final Path unfinished;
@@ -67,8 +66,7 @@ public final class SnapshotFiles implements StateMachineStorage {
   private long installedNanos;
 
   /**
-   * @param unfinished where a snapshot is made, on the same file system as where it is to be
-   * @param ticker the monotonic clock of this machine
+   * @param unfinished the staging directory, on the same file system as the snapshots
    */
   SnapshotFiles(Path unfinished, Ticker ticker) {
     this.unfinished = unfinished;
@@ -76,12 +74,7 @@ public final class SnapshotFiles implements StateMachineStorage {
     this.installedNanos = ticker.nanos() - SETTLING.toNanos();
   }
 
-  /**
-   * A complete one.
-   *
-   * @param at the last entry in it
-   * @param folder where its files are
-   */
+  /** A complete snapshot whose last entry is {@code at}. */
   private record Snapshot(TermIndex at, Path folder, SentSnapshot info) {}
 
   @Override
@@ -89,7 +82,7 @@ public final class SnapshotFiles implements StateMachineStorage {
     open(storage.getStorageDir().getStateMachineDir().toPath());
   }
 
-  /** Uses this folder, which is made if it is not there. */
+  /** Opens the snapshot directory, creating it if necessary. */
   synchronized void open(Path dir) throws IOException {
     Files.createDirectories(dir);
     DurableFiles.deleteTree(unfinished);
@@ -102,7 +95,7 @@ public final class SnapshotFiles implements StateMachineStorage {
 
   @Override
   public void format() {
-    // Ratis has just made the folder.
+    // Ratis has just created the directory.
   }
 
   @Override
@@ -116,7 +109,7 @@ public final class SnapshotFiles implements StateMachineStorage {
     return Optional.ofNullable(latest).map(Snapshot::at);
   }
 
-  /** Whether the newest one was to be sent, and the disk has changed it. */
+  /** Whether the newest snapshot failed verification before being sent. */
   boolean isDamaged() {
     Snapshot current = latest;
     return current != null && current.info().isDamaged();
@@ -127,23 +120,22 @@ public final class SnapshotFiles implements StateMachineStorage {
     latest = all.isEmpty() ? null : all.get(0);
   }
 
-  /** Returns the folder to make a snapshot in, which is not there. */
+  /** Clears and returns the staging path. */
   Path begin() throws IOException {
     DurableFiles.deleteTree(unfinished);
     return unfinished;
   }
 
-  /** Reads all that has been put there; see {@link SnapshotCheck#verify}. */
+  /** Verifies the staged snapshot. */
   void verifyBegun(TermIndex at) {
     SnapshotCheck.verify(unfinished, at);
   }
 
   /**
-   * Makes a snapshot of the files that have been put where {@link #begin} said. It replaces one of
-   * the same entry, which is damaged; a crash between may leave neither of the two.
+   * Publishes the staged snapshot. It replaces a damaged one of the same entry, in which case a
+   * crash may leave neither.
    *
-   * @param at the last entry in it
-   * @return whether it is one now; not while all of them are being replaced
+   * @return false if the leader's snapshot is being installed
    */
   boolean publish(TermIndex at) throws IOException {
     for (Path file : files(unfinished)) {
@@ -167,26 +159,26 @@ public final class SnapshotFiles implements StateMachineStorage {
     }
   }
 
-  /** Where one is put that another one replaces. */
+  /** The temporary location of a replaced snapshot. */
   private Path outdated() {
     return unfinished.resolveSibling(unfinished.getFileName() + ".old");
   }
 
-  /** Returns how often all of them have been replaced, or begun to be. */
+  /** Returns the number of installations started. */
   long replacements() {
     return replacements;
   }
 
-  /** Whether they are, or the table that is made of the new one is not open yet. */
+  /** Whether an installation is in progress, which includes reopening the table. */
   synchronized boolean isBeingReplaced() {
     return isBeingReplaced;
   }
 
   /**
-   * Ratis is about to replace all of them by one of the leader's.
+   * Called before Ratis installs the leader's snapshot.
    *
-   * @throws IllegalStateException while the one before has not become the table: Ratis would forget
-   *     that there is another, and go on with the log that comes after it
+   * @throws IllegalStateException if the previous installation is unfinished: Ratis would skip the
+   *     new snapshot but apply the log after it
    */
   @SuppressWarnings("NonAtomicVolatileUpdate") // under the lock
   public synchronized void replacing() {
@@ -200,7 +192,7 @@ public final class SnapshotFiles implements StateMachineStorage {
     replacements++;
   }
 
-  /** Whether Ratis has replaced them; it may have failed to. */
+  /** Whether Ratis succeeded in replacing the directory. */
   private boolean hasAnotherOnDisk() {
     try {
       List<Snapshot> all = all();
@@ -210,7 +202,7 @@ public final class SnapshotFiles implements StateMachineStorage {
     }
   }
 
-  /** Ratis has replaced them, without waiting for the disk. */
+  /** Syncs the installed files, which Ratis does not do. */
   public synchronized void replaced() throws IOException {
     isBeingInstalled = true;
     Path dir = folder();
@@ -225,7 +217,7 @@ public final class SnapshotFiles implements StateMachineStorage {
     refresh();
   }
 
-  /** The table has become that of the new one. */
+  /** Called once the table has been reopened from the installed snapshot. */
   public synchronized void installed() {
     isBeingReplaced = false;
     isBeingInstalled = false;
@@ -233,8 +225,8 @@ public final class SnapshotFiles implements StateMachineStorage {
   }
 
   /**
-   * Puts the newest snapshot in the place of the table, which must be closed. A crash at any moment
-   * leaves the old table, the new one, or none, and none is made from the snapshot again.
+   * Replaces the closed table with the newest snapshot. A crash leaves the old table, the new one
+   * or none; a missing table is restored at the next start.
    */
   public void install(Path table) throws IOException {
     Snapshot from = latest;
@@ -281,11 +273,10 @@ public final class SnapshotFiles implements StateMachineStorage {
   }
 
   /**
-   * Deletes what is not needed any more.
+   * Deletes obsolete snapshots.
    *
-   * @param sharedIndex the last entry that all members have which are on their way to this one's
-   *     log
-   * @return the oldest one that is left, unless it is the only one: the log before it is not needed
+   * @param sharedIndex the last entry that all responsive followers have
+   * @return the index up to which the log can be purged; empty with fewer than two snapshots
    */
   synchronized OptionalLong retain(long sharedIndex) throws IOException {
     InstallLeftovers.deleteStale(folder());
@@ -303,7 +294,7 @@ public final class SnapshotFiles implements StateMachineStorage {
 
   @Override
   public void cleanupOldSnapshots(@Nullable SnapshotRetentionPolicy policy) {
-    // Whoever makes them knows which are needed.
+    // SnapshotTaker handles retention.
   }
 
   private Path folder() {
@@ -314,7 +305,7 @@ public final class SnapshotFiles implements StateMachineStorage {
     return dir;
   }
 
-  /** All that are complete, newest first. */
+  /** Returns the complete snapshots, newest first. */
   private List<Snapshot> all() throws IOException {
     List<Snapshot> all = new ArrayList<>();
     for (Map.Entry<Path, TermIndex> found : SnapshotNames.list(folder()).entrySet()) {

@@ -4,9 +4,8 @@ import io.leasehold.time.Ticker;
 import java.time.Duration;
 
 /**
- * When the next snapshot is due: after so much log, which it lets go, or after so long, if anything
- * has been logged since; and how old the newest one is. The log counts on the thread that applies;
- * the rest is safe for many.
+ * Decides when a snapshot is due: after a number of log bytes, or after an interval if the log has
+ * grown. Thread-safe, except for {@link #applied}.
  */
 public final class SnapshotSchedule {
 
@@ -20,17 +19,9 @@ public final class SnapshotSchedule {
   private volatile long newestNanos;
   private volatile Taken taken = new Taken(0, Duration.ZERO);
 
-  /**
-   * Those that have been taken.
-   *
-   * @param took how long they took together
-   */
+  /** The number and total duration of snapshots taken. */
   public record Taken(long count, Duration took) {}
 
-  /**
-   * @param logBytesMax after so many bytes of entries
-   * @param interval after so long, however few
-   */
   public SnapshotSchedule(long logBytesMax, Duration interval, Ticker ticker) {
     this.logBytesMax = logBytesMax;
     this.intervalNanos = interval.toNanos();
@@ -39,42 +30,40 @@ public final class SnapshotSchedule {
     this.newestNanos = ticker.nanos();
   }
 
-  /** So many bytes of the log have been applied. On the thread that applies. */
+  /** Counts applied log bytes. Called only on the apply thread. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
   public void applied(long bytes) {
     logged += bytes;
   }
 
-  /** Returns whether one is due. */
   boolean isDue() {
     long since = logged - loggedBefore;
     return since >= logBytesMax || (since > 0 && ticker.nanos() - beganNanos >= intervalNanos);
   }
 
-  /** One is begun: what is applied from now on is not in it. */
+  /** Records the start of a snapshot; later entries count toward the next one. */
   void begun() {
     loggedBefore = logged;
     beganNanos = ticker.nanos();
   }
 
-  /** The one that was begun is there. One at a time is made. */
+  /** Records the completion of the single snapshot in progress. */
   void taken() {
     long now = ticker.nanos();
     newestNanos = now;
     taken = new Taken(taken.count() + 1, taken.took().plusNanos(now - beganNanos));
   }
 
-  /** The leader has sent one. */
+  /** Records the installation of the leader's snapshot. */
   public void installed() {
     newestNanos = ticker.nanos();
   }
 
-  /** Returns how old the newest one is; one from before the start, as old as that is. */
+  /** Returns the time since the last snapshot, or since the node started. */
   public Duration age() {
     return Duration.ofNanos(ticker.nanos() - newestNanos);
   }
 
-  /** Returns which have been taken since the start. */
   public Taken sinceStart() {
     return taken;
   }

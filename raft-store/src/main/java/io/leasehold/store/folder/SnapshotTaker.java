@@ -20,11 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes snapshots of the table and lets go of the log before them, on a thread of its own: entries
- * go on being applied. Ratis would do both on the thread that applies.
+ * Takes snapshots and purges the log in the background. Ratis would do both on the apply thread.
  *
- * <p>The log is kept from the last snapshot but one on, so a member that was away for a moment gets
- * what it has missed and not the whole table. Safe for many threads.
+ * <p>The log is retained from the second-newest snapshot, so a briefly absent member catches up
+ * without a snapshot transfer. Thread-safe.
  */
 public final class SnapshotTaker implements AutoCloseable {
 
@@ -50,16 +49,14 @@ public final class SnapshotTaker implements AutoCloseable {
   @GuardedBy("lock")
   private boolean closed;
 
-  /** That the table itself is damaged; empty while that is not known. */
+  /** Set once the table itself is found to be corrupt. */
   private volatile Optional<String> warning = Optional.empty();
 
   private volatile Optional<String> lastFailure = Optional.empty();
 
   /**
-   * @param table to be copied; may throw while there is none
-   * @param files where the copies go
-   * @param failure told when none can be taken
-   * @param timer ends the waiting of who has asked for one
+   * @param table may throw while the table is closed
+   * @param timer times out callers
    */
   public SnapshotTaker(
       String nodeId,
@@ -78,35 +75,32 @@ public final class SnapshotTaker implements AutoCloseable {
     this.timer = timer;
   }
 
-  /** This member's log, of which a snapshot takes the place. */
+  /** This member's Raft log. */
   public interface Log {
 
     /** Returns the last entry of the log that is on disk. */
     long flushedIndex();
 
-    /**
-     * Returns the last entry that is known to be everywhere it is on its way to: in the logs of all
-     * members that follow this one and answer.
-     */
+    /** Returns the last entry that all responsive followers have. */
     long sharedIndex();
 
-    /** Drops entries up to here, as far as whole files can be. */
+    /** Purges whole segments up to an index. */
     void purge(long index);
   }
 
-  /** Is told why this member cannot go on. */
+  /** Receives fatal errors. */
   public interface Failure {
     void failed(String what, Throwable cause);
   }
 
-  /** Takes one if it is due, or the last one has been found to be damaged. */
+  /** Takes a snapshot if one is due or the latest is damaged. */
   public void tick() {
     if (schedule.isDue() || (files.isDamaged() && warning.isEmpty())) {
       var unused = take();
     }
   }
 
-  /** What is wrong with the table, and what to do; empty while nothing is known to be. */
+  /** Returns a warning if the table is known to be corrupt. */
   public Optional<String> warning() {
     return warning;
   }
@@ -117,9 +111,9 @@ public final class SnapshotTaker implements AutoCloseable {
   }
 
   /**
-   * Takes one, or joins in the one under way.
+   * Takes a snapshot, or joins the one in progress.
    *
-   * @return completes with the index of the newest one; fails with {@link ProposeException}
+   * @return the index of the newest snapshot; fails with {@link ProposeException}
    */
   public CompletableFuture<Long> take() {
     CompletableFuture<Long> taken = new CompletableFuture<>();
@@ -179,7 +173,7 @@ public final class SnapshotTaker implements AutoCloseable {
         LOG.debug("The table was closed or replaced during a snapshot", e);
         refuse(taken, "no snapshot can be taken now", e);
       } else {
-        // Ratis would go on, with a log that grows on a disk that fails.
+        // Otherwise the log would keep growing on a failing disk.
         failure.failed("this member cannot take a snapshot", e);
         refuse(
             taken,
@@ -243,9 +237,9 @@ public final class SnapshotTaker implements AutoCloseable {
   }
 
   /**
-   * A snapshot shares its files with the table, so what has damaged the last one may have damaged
-   * both. The table serves as long as nobody needs what is damaged, but cannot be sent to anybody,
-   * so that another has to lead. Whether the others can do without this member, only people know.
+   * Copies and verifies the table, which shares files with the damaged snapshot. A corrupt table
+   * serves until a bad block is read, but cannot be sent, so another member must lead. The operator
+   * decides whether the cluster can spare this member.
    */
   private TermIndex copySound(RocksLeaseTable current) throws IOException {
     try {
@@ -266,8 +260,8 @@ public final class SnapshotTaker implements AutoCloseable {
   }
 
   /**
-   * A leader may apply what the others have on disk and it does not. The snapshot must not say that
-   * its log has been further than it has.
+   * A leader may apply entries that only its followers have flushed. The snapshot must not be ahead
+   * of the local log.
    */
   private void awaitOnDisk(long index) throws InterruptedIOException {
     synchronized (lock) {
@@ -284,7 +278,7 @@ public final class SnapshotTaker implements AutoCloseable {
     }
   }
 
-  /** Takes none any more; one that is under way comes to nothing. Does not wait for it. */
+  /** Stops taking snapshots and abandons one in progress, without waiting. */
   public void stop() {
     synchronized (lock) {
       closed = true;
@@ -292,7 +286,7 @@ public final class SnapshotTaker implements AutoCloseable {
     }
   }
 
-  /** Stops, and waits a while for the end of one that is under way: its disk may stand still. */
+  /** Stops and waits for a snapshot in progress, with a timeout because the disk may stall. */
   @Override
   public void close() {
     stop();

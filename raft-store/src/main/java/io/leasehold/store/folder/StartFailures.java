@@ -21,7 +21,7 @@ public final class StartFailures {
 
   private StartFailures() {}
 
-  /** Refuses to start on a port that is not free; Ratis would end the process. */
+  /** Rejects a port that is in use; Ratis would exit the process. */
   public static void requireFreePort(StoreConfig config) {
     int port = config.bindPort();
     try (ServerSocket socket = new ServerSocket()) {
@@ -37,7 +37,7 @@ public final class StartFailures {
     }
   }
 
-  /** Whether this machine has the address: then any free port of it can be listened on. */
+  /** Whether the address is local, tested by binding an ephemeral port. */
   private static boolean isHere(String host) {
     try (ServerSocket socket = new ServerSocket()) {
       socket.bind(new InetSocketAddress(InetAddress.getByName(host), 0));

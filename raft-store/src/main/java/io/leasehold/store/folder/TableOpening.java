@@ -12,17 +12,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a member comes to its table at a start, or after the leader's snapshot was installed: the one
- * that is there if it has what the newest snapshot has, else that snapshot.
+ * Opens the table at startup or after a snapshot installation, restoring it from the newest
+ * snapshot if it is missing or older.
  */
 public record TableOpening(DataDirectory folder, SnapshotFiles snapshots) {
 
   private static final Logger LOG = LoggerFactory.getLogger(TableOpening.class);
 
   /**
-   * Opens it.
+   * Opens the table.
    *
-   * @throws StoreStartException if it lacks something that this member has promised to have
+   * @throws StoreStartException if acknowledged entries are missing
    */
   public RocksLeaseTable open() throws IOException {
     Optional<TermIndex> snapshot = snapshots.latest();
@@ -53,7 +53,7 @@ public record TableOpening(DataDirectory folder, SnapshotFiles snapshots) {
     return opened;
   }
 
-  /** So that a start need not read again what the table has, which is most of the log. */
+  /** Avoids replaying the part of the log that the table already contains. */
   private void snapshotOf(RocksLeaseTable opened, long snapshotIndex) throws IOException {
     if (opened.appliedIndex() - snapshotIndex > RocksLeaseTable.ENTRIES_PER_FLUSH) {
       RowCodec.Applied at = opened.checkpoint(snapshots.begin());
@@ -61,7 +61,7 @@ public record TableOpening(DataDirectory folder, SnapshotFiles snapshots) {
     }
   }
 
-  /** A table that lacks something would grant again what is held. */
+  /** An incomplete table would grant held leases again. */
   private void requireUpToDate(RocksLeaseTable opened, long snapshotIndex) throws IOException {
     if (opened.appliedIndex() < snapshotIndex) {
       throw new StoreStartException(

@@ -4,9 +4,8 @@ import java.time.Clock;
 import java.time.Duration;
 
 /**
- * Where a cluster's tokens begin: at the second of its first grant, shifted, so that those of a
- * cluster that takes the place of an older one are greater (CORRECTNESS.md, P6). No cluster grants
- * as many in a second as lie between two bases.
+ * Derives a cluster's first fencing token from the second of its first grant, so that a replacement
+ * cluster issues greater tokens (CORRECTNESS.md, P6). No cluster reaches 2^20 grants per second.
  */
 public final class TokenBase {
 
@@ -33,7 +32,7 @@ public final class TokenBase {
     return Math.max(lastToken + after(age.toSeconds()), at(wallClock)) + after(MARGIN.toSeconds());
   }
 
-  /** Returns more than all that is granted in so many seconds. */
+  /** Returns an upper bound on the tokens granted in this time. */
   private static long after(long seconds) {
     return Math.max(0, Math.min(seconds, SECONDS_MAX)) << BITS;
   }

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Which node is expected at an address, for a certificate names nodes and a connection is made to
- * an address. Nothing is forgotten: a member that moves is expected at both. Safe for many threads.
+ * Maps addresses to the node ids expected in their certificates. Entries are never removed, so a
+ * member that moves is accepted at both addresses. Thread-safe.
  */
 public final class AddressBook {
 
@@ -18,13 +18,12 @@ public final class AddressBook {
   private final Supplier<Iterable<Member>> group;
 
   /**
-   * @param group the members of the group at this moment
+   * @param group supplies the current members
    */
   public AddressBook(Supplier<Iterable<Member>> group) {
     this.group = group;
   }
 
-  /** That node is expected at its address from now on. */
   public void add(Member member) {
     nodes
         .computeIfAbsent(key(member.host(), member.port()), any -> ConcurrentHashMap.newKeySet())

@@ -8,13 +8,10 @@ import org.apache.ratis.thirdparty.io.grpc.ServerStreamTracer;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/** A call, of which is known what it takes and how it ends. Safe for many threads. */
+/** Tracks a call's buffer usage and reports rejected messages. Thread-safe. */
 final class CallWatch extends ServerStreamTracer {
 
-  /**
-   * What a piece of a message takes at least: the buffer with which it came, of which it may be a
-   * single byte.
-   */
+  /** The minimum charge per fragment: even one byte retains its whole receive buffer. */
   static final int PIECE_BYTES = 16 << 10;
 
   private final String method;
@@ -33,7 +30,7 @@ final class CallWatch extends ServerStreamTracer {
     call = started;
   }
 
-  /** A piece of a message; none comes before the call has started. */
+  /** Called for each fragment, only after the call has started. */
   @Override
   public void inboundWireSize(long bytes) {
     Connection connection = connection();
@@ -57,7 +54,7 @@ final class CallWatch extends ServerStreamTracer {
     }
   }
 
-  /** gRPC keeps the only message of a call until the caller says that there are no more. */
+  /** gRPC buffers a unary request until the client half-closes. */
   @Override
   public void inboundMessageRead(int number, long wireSize, long size) {
     ServerCallInfo<?, ?> known = call;

@@ -36,17 +36,16 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses whatever members do not ask of each other, and whoever is not the member that it says it
- * is. Safe for many threads.
+ * Authorizes requests on the Raft port. Thread-safe.
  *
- * <p>Ratis offers to everybody, on the port of the members, what its shell needs: to change and
- * dissolve groups, to pause elections, to make snapshots. Members need two of those.
+ * <p>Ratis exposes its whole admin API to any caller, including group removal, pausing elections
+ * and snapshots. Members need only two of those methods.
  *
- * <p>That a request is between members of one cluster is a matter of its identities. Whoever speaks
- * in the clear can say any; with TLS the certificate has to name the node.
+ * <p>Requests must carry a peer id of this cluster. Over plaintext a caller can claim any id; with
+ * TLS its certificate must name the node.
  *
- * <p>Who was a member may not have heard that it is none any more, and asks as before, also by a
- * call that has begun while it was one. So a leader looks at each batch.
+ * <p>A removed member may keep sending on a stream that it opened earlier, so the leader checks
+ * every batch.
  */
 public final class CallerGuard implements ServerInterceptor {
 
@@ -57,7 +56,7 @@ public final class CallerGuard implements ServerInterceptor {
   /** The wire name of the peer info method, which non-members may call. */
   public static final String PEER_INFO_METHOD = "leasehold.Introductions/Introduce";
 
-  /** Who is to lead, and who is a member: for members alone. */
+  /** Admin methods, restricted to members. */
   private static final Set<String> OF_MEMBERS =
       names(
           List.of(
@@ -69,7 +68,7 @@ public final class CallerGuard implements ServerInterceptor {
   private static final String PROPOSE =
       RaftClientProtocolServiceGrpc.getUnorderedMethod().getFullMethodName();
 
-  /** What they may ask who are no members yet, or not any more for who has not heard of it. */
+  /** Open to non-members, because this node's view of the membership may be stale. */
   private static final Set<String> OFFERED =
       names(
           List.of(
@@ -83,22 +82,22 @@ public final class CallerGuard implements ServerInterceptor {
   private final Group group;
   private final RefusalLog refusals;
 
-  /** What is known of the group. */
+  /** This node's view of its Raft group. */
   public interface Group {
 
-    /** Its id; empty before this node is in one. */
+    /** Returns the group id; empty until the node has a group. */
     Optional<RaftGroupId> id();
 
     /** Whether a node of that name is a member. */
     boolean has(String name);
 
     /**
-     * Whether a node may have its batches committed by this one: a member, one that only listens
-     * included, as the log of a leader has it. Whoever does not lead commits nothing.
+     * Whether to accept a peer's batches. A leader accepts the voters and listeners in its log;
+     * other nodes accept all, since they commit nothing.
      */
     boolean serves(RaftPeerId peer);
 
-    /** A member is about to be taken in. */
+    /** Announces a member that is about to be added. */
     void expect(Member member);
   }
 
@@ -109,9 +108,9 @@ public final class CallerGuard implements ServerInterceptor {
     this.refusals = refusals;
   }
 
-  /** Has a server ask it first, and then {@link PeerGuard}. */
+  /** Installs this interceptor, followed by {@link PeerGuard}. */
   public NettyServerBuilder applyTo(NettyServerBuilder builder) {
-    return builder.intercept(new PeerGuard(self.peer())).intercept(this); // the last one is first
+    return builder.intercept(new PeerGuard(self.peer())).intercept(this); // the last runs first
   }
 
   private static Set<String> names(List<MethodDescriptor<?, ?>> methods) {
@@ -196,7 +195,7 @@ public final class CallerGuard implements ServerInterceptor {
     return Optional.of(new Refused(kind, why));
   }
 
-  /** Which nodes the caller's certificate names; empty where it speaks in the clear. */
+  /** Returns the node ids in the caller's certificate; empty for plaintext. */
   private Optional<Set<String>> certified(ServerCall<?, ?> call) {
     if (config.tls().isEmpty()) {
       return Optional.empty();
@@ -235,7 +234,7 @@ public final class CallerGuard implements ServerInterceptor {
     return mayBe(caller.name(), certified);
   }
 
-  /** Who says to call; {@link #NOBODY} where that is not said. */
+  /** Returns the caller's claimed id, or {@link #NOBODY}. */
   private static RaftPeerId caller(Metadata headers) {
     String from = headers.get(FROM);
     return from == null || from.isEmpty() ? NOBODY : RaftPeerId.valueOf(from);
@@ -272,7 +271,7 @@ public final class CallerGuard implements ServerInterceptor {
     try {
       group.expect(Member.at(name, peer.getAddress()));
     } catch (IllegalArgumentException e) {
-      // Ratis will refuse what is no member, and nothing is expected at what is no address.
+      // Ratis rejects the invalid member, so there is no address to expect.
     }
   }
 

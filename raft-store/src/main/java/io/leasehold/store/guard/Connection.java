@@ -7,10 +7,10 @@ import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to a member's port. Safe for many threads. */
+/** A connection to a member's port. Thread-safe. */
 final class Connection {
 
-  /** Which connection a call has come by. */
+  /** Associates a call with its connection. */
   static final Attributes.Key<Connection> ATTRIBUTE = Attributes.Key.create("leasehold-connection");
 
   private final Channel channel;
@@ -27,11 +27,7 @@ final class Connection {
     this.refusals = refusals;
   }
 
-  /**
-   * It has been opened. For it another one may have to go.
-   *
-   * @return whether it may stay
-   */
+  /** Registers the connection, evicting others if necessary; returns whether it is admitted. */
   boolean opened() {
     for (Connection each : limits.opened(this, from)) {
       each.evict(
@@ -44,37 +40,35 @@ final class Connection {
     return !isEvicted;
   }
 
-  /** Closes it. Not by way of gRPC's handler, which says goodbye and waits for an answer. */
+  /** Closes the connection, bypassing gRPC's handler, which would wait for a graceful shutdown. */
   void evict(PeerRefusal kind, String why) {
     isEvicted = true;
     refused(kind, why);
     ChannelHandlerContext outermost = channel.pipeline().firstContext();
-    if (outermost != null) { // or it has ended
+    if (outermost != null) { // null if already closed
       var unused = outermost.close();
     }
   }
 
-  /** The other side's address. */
+  /** Returns the remote address. */
   @Nullable SocketAddress from() {
     return from;
   }
 
-  /** It has begun to say who it is. */
+  /** Records the start of the handshake. */
   void spoke() {
     limits.spoke(this);
   }
 
-  /** It has shown who it is. */
+  /** Records the completion of the handshake. */
   void known() {
     isKnown = isKnown || limits.shown(this);
   }
 
-  /** Counts it as refused. */
   void refused(PeerRefusal kind, String detail) {
     refusals.refused(kind, from, detail);
   }
 
-  /** Whether it had to make room. */
   boolean isEvicted() {
     return isEvicted;
   }

@@ -19,35 +19,31 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
- * A member's port: refuses connections that are not a member's before anything of them is read, and
- * says so. Without it gRPC closes them as well, but tells nobody who they were, or at length, and
- * takes as many as come. Safe for many threads.
+ * Rejects and logs invalid connections to the Raft port before any request is read. gRPC alone has
+ * no connection limit, and closes bad connections either silently or with a stack trace.
+ * Thread-safe.
  */
 public final class ConnectionFilter {
 
-  /** How long a caller may take to say who it is. */
   private static final long HANDSHAKE_SECONDS_MAX = 10;
 
   /**
-   * Far more than members have, and far fewer than files that a process may open. The moment is
-   * what the first bytes need on a busy machine.
+   * Far above the needs of members and far below the file descriptor limit. The grace period allows
+   * for a busy machine.
    */
   private static final ConnectionLimits.Bounds CONNECTIONS =
       new ConnectionLimits.Bounds(64, Duration.ofMillis(500), 500, 1_000);
 
   /**
-   * On a connection members have one call that lasts, and beside it votes, snapshots and questions,
-   * each for seconds at most. One too many would wait until another ends.
+   * Members use one long-lived call per connection, plus votes, snapshots and queries that last
+   * seconds. Excess calls wait.
    */
   private static final int CALLS_MAX = 64;
 
-  /**
-   * A request has at most 3 MB, as much as Ratis puts into one append; 1 MB more is for what is
-   * around that, and Ratis wants it.
-   */
+  /** The largest append is 3 MB, and Ratis requires 1 MB more for overhead. */
   public static final int REQUEST_BYTES_MAX = 4 << 20;
 
-  /** Room for the largest messages of many members at the same moment, and a part of any heap. */
+  /** Fits the largest messages of many members at once, yet only part of any heap. */
   private static final long UNFINISHED_BYTES_MAX = 32 << 20;
 
   private final Optional<SslContext> tls;
@@ -58,9 +54,7 @@ public final class ConnectionFilter {
   private final OutOfMemoryLog memory;
 
   /**
-   * @param node this node
-   * @param tls what a caller has to speak; empty for none
-   * @param ticker says how long it has taken to say who it is
+   * @param tls empty for plaintext
    */
   public ConnectionFilter(
       String node, Optional<MemberTls> tls, RefusalLog refusals, Ticker ticker) {
@@ -70,7 +64,7 @@ public final class ConnectionFilter {
     this.memory = new OutOfMemoryLog(node, ticker);
   }
 
-  /** Has a server's connections come in here. */
+  /** Installs the filter on a server. */
   public NettyServerBuilder applyTo(NettyServerBuilder builder) {
     InternalProtocolNegotiator.ProtocolNegotiator negotiator =
         tls.map(context -> negotiator(InternalProtocolNegotiators.serverTls(context), true))
@@ -112,7 +106,7 @@ public final class ConnectionFilter {
     };
   }
 
-  /** Gives its place to gRPC's handler, and puts the watches beside it. */
+  /** Replaces itself with gRPC's handler and adds the checks around it. */
   private final class Placed extends ChannelInboundHandlerAdapter {
 
     private final ChannelHandler ofGrpc;
@@ -134,7 +128,7 @@ public final class ConnectionFilter {
         context
             .pipeline()
             .addBefore(context.name(), null, new HandshakeWatch.Beginning(connection))
-            .addAfter(context.name(), null, new HandshakeWatch(connection)); // hears of failures
+            .addAfter(context.name(), null, new HandshakeWatch(connection)); // receives failures
       } else {
         context.pipeline().addBefore(context.name(), null, new PrefaceCheck(connection));
       }

@@ -12,10 +12,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many connections there may be, and who has to go for more. Who has shown who it is stays. Of
- * the others those go that have waited longest, from the address with most of them first: who opens
- * many pushes itself out, and a member finds the moment that it takes to show who it is. Who says
- * nothing at all goes long before who is about to show it. Safe for many threads.
+ * Limits incoming connections. Established ones are never evicted. Among the rest, the oldest from
+ * the host with the most goes first, so a flood evicts itself and members can finish their
+ * handshakes. Silent connections have a much lower limit. Thread-safe.
  *
  * @param <C> a connection
  */
@@ -25,7 +24,7 @@ final class ConnectionLimits<C> {
   private final Ticker ticker;
   private final Object lock = new Object();
 
-  /** The oldest first. */
+  /** Connections that have not completed the handshake, oldest first. */
   @GuardedBy("lock")
   private final Map<C, Opening> unknown = new LinkedHashMap<>();
 
@@ -41,12 +40,12 @@ final class ConnectionLimits<C> {
   }
 
   /**
-   * How many there may be.
+   * The limits.
    *
-   * @param silent that have said nothing, and have had their moment for it
-   * @param moment how long that is
-   * @param unknown that have not shown who they are, whatever they have said
-   * @param all of all kinds
+   * @param silent connections that have sent nothing within the grace period
+   * @param moment the grace period
+   * @param unknown connections that have not completed the handshake
+   * @param all all connections
    */
   record Bounds(int silent, Duration moment, int unknown, int all) {}
 
@@ -55,11 +54,7 @@ final class ConnectionLimits<C> {
     this.ticker = ticker;
   }
 
-  /**
-   * One more has been opened.
-   *
-   * @return which ones have to go for it, and are forgotten; may be this one
-   */
+  /** Registers a connection and returns those evicted, which may include it. */
   List<C> opened(C connection, @Nullable SocketAddress from) {
     long now = ticker.nanos();
     synchronized (lock) {
@@ -94,7 +89,7 @@ final class ConnectionLimits<C> {
     return oldest;
   }
 
-  /** It has begun to speak, and may be about to show who it is. */
+  /** Records the start of a handshake. */
   void spoke(C connection) {
     synchronized (lock) {
       unknown.computeIfPresent(
@@ -102,11 +97,7 @@ final class ConnectionLimits<C> {
     }
   }
 
-  /**
-   * It has shown who it is.
-   *
-   * @return whether it may stay; not if it has had to go meanwhile
-   */
+  /** Records a completed handshake; false if the connection was already evicted. */
   boolean shown(C connection) {
     synchronized (lock) {
       if (unknown.remove(connection) == null) {
@@ -118,9 +109,9 @@ final class ConnectionLimits<C> {
   }
 
   /**
-   * It has been closed.
+   * Unregisters a connection.
    *
-   * @param wasShown whether it had shown who it is
+   * @param wasShown whether it had completed the handshake
    */
   void closed(C connection, boolean wasShown) {
     synchronized (lock) {

@@ -6,8 +6,8 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
 
 /**
- * Stands before all other handlers: tells gRPC which connection it is, for its calls, and hears
- * when there is no memory to read from it. Confined to its connection's event loop.
+ * The first handler in the pipeline: tags calls with their {@link Connection} and reports buffer
+ * allocation failures. Confined to the connection's event loop.
  */
 final class ConnectionTagger extends ChannelInboundHandlerAdapter {
 

@@ -14,17 +14,14 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Looks again and again whether files have changed, on a thread of its own: a file system that
- * stands still keeps nobody else. Safe for many threads.
- */
+/** Polls files for changes on its own thread, since the file system may stall. Thread-safe. */
 final class FileWatch implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(FileWatch.class);
 
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  /** A look that takes longer than this stands still. */
+  /** A poll that takes longer counts as stalled. */
   private static final long LOOK_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
   private final String name;
@@ -34,13 +31,13 @@ final class FileWatch implements AutoCloseable {
   private volatile Look look = new Look(false, 0);
   private List<Object> seen;
 
-  /** Whether a look is under way, and since when. */
+  /** Whether a poll is in progress, and since when. */
   private record Look(boolean underWay, long sinceNanos) {}
 
   /**
-   * Looks at the files: what changes after this will be told.
+   * Records the files' current state as the baseline.
    *
-   * @param name the thread's
+   * @param name the thread name
    */
   FileWatch(String name, List<Path> files, Ticker ticker) {
     this.name = name;
@@ -50,9 +47,9 @@ final class FileWatch implements AutoCloseable {
   }
 
   /**
-   * Starts to look.
+   * Starts polling.
    *
-   * @param changed called on the watch's own thread, for each change once; it may read the files
+   * @param changed called once per change on the polling thread; may read the files
    */
   void start(Runnable changed) {
     Threads.daemon(name, () -> run(changed)).start();
@@ -104,13 +101,12 @@ final class FileWatch implements AutoCloseable {
     return stamps;
   }
 
-  /** Whether a look has been under way for too long. */
   boolean isStalled() {
     Look last = look;
     return last.underWay && ticker.nanos() - last.sinceNanos > LOOK_NANOS_MAX;
   }
 
-  /** Has the thread end, at once unless it stands still. */
+  /** Ends the thread without waiting for it. */
   @Override
   public void close() {
     closed.countDown();

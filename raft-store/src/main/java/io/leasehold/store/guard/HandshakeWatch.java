@@ -10,7 +10,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.NotSslRecordException;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
 
-/** Tells how a TLS handshake ends. Confined to its connection's event loop. */
+/** Reports the outcome of a TLS handshake. Confined to the connection's event loop. */
 final class HandshakeWatch extends ChannelInboundHandlerAdapter {
 
   private final Connection connection;
@@ -20,10 +20,7 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
     this.connection = connection;
   }
 
-  /**
-   * Stands before gRPC's handlers, where the first bytes come by: there is a handshake then, which
-   * they keep to themselves.
-   */
+  /** Precedes gRPC's handlers to observe the handshake, which they do not expose. */
   static final class Beginning extends ChannelInboundHandlerAdapter {
 
     private final Connection connection;
@@ -62,11 +59,11 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
     var unused = context.close();
   }
 
-  /** Empty where the other side has gone, or has refused this one. */
+  /** Empty if the peer disconnected or rejected this node. */
   private static Optional<PeerRefusal> kind(Throwable failure, Throwable cause) {
     String message = String.valueOf(cause.getMessage());
     if (cause instanceof NotSslRecordException) {
-      // Netty shows the bytes in hexadecimal: first those of "PRI".
+      // Netty dumps the bytes in hex; these are "PRI" of the HTTP/2 preface.
       return Optional.of(
           message.contains(": 505249") ? PeerRefusal.PLAIN_TEXT : PeerRefusal.UNREADABLE);
     } else if (message.startsWith("Received fatal alert")) {

@@ -28,16 +28,13 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * TLS 1.3 between members, each with a certificate of its own; the files are read again when they
- * have changed, on a thread of their own. Safe for many threads.
- */
+/** Mutual TLS 1.3 between members. Reloads changed files in the background. Thread-safe. */
 public final class MemberTls implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
   private static final String TLS_1_3 = "TLSv1.3";
 
-  /** A session that is resumed is not asked for a certificate: no longer than this. */
+  /** Kept short because a resumed session skips certificate verification. */
   private static final int RESUMED_SECONDS_MAX = 60;
 
   private static final Duration WARNED_BEFORE = Duration.ofDays(7);
@@ -84,11 +81,10 @@ public final class MemberTls implements AutoCloseable {
   }
 
   /**
-   * Reads the files.
+   * Loads the TLS files.
    *
-   * @param ticker says how long a look at the files takes
-   * @param wallClock says how long the certificate is valid, and decides nothing
-   * @throws StoreStartException saying what is wrong with them
+   * @param wallClock used only for expiry warnings
+   * @throws StoreStartException if the files are unusable
    */
   public static MemberTls open(
       StoreConfig config,
@@ -125,10 +121,7 @@ public final class MemberTls implements AutoCloseable {
     pem.requireTrusted(files);
   }
 
-  /**
-   * Looks after the files from now on: those that have changed are read again. What cannot be used
-   * is logged once, and the node goes on with what it had.
-   */
+  /** Starts watching the files. An unusable update is logged once and ignored. */
   public void start() {
     watch.start(this::reload);
   }
@@ -152,7 +145,7 @@ public final class MemberTls implements AutoCloseable {
     }
   }
 
-  /** What is wrong, or will be soon, and what to do; empty while nothing is. Reads no file. */
+  /** Returns a warning about stalled reloading or an expiring certificate. Does no I/O. */
   public Optional<String> warning() {
     if (watch.isStalled()) {
       return Optional.of(
@@ -167,7 +160,7 @@ public final class MemberTls implements AutoCloseable {
                 .formatted(files.certificates(), until));
   }
 
-  /** Logs what there is to warn of: when it is new, and then once a day. Reads no file. */
+  /** Logs a warning when it appears and then daily. Reads no file. */
   public synchronized void tick() {
     Instant now = wallClock.instant();
     Optional<String> warning = warning();
@@ -179,7 +172,6 @@ public final class MemberTls implements AutoCloseable {
     warning.ifPresent(text -> LOG.warn("node {}: {}", config.nodeId(), text));
   }
 
-  /** Looks after the files no more. */
   @Override
   public void close() {
     watch.close();
@@ -201,7 +193,7 @@ public final class MemberTls implements AutoCloseable {
     return built(SslContextBuilder.forClient().keyManager(keys).trustManager(trust));
   }
 
-  /** For those that call this node. */
+  /** For incoming connections. */
   SslContext forBeingCalled() {
     return built(
         SslContextBuilder.forServer(keys)

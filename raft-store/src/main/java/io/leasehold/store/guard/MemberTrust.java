@@ -12,10 +12,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Whose certificate is believed: a node's of this cluster, signed by who is trusted; and of whom
- * this node calls, the one that is expected at the address. That takes the place of the host's
- * name, which a certificate need not have: a member is who it is wherever it runs, and several may
- * run on one host. Safe for many threads.
+ * Accepts certificates that a trusted CA issued to a node of this cluster. A server must also be
+ * the node expected at its address. This replaces hostname verification, because members can move
+ * or share a host. Thread-safe.
  */
 final class MemberTrust extends X509ExtendedTrustManager {
 
@@ -35,12 +34,12 @@ final class MemberTrust extends X509ExtendedTrustManager {
     this.authorities = authorities;
   }
 
-  /** Trusts these from now on, and no others. */
+  /** Replaces the trusted CAs. */
   void trust(X509TrustManager newAuthorities) {
     authorities = newAuthorities;
   }
 
-  /** Who refuses a caller knows from where it calls, and says so: {@link ConnectionFilter}. */
+  /** {@link ConnectionFilter} logs rejections, since it knows the client's address. */
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says, once in a minute, that there is no memory for connections. Safe for many threads. */
+/** Logs failures to allocate network buffers, at most once a minute. Thread-safe. */
 final class OutOfMemoryLog {
 
   private static final Logger LOG = LoggerFactory.getLogger(OutOfMemoryLog.class);
@@ -23,7 +23,6 @@ final class OutOfMemoryLog {
     this.toldNanos = new AtomicLong(ticker.nanos() - QUIET_NANOS);
   }
 
-  /** A connection could not be read for want of memory. */
   void isOut(Throwable failure) {
     long now = ticker.nanos();
     long told = toldNanos.get();

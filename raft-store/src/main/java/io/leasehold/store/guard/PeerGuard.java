@@ -21,11 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses what members ask of each other when it is meant for another one. Safe for many threads.
+ * Rejects Raft requests addressed to another peer id. Thread-safe.
  *
- * <p>Ratis answers whatever reaches its address. So a node with a new folder, at the address of the
- * member that has lost it, would vote and acknowledge for that one, and two leaders could be
- * elected with what they have together forgotten.
+ * <p>Ratis serves every request that reaches its address. A node with a new data directory would
+ * vote and acknowledge on behalf of its predecessor, which could elect two leaders.
  */
 final class PeerGuard implements ServerInterceptor {
 
@@ -84,7 +83,7 @@ final class PeerGuard implements ServerInterceptor {
     call.close(failure.getStatus(), failure.getTrailers());
   }
 
-  /** What a message between members says of its sender and of whom it is for. */
+  /** Returns the sender and recipient header of a server-to-server message. */
   static Optional<RaftRpcRequestProto> betweenMembers(Object message) {
     if (message instanceof AppendEntriesRequestProto append) {
       return Optional.of(append.getServerRequest());

@@ -31,16 +31,15 @@ import javax.net.ssl.X509TrustManager;
 /**
  * The parsed content of {@link TlsFiles}.
  *
- * @param key the private key
- * @param chain the certificate, then those between it and a trusted one
- * @param authorities who is trusted
+ * @param chain the node's certificate, then any intermediates
+ * @param authorities the trusted CAs
  */
 record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager authorities) {
 
   private static final int FILE_BYTES_MAX = 1024 * 1024;
 
   /**
-   * @throws IOException with a sentence that names the file, and says what is wrong with it
+   * @throws IOException naming the file and the problem
    */
   static PemFiles read(TlsFiles files) throws IOException {
     char[] password = password(files.password());
@@ -77,7 +76,7 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
       signature.update((byte) 0);
       return signature.verify(signed);
     } catch (InvalidKeyException | SignatureException e) {
-      return false; // of another kind
+      return false; // a different key type
     } catch (NoSuchAlgorithmException e) {
       throw new IOException("this JVM has no signature algorithm for " + key.getAlgorithm(), e);
     }
@@ -105,15 +104,11 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
     }
   }
 
-  /**
-   * Requires what the other members will require when they are called, and when they call.
-   *
-   * @throws IOException with a sentence that says what to do
-   */
+  /** Checks that peers with the same CAs would accept this node as a server and as a client. */
   void requireTrusted(TlsFiles files) throws IOException {
     X509Certificate[] own = chain.toArray(X509Certificate[]::new);
     try {
-      authorities.checkServerTrusted(own, "UNKNOWN"); // as TLS 1.3 has it
+      authorities.checkServerTrusted(own, "UNKNOWN"); // the auth type of TLS 1.3
       authorities.checkClientTrusted(own, own[0].getPublicKey().getAlgorithm());
     } catch (CertificateException e) {
       throw new IOException(
@@ -123,7 +118,7 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
     }
   }
 
-  /** A pipe would be waited for, and a device has no end. */
+  /** Accepts only regular files: a pipe could block, and a device may never end. */
   private static byte[] content(Path file) throws IOException {
     try {
       if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {

@@ -7,10 +7,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Whether a node would speak to a network in the clear, and with whoever is there. It does so only
- * if it is told to.
- */
+/** Forbids plaintext beyond loopback unless the configuration allows it. */
 public final class PlaintextCheck {
 
   private static final String REMEDY =
@@ -18,7 +15,7 @@ public final class PlaintextCheck {
 
   private PlaintextCheck() {}
 
-  /** Returns why a node must not run as it is configured, and what to do; empty if it may. */
+  /** Returns an error message if the node would listen or connect insecurely. */
   public static Optional<String> of(StoreConfig config) {
     if (isAllowed(config) || isUnknown(config.bindHost())) {
       return Optional.empty();
@@ -31,7 +28,7 @@ public final class PlaintextCheck {
     return config.members().stream().flatMap(member -> of(config, member).stream()).findFirst();
   }
 
-  /** Returns why a node must not speak with that member, and what to do; empty if it may. */
+  /** Returns an error message if connecting to this member would be insecure. */
   public static Optional<String> of(StoreConfig config, Member member) {
     if (isAllowed(config) || isLoopback(member.host())) {
       return Optional.empty();
@@ -45,12 +42,12 @@ public final class PlaintextCheck {
     return config.tls().isPresent() || config.insecureNetwork();
   }
 
-  /** Then it cannot listen there, and says so itself. */
+  /** An unresolvable bind host has its own error. */
   private static boolean isUnknown(String host) {
     return addresses(host).isEmpty();
   }
 
-  /** A name that nobody knows yet may come to stand for any address. */
+  /** An unresolvable name may later resolve to any address. */
   private static boolean isLoopback(String host) {
     List<InetAddress> addresses = addresses(host);
     return !addresses.isEmpty() && addresses.stream().allMatch(InetAddress::isLoopbackAddress);

@@ -7,14 +7,14 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
 import org.apache.ratis.thirdparty.io.netty.util.ReferenceCountUtil;
 
-/** Refuses what does not begin as HTTP/2 does. Confined to its connection's event loop. */
+/** Rejects connections without the HTTP/2 preface. Confined to the connection's event loop. */
 final class PrefaceCheck extends ChannelInboundHandlerAdapter {
 
-  /** What every connection of gRPC begins with (RFC 9113, section 3.4). */
+  /** RFC 9113, section 3.4. */
   private static final byte[] PREFACE =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-  /** What every connection of TLS begins with (RFC 8446, section 5.1). */
+  /** The first byte of a TLS connection (RFC 8446, section 5.1). */
   private static final byte TLS_HANDSHAKE = 0x16;
 
   private final Connection connection;

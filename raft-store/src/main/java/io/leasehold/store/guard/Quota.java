@@ -8,16 +8,15 @@ import java.net.SocketAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What one caller takes of something that all of them have to share. */
+/** One peer's usage of a shared resource. */
 interface Quota {
 
-  /** Whose shares count together; see {@link #host(SocketAddress)}. */
+  /** The key by which usage is summed; see {@link #host(SocketAddress)}. */
   Object host();
 
-  /** How much it is. */
   long size();
 
-  /** Who is at an address, whatever its port. */
+  /** Returns the address without its port. */
   static Object host(@Nullable SocketAddress from) {
     return from instanceof InetSocketAddress internet && internet.getAddress() != null
         ? internet.getAddress()
@@ -25,10 +24,9 @@ interface Quota {
   }
 
   /**
-   * Returns who has to go when it is too much: the first of the host that takes most. So who takes
-   * much pushes itself out, and a member finds room.
+   * Selects the oldest entry of the host with the highest usage, so that a flood evicts itself.
    *
-   * @param shares at least one, whoever came first first
+   * @param shares not empty, oldest first
    */
   static <C> C firstOfMost(Map<C, ? extends Quota> shares) {
     Map<Object, Long> ofHost =

@@ -15,16 +15,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Counts what is refused, and logs it: of one kind and from one address once in a minute, however
- * often it comes. Safe for many threads.
- */
+/** Counts rejections, and logs at most one per kind, address and minute. Thread-safe. */
 public final class RefusalLog {
 
   private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
   private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** More than these at once are counted only. */
+  /** Further sources are counted but not logged. */
   private static final int REMEMBERED_MAX = 1_000;
 
   private final String node;
@@ -37,16 +34,12 @@ public final class RefusalLog {
 
   private record Source(PeerRefusal kind, String from) {}
 
-  /**
-   * @param node this node
-   * @param ticker a monotonic clock
-   */
   public RefusalLog(String node, Ticker ticker) {
     this.node = node;
     this.ticker = ticker;
   }
 
-  /** How often that kind was refused since this node's start. */
+  /** Returns the number of rejections since the node started. */
   public long count(PeerRefusal kind) {
     LongAdder count = counts.get(kind);
     return count == null ? 0 : count.sum();
@@ -63,10 +56,10 @@ public final class RefusalLog {
   }
 
   /**
-   * Something was refused.
+   * Records a rejection.
    *
-   * @param from the address, without a port, for that changes
-   * @param detail what it was; may repeat what has come
+   * @param from the address without its ephemeral port
+   * @param detail may contain untrusted input
    */
   public void refused(PeerRefusal kind, String from, String detail) {
     counts.computeIfAbsent(kind, any -> new LongAdder()).increment();

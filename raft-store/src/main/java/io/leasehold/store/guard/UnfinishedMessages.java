@@ -9,10 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the beginnings of messages take whose ends have not come, of all callers together: gRPC
- * keeps them, and bounds only how large one may become. When it is too much those go that have
- * begun first, from the address with most first: a member's message is there in a moment, and who
- * begins many pushes itself out. Safe for many threads.
+ * Limits the total memory of partially received messages; gRPC limits only their individual size.
+ * Evicts the oldest from the host with the highest usage, which spares members, whose messages
+ * complete quickly. Thread-safe.
  *
  * @param <C> a call
  */
@@ -21,7 +20,7 @@ final class UnfinishedMessages<C> {
   private final long bytesMax;
   private final Object lock = new Object();
 
-  /** Who has begun first comes first. */
+  /** Oldest first. */
   @GuardedBy("lock")
   private final Map<C, Beginning> beginnings = new LinkedHashMap<>();
 
@@ -35,19 +34,11 @@ final class UnfinishedMessages<C> {
     }
   }
 
-  /**
-   * @param bytesMax that they may take
-   */
   UnfinishedMessages(long bytesMax) {
     this.bytesMax = bytesMax;
   }
 
-  /**
-   * More of a message has come.
-   *
-   * @param more the bytes that it takes
-   * @return which calls have to go for it, and are forgotten; this one may be among them
-   */
+  /** Charges a call for {@code more} bytes and returns the calls evicted, which may include it. */
   List<C> came(C call, @Nullable SocketAddress from, long more) {
     synchronized (lock) {
       beginnings.merge(call, new Beginning(Quota.host(from), more), Beginning::and);

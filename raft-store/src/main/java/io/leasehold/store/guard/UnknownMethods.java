@@ -11,8 +11,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The methods that no service has. With them a call of one is a call like any other, and those that
- * guard the port see who makes it; gRPC alone would end it before. Safe for many threads.
+ * Routes calls of unknown methods through the interceptors, so that the caller is logged. gRPC
+ * would reject them earlier. Thread-safe.
  */
 final class UnknownMethods extends HandlerRegistry {
 

@@ -14,12 +14,12 @@ import java.util.function.Function;
 import org.apache.ratis.protocol.RaftGroup;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out whether a node can be taken into the group. Safe for many threads. */
+/** Checks whether a node can be added to the cluster. Thread-safe. */
 public final class Admission {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
 
-  /** How long a node may take to find the group that it is to be in. */
+  /** Bounds the time that a new node has to discover the cluster. */
   private static final int ASKED_AT_MOST = 50;
 
   private static final Duration PAUSE = Duration.ofMillis(100);
@@ -30,7 +30,7 @@ public final class Admission {
   private final Timer timer;
 
   /**
-   * @param connect makes the way to a node that is no member yet
+   * @param connect creates a link to a node that is not yet a member
    */
   public Admission(
       StoreConfig config,
@@ -43,7 +43,7 @@ public final class Admission {
     this.timer = timer;
   }
 
-  /** Completes once that node says that it is who it should be, and keeps this group's log. */
+  /** Completes once the node reports the expected identity and Raft group. */
   CompletableFuture<PeerInfo> of(Member member) {
     if (member.id().equals(config.nodeId())) {
       return CompletableFuture.completedFuture(membership.peerInfo());
@@ -55,11 +55,11 @@ public final class Admission {
     }
     MemberLink link = connect.apply(member);
     CompletableFuture<PeerInfo> info = peerInfo(link, 1);
-    // Elsewhere, as closing waits.
+    // Asynchronous, because closing blocks.
     return info.whenCompleteAsync((done, failure) -> link.close());
   }
 
-  /** Again, for it may be just about to start, or to find its group. */
+  /** Retries, because the node may still be starting or discovering the cluster. */
   private CompletableFuture<PeerInfo> peerInfo(MemberLink link, int times) {
     return link.fetchInfo(ANSWER_LIMIT)
         .handle((answer, failure) -> judge(link.member(), answer))
@@ -76,11 +76,11 @@ public final class Admission {
   }
 
   /**
-   * What to think of a node.
+   * The result of one check.
    *
-   * @param suits what it says of itself, if it can be a member
-   * @param problem otherwise, with what to do
-   * @param isFinal whether that does not pass by itself
+   * @param suits the node's info if it is eligible
+   * @param problem otherwise, the cause and remedy
+   * @param isFinal whether retrying is pointless
    */
   private record Judgement(Optional<PeerInfo> suits, String problem, boolean isFinal) {
 

@@ -19,43 +19,35 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * How members with new folders become a group. Pure: what a node does next follows from what the
- * others say of themselves.
+ * Decides which Raft group a node with a new data directory enters, as a pure function of its
+ * peers' responses.
  *
- * <p>A new cluster begins once every member has been seen, with a new folder and meant for the same
- * beginning. The group's id is made of who they are; so whichever of them is first to see all
- * others, and however many do, it is one group, and each folder is in one for ever. Where a member
- * has a group already, the cluster has begun before. A node that this group does not name, because
- * its folder is another one than then or because it is new, keeps the log of it from now on and has
- * no vote until the members have taken it in.
+ * <p>A cluster bootstraps once every member has responded with a new data directory and the same
+ * member list and backup. The group id derives from their peer ids, so all nodes reach the same
+ * result in any order. If a peer already has a group, the node enters that one. If that group lacks
+ * the node's peer id, the node cannot vote until it is added.
  */
 final class ClusterBootstrap {
 
   private ClusterBootstrap() {}
 
-  /** What to do next. */
   sealed interface Step {}
 
-  /**
-   * Ask again later.
-   *
-   * @param why in a sentence
-   */
+  /** Retry later, for the given reason. */
   record Wait(String why) implements Step {}
 
   /**
-   * Be in a group.
+   * Enter a group.
    *
-   * @param founds whether it begins now, with this node
+   * @param founds whether this node is an initial member
    */
   record Enter(RaftGroup group, boolean founds) implements Step {}
 
   /**
-   * Decides.
+   * Returns the next step.
    *
-   * @param self this node
-   * @param members all that it was started with, itself included
-   * @param answers of the others, by their names
+   * @param members the configured members, including this node
+   * @param answers the peers' responses by name
    */
   static Step next(RaftPeerId self, List<Member> members, Map<String, PeerInfo> answers) {
     PeerIdentity own = PeerIdentity.of(self);

@@ -12,10 +12,9 @@ import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * What a leader knew at one moment.
+ * A leader's view of its followers at one instant.
  *
- * @param lasts how long it has led
- * @param followers the other members
+ * @param lasts the time since it became the leader
  */
 public record LeaderView(Duration lasts, List<Follower> followers) {
 
@@ -24,19 +23,18 @@ public record LeaderView(Duration lasts, List<Follower> followers) {
   }
 
   /**
-   * Another member, as its leader knows it.
+   * One follower's progress.
    *
-   * @param votes whether it counts for a majority, and may lead
-   * @param silence how long it has not answered
-   * @param matchIndex how far its log is known to be the leader's
+   * @param votes whether it is a voter
+   * @param silence the time since its last response
+   * @param matchIndex the last entry known to be replicated to it
    */
   public record Follower(String id, boolean votes, Duration silence, long matchIndex) {}
 
   /**
-   * Takes it from what Ratis says of its leader.
+   * Converts Ratis' role info.
    *
-   * @param matchIndices in the order in which the role names the followers
-   * @param voters the peers that count for a majority
+   * @param matchIndices in the order of the role's followers
    */
   public static LeaderView of(
       RoleInfoProto role, long[] matchIndices, Predicate<RaftPeerId> voters) {
@@ -54,7 +52,7 @@ public record LeaderView(Duration lasts, List<Follower> followers) {
     return new LeaderView(Duration.ofMillis(role.getRoleElapsedTimeMs()), followers);
   }
 
-  /** How long it has not heard of a majority. */
+  /** Returns the time since the last contact with a quorum. */
   Duration silenceOfMajority() {
     List<Duration> sorted =
         followers.stream().filter(Follower::votes).map(Follower::silence).sorted().toList();
@@ -63,7 +61,7 @@ public record LeaderView(Duration lasts, List<Follower> followers) {
     return needed == 0 ? Duration.ZERO : sorted.get(needed - 1);
   }
 
-  /** The members that have not answered for so long; none before it has led as long itself. */
+  /** Returns the members unresponsive for this long; none if the leadership is more recent. */
   List<String> silentFor(Duration atLeast) {
     if (lasts.compareTo(atLeast) < 0) {
       return List.of();
@@ -74,11 +72,7 @@ public record LeaderView(Duration lasts, List<Follower> followers) {
         .toList();
   }
 
-  /**
-   * The last entry that all of them have.
-   *
-   * @param heardWithin only members count that have answered as recently as this
-   */
+  /** Returns the lowest match index among followers that responded within the given time. */
   public long sharedIndex(Duration heardWithin) {
     return followers.stream()
         .filter(follower -> follower.silence().compareTo(heardWithin) <= 0)
@@ -87,20 +81,12 @@ public record LeaderView(Duration lasts, List<Follower> followers) {
         .orElse(Long.MAX_VALUE);
   }
 
-  /**
-   * The member that is to lead next, as it has the most of the log.
-   *
-   * @param heardWithin only a member that has answered as recently as this
-   */
+  /** Selects the most up-to-date voter that responded within the given time. */
   public Optional<String> transferee(Duration heardWithin) {
     return transfereeBeyond(-1, heardWithin);
   }
 
-  /**
-   * The same, of those whose log is on disk beyond an index.
-   *
-   * @param heardWithin only a member that has answered as recently as this
-   */
+  /** Like {@link #transferee}, but only among voters that have flushed beyond an index. */
   public Optional<String> transfereeBeyond(long index, Duration heardWithin) {
     return followers.stream()
         .filter(Follower::votes)

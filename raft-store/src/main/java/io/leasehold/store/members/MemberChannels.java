@@ -19,17 +19,17 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
 /**
- * Makes this node's own connections to other members. Immutable.
+ * Creates gRPC channels to other members. Immutable.
  *
- * @param from this node, as whom it calls
- * @param tls how to speak; empty to speak in the clear
+ * @param from this node's peer id
+ * @param tls empty for plaintext
  */
 public record MemberChannels(String from, Optional<SslContext> tls) {
 
-  /** The largest answer; it may have more in it than a batch, which has 2 MB at most. */
+  /** A response can be larger than its batch, which is limited to 2 MB. */
   private static final int ANSWER_BYTES_MAX = 8 << 20;
 
-  /** A connection, which is made when it is first used. */
+  /** Returns a channel that connects on first use. */
   ManagedChannel open(Member member) {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(member.address())
@@ -48,8 +48,8 @@ public record MemberChannels(String from, Optional<SslContext> tls) {
   }
 
   /**
-   * Says who calls. And takes the exceptions out of what comes back that Ratis would read by Java's
-   * serialization, which may be anything: the message says the same.
+   * Adds the caller header and strips serialized exceptions from trailers. Ratis would deserialize
+   * arbitrary classes from them, and the status has the same message.
    */
   private final class Calls implements ClientInterceptor {
 

@@ -32,19 +32,18 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to one other member: one connection, one stream of requests on it, made when first needed
- * and anew after each failure. Safe for many threads. Replies complete on gRPC's own threads,
- * failures on an executor given, neither under a lock.
+ * One connection and request stream to another member, created lazily and after each failure.
+ * Thread-safe. Replies complete on gRPC's threads and failures on the given executor, never under a
+ * lock.
  *
- * <p>Ratis' own client is not used because it fails every request of a stream as soon as one of
- * them learns that the member does not lead, retries on its own, and keeps requests in order: here
- * each request stands for itself, is sent once, and what became of it is told exactly.
+ * <p>Ratis' client is unsuitable: it retries, orders requests and fails the whole stream on one
+ * not-leader response. Here each request is independent, is sent once and has its own outcome.
  */
 public final class MemberLink implements AutoCloseable {
 
   /**
-   * After this long without any answer a request makes the connection suspect: the member's host
-   * may be gone without a word, and the connection would take a quarter of an hour to find out.
+   * After this long without a response, the next request reconnects. TCP would take about 15
+   * minutes to detect a vanished host.
    */
   private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
 
@@ -69,9 +68,7 @@ public final class MemberLink implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param channels makes the connection
-   * @param ticker a monotonic clock
-   * @param failures where futures fail; must run what it is given also while the link is closed
+   * @param failures fails the futures; must still run tasks while the link closes
    */
   public MemberLink(Member member, MemberChannels channels, Ticker ticker, Executor failures) {
     this.member = member;
@@ -85,10 +82,9 @@ public final class MemberLink implements AutoCloseable {
   }
 
   /**
-   * Sends a request.
+   * Sends a request, without a timeout.
    *
-   * @return completes with the member's reply, which may be a refusal; fails with {@link
-   *     LinkException}; may stay open for ever
+   * @return the reply, which may be a rejection; fails with {@link LinkException}
    */
   public CompletableFuture<RaftClientReply> send(RaftClientRequest request) {
     CompletableFuture<RaftClientReply> reply = new CompletableFuture<>();
@@ -142,8 +138,7 @@ public final class MemberLink implements AutoCloseable {
       current = channels.open(member);
       channel = current;
     } else {
-      // After a failure gRPC would wait up to two minutes before it tries to connect again, and
-      // fail every call meanwhile.
+      // gRPC would back off for up to two minutes and fail every call meanwhile.
       current.resetConnectBackoff();
     }
     return current;
@@ -193,17 +188,13 @@ public final class MemberLink implements AutoCloseable {
     task.run();
   }
 
-  /** Whether there is a connection at this moment. */
   public boolean isConnected() {
     synchronized (lock) {
       return channel != null && channel.getState(false) == ConnectivityState.READY;
     }
   }
 
-  /**
-   * Fails whatever is under way: the member does not lead any more, and whoever waits for it had
-   * better ask the one that does.
-   */
+  /** Fails pending requests after a leader change, so that callers retry with the new leader. */
   public void abandon() {
     Stream current;
     synchronized (lock) {
@@ -214,7 +205,7 @@ public final class MemberLink implements AutoCloseable {
     }
   }
 
-  /** Drops the connection; whatever is under way fails. It is made anew when next needed. */
+  /** Drops the connection and fails pending requests. The next request reconnects. */
   void disconnect() {
     ManagedChannel dropped;
     synchronized (lock) {
@@ -227,11 +218,7 @@ public final class MemberLink implements AutoCloseable {
     }
   }
 
-  /**
-   * Asks the member who it is.
-   *
-   * @return fails when it has not answered within a time
-   */
+  /** Requests the member's info, with a timeout. */
   CompletableFuture<PeerInfo> fetchInfo(Duration limit) {
     return channel()
         .map(current -> PeerInfoService.ask(current, limit))
@@ -245,9 +232,9 @@ public final class MemberLink implements AutoCloseable {
   }
 
   /**
-   * Asks the member to hand its leadership over.
+   * Requests a leadership transfer.
    *
-   * @return completes with whether the new one leads now, which it may do later otherwise
+   * @return whether it succeeded; if false, it may still happen later
    */
   public CompletableFuture<Boolean> askToTransfer(TransferLeadershipRequest request) {
     return administer(
@@ -258,7 +245,7 @@ public final class MemberLink implements AutoCloseable {
         .handle((reply, failure) -> failure == null && reply.isSuccess());
   }
 
-  /** Asks the member, which has to lead, for other members of the group. */
+  /** Requests a membership change from the leader. */
   CompletableFuture<RaftClientReply> askToConfigure(
       SetConfigurationRequest request, Duration limit) {
     return administer(
@@ -279,7 +266,7 @@ public final class MemberLink implements AutoCloseable {
     }
     call.accept(
         AdminProtocolServiceGrpc.newStub(current.get())
-            // The member itself gives up at the limit, and is to have the time to say so.
+            // Leave the member time to report its own timeout.
             .withDeadlineAfter(limit.plusMillis(500).toMillis(), TimeUnit.MILLISECONDS),
         new StreamObserver<RaftClientReplyProto>() {
           @Override
@@ -305,7 +292,7 @@ public final class MemberLink implements AutoCloseable {
     return done;
   }
 
-  /** Disconnects for ever; whatever is under way fails. */
+  /** Disconnects permanently and fails pending requests. */
   @Override
   public void close() {
     ManagedChannel toClose;
@@ -337,7 +324,7 @@ public final class MemberLink implements AutoCloseable {
     }
   }
 
-  /** Requests without an answer, and the stream they went out on. */
+  /** A stream and its pending requests. */
   private final class Stream implements StreamObserver<RaftClientReplyProto> {
 
     private final Object streamLock = new Object();
@@ -348,7 +335,7 @@ public final class MemberLink implements AutoCloseable {
     @GuardedBy("streamLock")
     private boolean failed;
 
-    /** When somebody began to wait for an answer that has not come. */
+    /** The start of the current wait for a response. */
     @GuardedBy("streamLock")
     private long waitingSinceNanos;
 
@@ -424,7 +411,7 @@ public final class MemberLink implements AutoCloseable {
       fail(new IllegalStateException("the member has ended the stream"));
     }
 
-    /** gRPC may call this from within {@link #send}: so those who wait are told elsewhere. */
+    /** gRPC may call this inside {@link #send}, so futures fail on the executor. */
     void fail(Throwable cause) {
       synchronized (streamLock) {
         failed = true;
@@ -458,10 +445,7 @@ public final class MemberLink implements AutoCloseable {
     }
   }
 
-  /**
-   * Only a connection that was never made fails with one of these; then nothing can have been sent
-   * on it.
-   */
+  /** These failures occur only while connecting, so nothing was sent. */
   private static boolean wasNeverConnected(Throwable cause) {
     for (Throwable each = cause; each != null; each = each.getCause()) {
       if (each instanceof ConnectException || each instanceof UnknownHostException) {

@@ -19,19 +19,18 @@ import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.NotSslRecordException;
 
 /**
- * What is wrong with the other members, as far as this one can tell: whoever serves can say so of
- * those that cannot. All members ask each other who they are now and then; a leader also knows how
- * far the others are. Safe for many threads.
+ * Derives health warnings about other members from periodic peer info requests and, on the leader,
+ * replication lag. Thread-safe.
  */
 final class MemberWatch {
 
-  /** Two questions in a row have gone unanswered. */
+  /** Two consecutive polls without a response. */
   static final Duration SILENCE_MAX = Duration.ofSeconds(11);
 
-  /** What a member applies in a second or two: who is further behind has missed more than that. */
+  /** About the number of entries that a member applies in one or two seconds. */
   static final long ENTRIES_BEHIND_MAX = 10_000;
 
-  /** Before that a leader may not know yet how far the others are. */
+  /** A newer leader may not know its followers' progress yet. */
   private static final Duration SETTLING = Duration.ofSeconds(5);
 
   private final PauseDetector pauses;
@@ -40,11 +39,11 @@ final class MemberWatch {
   private final Map<String, Heard> heard = new ConcurrentHashMap<>();
 
   /**
-   * What a member has said last.
+   * A member's latest response.
    *
-   * @param nanos when; or when it was asked first, if it has never answered
-   * @param wrong what is wrong with that
-   * @param obstacle why it has not answered since, as far as that can be told, and what to do
+   * @param nanos its time, or that of the first request if there was none
+   * @param wrong a problem with the response
+   * @param obstacle the known cause of later failures, with the remedy
    */
   private record Heard(long nanos, Optional<String> wrong, Optional<String> obstacle) {
 
@@ -54,7 +53,7 @@ final class MemberWatch {
   }
 
   /**
-   * @param peers says who a member is to Ratis
+   * @param peers maps member names to peer ids
    */
   MemberWatch(PauseDetector pauses, Ticker ticker, Function<String, RaftPeerId> peers) {
     this.pauses = pauses;
@@ -62,7 +61,7 @@ final class MemberWatch {
     this.peers = peers;
   }
 
-  /** All other members are being asked; whoever is none any more is forgotten. */
+  /** Starts a poll and forgets former members. */
   void asked(Collection<String> members) {
     heard.keySet().retainAll(members);
     Heard nothing = new Heard(ticker.nanos(), Optional.empty(), Optional.empty());
@@ -70,22 +69,22 @@ final class MemberWatch {
   }
 
   /**
-   * A member has answered.
+   * Records a response.
    *
-   * @param group the one that this node is in
+   * @param group this node's group
    */
   void answered(String member, PeerInfo answer, RaftGroupId group) {
     heard.replace(
         member, new Heard(ticker.nanos(), wrong(member, answer, group), Optional.empty()));
   }
 
-  /** A question to a member has failed. */
+  /** Records a failed request. */
   void unanswered(String member, Throwable failure) {
     Optional<String> obstacle = obstacle(failure);
     heard.computeIfPresent(member, (id, last) -> last.with(obstacle));
   }
 
-  /** Only what TLS says is told: all else looks like a member that is away. */
+  /** Explains TLS failures; others are indistinguishable from a member being down. */
   private static Optional<String> obstacle(Throwable failure) {
     Throwable cause = Throwables.getRootCause(failure);
     String text = Quoted.line(String.valueOf(cause.getMessage()));
@@ -116,10 +115,10 @@ final class MemberWatch {
   }
 
   /**
-   * Returns what is wrong, and what to do, by the members' names.
+   * Returns warnings by member name.
    *
-   * @param lead what this node knows if it leads
-   * @param lastIndex the last entry of its log
+   * @param lead empty unless this node is the leader
+   * @param lastIndex the last entry of the local log
    */
   Map<String, String> warnings(Optional<LeaderView> lead, long lastIndex) {
     Map<String, String> warnings = new TreeMap<>();
@@ -152,7 +151,7 @@ final class MemberWatch {
             obstacle.orElse("check that it is running and reachable"));
   }
 
-  /** Of this member or another one. */
+  /** Describes replication lag. */
   static String behind(long entries) {
     return "is %s log entries behind: if the lag does not shrink, check its disk and network"
         .formatted(entries);

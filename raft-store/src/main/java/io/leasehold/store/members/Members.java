@@ -10,7 +10,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 
-/** Who is to be in the group. */
+/** A current or proposed membership. */
 record Members(List<RaftPeer> voters, List<RaftPeer> listeners) {
 
   static Members of(RaftConfiguration group) {
@@ -19,7 +19,7 @@ record Members(List<RaftPeer> voters, List<RaftPeer> listeners) {
         List.copyOf(group.getCurrentPeers(RaftPeerRole.LISTENER)));
   }
 
-  /** Empty in the joint phase of a change, which may yet be lost, and counts those before, too. */
+  /** Empty during joint consensus, when the old members still count and the change may be lost. */
   static Optional<Members> stable(RaftConfiguration group) {
     boolean isStable =
         group.getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty()

@@ -29,15 +29,12 @@ import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * This node's part in its group: how it comes into one, and whether it is a member of it. Safe for
- * many threads.
- */
+/** Enters this node's Raft group and tracks whether the node is a member. Thread-safe. */
 public final class Membership implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
-  /** What a member reads that does not say so: it is of a version that was never asked. */
+  /** The format assumed for a member that has not reported one. */
   private static final int FIRST_FORMAT = 1;
 
   private static final Duration ASK_PAUSE = Duration.ofSeconds(5);
@@ -57,38 +54,37 @@ public final class Membership implements AutoCloseable {
   private volatile boolean wasLeader;
   private volatile boolean closed;
 
-  /** What it needs of this node's server. */
+  /** The local Raft server. */
   public interface Server {
 
-    /** Whether this node is in a group, or follows one at least, and its part has begun. */
+    /** Whether the server has started with a group, as a member or not. */
     boolean isBound();
 
-    /** Returns the server, as Ratis has it, once there is a group. */
+    /** Returns Ratis' server for the group, once bound. */
     RaftServer.Division division();
 
-    /** Whether it is in the group, and will be when a change that is under way is done. */
+    /** Whether this node is a member and remains one after any pending change. */
     boolean isToStay();
 
-    /** Returns whom it follows, itself included. */
+    /** Returns the known leader, which may be this node. */
     Optional<String> leader();
 
-    /** Returns what it knows as a leader; empty if it does not lead. */
+    /** Empty unless this node is the leader. */
     Optional<LeaderView> lead();
 
-    /** Returns the last entry of its log, on disk or not; -1 without one. */
+    /** Returns the last log index, flushed or not; -1 if the log is empty. */
     long lastIndex();
   }
 
-  /** Is told what becomes of it. */
+  /** Receives membership events. */
   public interface Listener {
 
-    /** Others are in the group now. */
     void membersChanged();
 
-    /** The group has gone on without this node. */
+    /** This node was removed from the cluster. */
     void dismissed();
 
-    /** This node cannot take part in the group that was found for it. */
+    /** This node could not enter the discovered group. */
     void failed(Exception cause);
   }
 
@@ -115,14 +111,13 @@ public final class Membership implements AutoCloseable {
     this.search = new PeerDiscovery(config, folder.identity().peer(), roster, timer);
   }
 
-  /** What this node says of itself. */
   PeerInfo peerInfo() {
     return local.isBound()
         ? peerInfo(members().getLogEntryIndex(), Optional.of(group()))
         : peerInfo(-1, Optional.empty());
   }
 
-  /** Answers who asks for that. */
+  /** Returns the service that publishes this node's info. */
   public ServerServiceDefinition peerInfoService() {
     return PeerInfoService.service(this::peerInfo);
   }
@@ -132,7 +127,7 @@ public final class Membership implements AutoCloseable {
         folder.identity().peer(), EntryCodec.FORMAT, config.listener(), changedAt, group);
   }
 
-  /** Not with this node in it while it only listens: whoever asks would take it for a member. */
+  /** Omits this node until it is added, so that peers do not mistake it for a member. */
   private RaftGroup group() {
     RaftConfiguration known = members();
     List<RaftPeer> peers =
@@ -144,17 +139,16 @@ public final class Membership implements AutoCloseable {
     return RaftGroup.valueOf(folder.identity().groupId(), peers);
   }
 
-  /** Those in the log; or, where that has none and Ratis was started without any, those noted. */
+  /** Returns Ratis' configuration, or the saved one if that is empty. */
   private RaftConfiguration members() {
     RaftConfiguration inLog = local.division().getRaftConf();
     return inLog.getAllPeers(RaftPeerRole.FOLLOWER).isEmpty() ? folder.identity().members() : inLog;
   }
 
   /**
-   * Looks for a group if there is none in the folder; where this node is alone it has one when this
-   * returns.
+   * Starts discovery unless the node has a group. A single-node cluster has one when this returns.
    *
-   * @param server which has been started
+   * @param server a started server
    */
   public void start(RaftServer server) throws IOException {
     if (!folder.identity().hasGroup()) {
@@ -162,7 +156,7 @@ public final class Membership implements AutoCloseable {
     }
   }
 
-  /** Into the group that was found. */
+  /** Enters the discovered group. */
   private final class GroupEntry implements PeerDiscovery.Found {
 
     private final RaftServer server;
@@ -174,8 +168,7 @@ public final class Membership implements AutoCloseable {
     @Override
     public void enter(RaftGroup group, boolean founds) throws IOException {
       folder.enter(group, founds);
-      // The others enter in a moment: asked now, they would be taken for missing until the next
-      // time.
+      // Delay the first poll, which would report peers that are about to enter as missing.
       askedNanos = ticker.nanos();
       RaftGroup entered = folder.identity().group();
       RaftClientReply reply =
@@ -195,10 +188,7 @@ public final class Membership implements AutoCloseable {
     }
   }
 
-  /**
-   * Looks who is in the group by now. That changes when it is written into the log, not only when
-   * it is committed.
-   */
+  /** Refreshes the membership. A change takes effect when it is appended, before it commits. */
   public synchronized void follow() {
     RaftConfiguration members = members();
     boolean before = roster.isMember();
@@ -218,7 +208,7 @@ public final class Membership implements AutoCloseable {
     }
   }
 
-  /** Each leader writes them into the log anew. */
+  /** Logs only changes, since every new leader appends the configuration again. */
   private void tellMembers() {
     String members = roster.members().stream().map(Member::text).collect(joining(", "));
     if (!members.equals(toldMembers)) {
@@ -228,8 +218,8 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * The newest format of log entries that all members read, as far as they have said: during an
-   * upgrade some are older than others, and an entry that one cannot read would stop it.
+   * Returns the newest entry format that all members have reported. During a rolling upgrade, a
+   * newer entry would stop the older members.
    */
   public int sharedFormat() {
     return roster.others().stream()
@@ -238,8 +228,8 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * Asks the others now and then what entries they read, and whether this node is still in their
-   * group: a listener that has been taken out is not told, nor is anybody who was away.
+   * Periodically polls peers for their entry format and membership. A removed node is not notified
+   * if it is a listener or was offline.
    */
   public void tick() {
     boolean isLeader = local.leader().filter(config.nodeId()::equals).isPresent();
@@ -266,10 +256,9 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * Asks them now.
+   * Polls all peers now.
    *
-   * @return completes when all have answered, or had the time to; if one of them has dismissed this
-   *     node, that has been told
+   * @return completes after all responses or timeouts, and after any removal has been reported
    */
   public CompletableFuture<Void> ask() {
     askedNanos = ticker.nanos();
@@ -306,7 +295,7 @@ public final class Membership implements AutoCloseable {
     }
   }
 
-  /** Elsewhere, as the disk may stand still. */
+  /** Runs on its own thread, because the disk may stall. */
   private void note() {
     try {
       folder.identity().know(local.division()::getRaftConf);
@@ -315,7 +304,7 @@ public final class Membership implements AutoCloseable {
     }
   }
 
-  /** Nothing in the log and nothing on disk says that this node is in the group it follows. */
+  /** Whether neither the log nor the saved membership includes this node. */
   private boolean isOutside(RaftConfiguration members) {
     return members.getLogEntryIndex() < 0 && !folder.identity().isNamed();
   }
@@ -325,23 +314,19 @@ public final class Membership implements AutoCloseable {
         .formatted(config.nodeId(), config.self().address());
   }
 
-  /** What is wrong with other members as far as this node can tell, and what to do. */
+  /** Returns health warnings about other members, by name. */
   public Map<String, String> warnings() {
     return local.isBound() ? watch.warnings(local.lead(), local.lastIndex()) : Map.of();
   }
 
-  /**
-   * That this member itself is far behind, and what to do.
-   *
-   * @param entries of the log that it has not applied
-   */
+  /** Returns a warning if this member has too many unapplied entries. */
   public static Optional<String> warning(long entries) {
     return entries > MemberWatch.ENTRIES_BEHIND_MAX
         ? Optional.of("this member " + MemberWatch.behind(entries))
         : Optional.empty();
   }
 
-  /** Why this node does not serve yet, and what to do; empty once it does. */
+  /** Returns why this node is not serving yet, with the remedy; empty once it is. */
   public Optional<String> waitsFor() {
     if (!local.isBound()) {
       return Optional.of(search.waitsFor());

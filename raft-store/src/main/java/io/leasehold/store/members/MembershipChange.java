@@ -31,18 +31,18 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 
 /**
- * Takes members into the group and out of it, one at a time, by joint consensus (the Raft paper,
- * section 6): whoever is new catches up before it counts, and until the change is committed a
- * majority of both, the members before and after, decides. Safe for many threads.
+ * Adds and removes members one at a time by joint consensus (the Raft paper, section 6). A new
+ * member catches up before it counts, and both the old and the new quorum must agree until the
+ * change commits. Thread-safe.
  */
 public final class MembershipChange {
 
-  /** A member that is new may have to be sent all that the others hold. */
+  /** Allows for sending a full snapshot to the new member. */
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /** How long a leader may take to be there and ready. */
+  /** The time to wait for a ready leader. */
   private static final Duration RETRY_LIMIT = Duration.ofSeconds(10);
 
   private static final Duration SEEN_LIMIT = Duration.ofSeconds(2);
@@ -57,9 +57,6 @@ public final class MembershipChange {
   private final Ticker ticker;
   private final Timer timer;
 
-  /**
-   * @param admission looks at who is to be added
-   */
   public MembershipChange(
       Membership membership,
       Membership.Server local,
@@ -77,13 +74,13 @@ public final class MembershipChange {
     this.timer = timer;
   }
 
-  /** What it needs of who can change the leader. */
+  /** The leadership operations that a change needs. */
   public interface Leading {
 
     /** Completes when a member has answered; fails if it does not in time. */
     CompletableFuture<Void> requireAnswer(String member);
 
-    /** Has another member lead; completes with whether it does. */
+    /** Transfers leadership; completes with whether that succeeded. */
     CompletableFuture<Boolean> transferLeadership(String to);
   }
 
@@ -112,7 +109,7 @@ public final class MembershipChange {
             });
   }
 
-  /** Ratis takes a member at another address for the one that it has, and changes nothing. */
+  /** Ratis would silently ignore a new address for an existing peer. */
   private void requireSameAddress(Member member, PeerInfo info) {
     if (!roster.peer(member.id()).equals(info.peer())) {
       return;
@@ -128,7 +125,7 @@ public final class MembershipChange {
             });
   }
 
-  /** Or a name that is given twice by mistake would cost the one that runs its place. */
+  /** Prevents an accidentally reused name from replacing a running member. */
   private CompletableFuture<PeerInfo> requireFormerGone(Member member, PeerInfo info) {
     RaftPeerId former = roster.peer(member.id());
     Optional<MemberLink> link = roster.link(member.id());
@@ -179,7 +176,7 @@ public final class MembershipChange {
     return later;
   }
 
-  /** Or the change could never be finished, and nothing else be done until it is. */
+  /** Without a quorum of the new members, the change would block the cluster indefinitely. */
   private CompletableFuture<Void> requireMajority(List<String> voters) {
     AtomicInteger answered = new AtomicInteger();
     List<CompletableFuture<Void>> asked =
@@ -207,7 +204,7 @@ public final class MembershipChange {
             });
   }
 
-  /** A leader that leaves would let its followers wait for an election timeout. */
+  /** Transfers leadership first, since removing the leader would cost an election timeout. */
   private CompletableFuture<Void> ledByAnother(String name, Iterator<String> candidates) {
     if (!local.leader().equals(Optional.of(name)) || !candidates.hasNext()) {
       return CompletableFuture.completedFuture(null);
@@ -218,7 +215,7 @@ public final class MembershipChange {
         .thenCompose(unused -> ledByAnother(name, candidates));
   }
 
-  /** What is to become of the members. */
+  /** A requested change and its completion condition. */
   static final class Change {
 
     private final Predicate<Members> goal;
@@ -229,7 +226,7 @@ public final class MembershipChange {
       this.to = to;
     }
 
-    /** In the place of a member of its name, if there is one. */
+    /** Replaces any member of the same name. */
     static Change adding(RaftPeer peer, boolean votes) {
       return new Change(
           members -> members.has(peer.getId(), votes),
@@ -254,7 +251,7 @@ public final class MembershipChange {
         .thenCompose(done -> seen(change, ticker.nanos() + SEEN_LIMIT.toNanos()));
   }
 
-  /** Until this node has seen it, too, so that whoever asks next is not told what was before. */
+  /** Waits until the change is visible locally, so that the caller's next read reflects it. */
   private CompletableFuture<Void> seen(Change change, long untilNanos) {
     if (change.isDoneIn(local.division().getRaftConf())) {
       membership.follow();
@@ -266,10 +263,10 @@ public final class MembershipChange {
   }
 
   /**
-   * Again while there is no leader, or one that is new, or another change is under way. A leader
-   * only makes a change if the members are still those that it was meant for.
+   * Retries while there is no ready leader or another change is in progress. Each attempt is a
+   * compare-and-set on the membership.
    *
-   * @param mayBeMade whether an attempt before may still have an effect
+   * @param mayBeMade whether an earlier attempt may still take effect
    */
   private CompletableFuture<Void> change(Change change, long untilNanos, boolean mayBeMade) {
     RaftConfiguration group = local.division().getRaftConf();
@@ -309,8 +306,8 @@ public final class MembershipChange {
   }
 
   /**
-   * Whether that attempt certainly had no effect. That a member does not lead is also what becomes
-   * of a change that a deposed leader has in its log.
+   * Whether the attempt certainly had no effect. A not-leader error does not qualify, because a
+   * deposed leader may have appended the change.
    */
   private static boolean isRefused(Throwable cause) {
     return (cause instanceof ProposeException known && known.certainlyNotApplied())

@@ -7,15 +7,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Since when this node runs without a break. Who was not heard during a break may have spoken all
- * the time. The node's timer calls {@link #tick} several times a second; the rest is for any
- * thread.
+ * Detects local pauses, so that peers are not reported unresponsive for time this node was paused.
+ * The node's timer calls {@link #tick} several times a second; the other methods are thread-safe.
  */
 public final class PauseDetector {
 
   private static final Logger LOG = LoggerFactory.getLogger(PauseDetector.class);
 
-  /** Longer than a busy machine keeps a thread waiting. */
+  /** Longer than scheduling delays on a busy machine. */
   static final Duration BREAK = Duration.ofSeconds(2);
 
   private final String node;
@@ -34,7 +33,7 @@ public final class PauseDetector {
   public void tick() {
     long now = ticker.nanos();
     Duration stood = hasTicked ? Duration.ofNanos(now - tickedNanos) : Duration.ZERO;
-    hasTicked = true; // before that it was starting, which may take long
+    hasTicked = true; // a slow startup is not a pause
     tickedNanos = now;
     if (stood.compareTo(BREAK) >= 0) {
       sinceNanos = now;
@@ -45,12 +44,12 @@ public final class PauseDetector {
     }
   }
 
-  /** How long it has run without a break. */
+  /** Returns the time since the last pause. */
   Duration lasts() {
     return Duration.ofNanos(ticker.nanos() - sinceNanos);
   }
 
-  /** How much time has passed since that moment without a break: since the last one at most. */
+  /** Returns the time since the given instant or the last pause, whichever is later. */
   Duration timeSince(long nanos) {
     return Duration.ofNanos(ticker.nanos() - Math.max(nanos, sinceNanos));
   }

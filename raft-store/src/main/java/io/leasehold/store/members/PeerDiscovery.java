@@ -13,10 +13,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Asks the members that a node was started with who they are, again and again, until {@link
- * ClusterBootstrap} says which group it is in. Safe for many threads.
- */
+/** Polls the configured members until {@link ClusterBootstrap} selects a group. Thread-safe. */
 final class PeerDiscovery implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerDiscovery.class);
@@ -31,17 +28,17 @@ final class PeerDiscovery implements AutoCloseable {
   private volatile String waitsFor;
   private volatile boolean closed;
 
-  /** Is told of the group, once. */
+  /** Receives the result once. */
   interface Found {
 
     /**
-     * Takes part in it.
+     * Enters the group.
      *
-     * @param founds whether it begins with this node
+     * @param founds whether this node is an initial member
      */
     void enter(RaftGroup group, boolean founds) throws IOException;
 
-    /** That has failed. */
+    /** Called if {@link #enter} fails. */
     void failed(Exception cause);
   }
 
@@ -54,16 +51,12 @@ final class PeerDiscovery implements AutoCloseable {
         "contacting the other members %s to discover the cluster".formatted(roster.others());
   }
 
-  /** Why there is no group yet, in a sentence. */
+  /** Returns why there is no group yet. */
   String waitsFor() {
     return waitsFor;
   }
 
-  /**
-   * Begins; whoever is alone has a group when this returns.
-   *
-   * @param found is told
-   */
+  /** Starts discovery. A single-node cluster has its group when this returns. */
   void start(Found found) throws IOException {
     if (roster.others().isEmpty() && !config.listener()) {
       ClusterBootstrap.Step step = ClusterBootstrap.next(self, config.members(), Map.of());
@@ -112,7 +105,7 @@ final class PeerDiscovery implements AutoCloseable {
               "a listener cannot bootstrap a cluster: start the voters first");
     }
     if (step instanceof ClusterBootstrap.Enter enter) {
-      // Elsewhere, for it is written down, and this is a thread of the connections.
+      // Entering writes to disk, which must not block this network thread.
       Threads.named("leasehold-" + config.nodeId() + "-enter", () -> enter(enter, found)).start();
     } else if (step instanceof ClusterBootstrap.Wait wait) {
       if (!wait.why().equals(waitsFor)) {

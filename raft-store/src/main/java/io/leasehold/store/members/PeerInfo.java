@@ -5,26 +5,22 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * What a node says of itself to whoever asks.
+ * A node's description of itself.
  *
- * @param peer who it is
- * @param entryFormat the newest format of log entries that it reads
- * @param listener whether it was started to be one
- * @param changedAt the log entry with the members that it knows of; negative without one
- * @param group the group that it keeps the log of, with the members that it knows of; empty before
- *     it has found one
+ * @param entryFormat the newest log entry format that it reads
+ * @param listener whether it was started as a listener
+ * @param changedAt the log index of its latest membership; negative if there is none
+ * @param group its Raft group and known members; empty during discovery
  */
 record PeerInfo(
     RaftPeerId peer, int entryFormat, boolean listener, long changedAt, Optional<RaftGroup> group) {
 
-  /** Whether it knows, by an entry after this one, that a peer is not in its group. */
+  /** Whether this node has a membership newer than {@code after} that excludes a peer. */
   boolean knowsWithout(RaftPeerId other, long after) {
     return changedAt > after && group.filter(known -> known.getPeer(other) == null).isPresent();
   }
 
-  /**
-   * Whether it takes itself for a member, and another knows, by an entry after its, that it is not.
-   */
+  /** Whether this node considers itself a member although the other knows of its removal. */
   boolean isFormerMemberFor(PeerInfo other) {
     return group.filter(known -> known.getPeer(peer) != null).isPresent()
         && other.knowsWithout(peer, changedAt);

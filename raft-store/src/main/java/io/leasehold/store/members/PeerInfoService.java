@@ -30,8 +30,8 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
 /**
- * How a node asks another one who it is. Ratis has no such question: its servers say who they are
- * only to those who know it, and nothing at all before they are in a group.
+ * The gRPC service that exchanges {@link PeerInfo}. Ratis has no equivalent: callers must already
+ * know a server's identity, and a server without a group reports nothing.
  */
 final class PeerInfoService {
 
@@ -52,7 +52,7 @@ final class PeerInfoService {
     return INTRODUCE;
   }
 
-  /** Messages as bytes; gRPC's own marshallers here know Ratis' copy of Protocol Buffers only. */
+  /** Marshals protobuf messages. */
   private record Bytes<M extends Message>(Parser<M> parser)
       implements MethodDescriptor.Marshaller<M> {
 
@@ -71,7 +71,7 @@ final class PeerInfoService {
     }
   }
 
-  /** The side that answers. */
+  /** Returns the server side. */
   static ServerServiceDefinition service(Supplier<PeerInfo> self) {
     return ServerServiceDefinition.builder(SERVICE)
         .addMethod(
@@ -106,7 +106,7 @@ final class PeerInfoService {
     return proto.build();
   }
 
-  /** The side that asks: completes within a time, or fails. */
+  /** Requests a peer's info, with a timeout. */
   static CompletableFuture<PeerInfo> ask(Channel channel, Duration limit) {
     CompletableFuture<PeerInfo> info = new CompletableFuture<>();
     ClientCalls.asyncUnaryCall(
@@ -147,10 +147,10 @@ final class PeerInfoService {
         proto.hasGroup() ? Optional.of(group(proto)) : Optional.empty());
   }
 
-  /** What is no name of a member is no answer, and gets neither into a log nor to a terminal. */
+  /** Rejects invalid member names, so that they never reach a log or terminal. */
   private static RaftPeerId peer(String text) {
     RaftPeerId peer = RaftPeerId.valueOf(text);
-    Member unused = new Member(PeerIdentity.nameOf(peer), "any", 1); // or it throws
+    Member unused = new Member(PeerIdentity.nameOf(peer), "any", 1); // validates the name
     return peer;
   }
 

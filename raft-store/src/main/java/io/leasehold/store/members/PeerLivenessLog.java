@@ -6,13 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/**
- * What a leader has to tell of members that fall silent and answer again, each time once. Confined
- * to the thread that asks.
- */
+/** Produces one message each time a follower becomes unresponsive or recovers. Not thread-safe. */
 final class PeerLivenessLog {
 
-  /** Longer than a pause that nobody needs to hear of. */
+  /** Shorter interruptions are not reported. */
   static final Duration SILENT = Duration.ofSeconds(3);
 
   private final PauseDetector pauses;
@@ -22,18 +19,13 @@ final class PeerLivenessLog {
     this.pauses = pauses;
   }
 
-  /**
-   * Something that has changed.
-   *
-   * @param text a sentence without an end
-   * @param isGood whether nothing is to be done
-   */
+  /** A log message; {@code isGood} marks a recovery. */
   record Item(String text, boolean isGood) {}
 
   /**
-   * Returns what is new since the last time.
+   * Returns the changes since the last call.
    *
-   * @param lead what this node knows of the others; empty if it does not lead
+   * @param lead empty unless this node is the leader
    */
   List<Item> since(Optional<LeaderView> lead) {
     if (lead.isEmpty()) {
@@ -41,7 +33,7 @@ final class PeerLivenessLog {
       return List.of();
     }
     if (pauses.lasts().compareTo(SILENT) < 0) {
-      return List.of(); // Nobody is heard by who stood still.
+      return List.of(); // This node was paused itself.
     }
     List<String> members = lead.get().followers().stream().map(LeaderView.Follower::id).toList();
     List<String> now = lead.get().silentFor(SILENT);

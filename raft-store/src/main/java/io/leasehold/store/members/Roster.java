@@ -18,9 +18,8 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who the members are, as far as this node knows, and the ways to them: before there is a group
- * those that it was started with, then those of the group. Above it a member is its name, below it
- * a peer. Safe for many threads.
+ * The known members, their peer ids and the links to them. Holds the configured members until the
+ * node has a group. Thread-safe.
  */
 public final class Roster implements AutoCloseable {
 
@@ -30,34 +29,23 @@ public final class Roster implements AutoCloseable {
   private final Function<Member, MemberLink> connect;
   private volatile Content content;
 
-  /** The links are made and closed by one at a time. */
+  /** Guards the creation and closing of links. */
   private final Object lock = new Object();
 
   private boolean closed;
 
   private @Nullable RaftConfiguration configuration;
 
-  /**
-   * A member.
-   *
-   * @param peer who that is to Ratis
-   * @param votes whether it counts for a majority
-   */
   private record Entry(Member member, RaftPeerId peer, boolean votes) {}
 
   /**
-   * @param isGroup whether these are the members of the group
-   * @param entries by their names, in order
-   * @param links to all but this node
+   * @param isGroup whether the entries come from the group rather than the configuration
+   * @param entries sorted by name
+   * @param links to all other members
    */
   private record Content(
       boolean isGroup, Map<String, Entry> entries, Map<String, MemberLink> links) {}
 
-  /**
-   * @param self this node
-   * @param addressOf says where a member of the group is
-   * @param connect makes the way to a member
-   */
   public Roster(
       StoreConfig config,
       RaftPeerId self,
@@ -76,10 +64,10 @@ public final class Roster implements AutoCloseable {
   }
 
   /**
-   * Takes over who is in the group, while it changes also who was in it before.
+   * Adopts a configuration, including the old members during joint consensus.
    *
-   * @param outside whether this node is in it only to be sent its log
-   * @return whether that is new
+   * @param outside whether this node has yet to be added
+   * @return whether the configuration has changed
    */
   boolean update(RaftConfiguration group, boolean outside) {
     synchronized (lock) {
@@ -96,14 +84,14 @@ public final class Roster implements AutoCloseable {
     return true;
   }
 
-  /** All who are in a group, and while it changes also those who were in it before. */
+  /** Returns a configuration's members, including the old ones during joint consensus. */
   public List<Member> membersOf(RaftConfiguration group) {
     return entries(group).stream().map(Entry::member).toList();
   }
 
   private List<Entry> entries(RaftConfiguration group) {
     List<Entry> entries = new ArrayList<>();
-    // Who comes later replaces one of the same name.
+    // Later entries override earlier ones of the same name.
     entries.addAll(entries(group.getPreviousPeers(RaftPeerRole.LISTENER), false));
     entries.addAll(entries(group.getPreviousPeers(RaftPeerRole.FOLLOWER), true));
     entries.addAll(entries(group.getCurrentPeers(RaftPeerRole.LISTENER), false));
@@ -155,17 +143,17 @@ public final class Roster implements AutoCloseable {
     return now.isGroup() && own != null && own.peer().equals(self);
   }
 
-  /** All members by their names; this node too, if it is one. */
+  /** Returns all members, sorted by name. */
   public List<Member> members() {
     return content.entries().values().stream().map(Entry::member).toList();
   }
 
-  /** The members that count for a majority, by their names. */
+  /** Returns the voters, sorted by name. */
   public List<Member> voters() {
     return content.entries().values().stream().filter(Entry::votes).map(Entry::member).toList();
   }
 
-  /** The names of those that do not, in order. */
+  /** Returns the sorted names of the listeners. */
   public List<String> listeners() {
     return content.entries().values().stream()
         .filter(entry -> !entry.votes())
@@ -173,7 +161,7 @@ public final class Roster implements AutoCloseable {
         .toList();
   }
 
-  /** Returns the way to a member; empty for this node, and for a name that no member has. */
+  /** Returns the link to a member; empty for this node or an unknown name. */
   public Optional<MemberLink> link(String name) {
     return Optional.ofNullable(content.links().get(name));
   }
@@ -183,12 +171,12 @@ public final class Roster implements AutoCloseable {
     return content.links().keySet().stream().sorted().toList();
   }
 
-  /** The ways to all other members, by their names. */
+  /** Returns the links to all other members, by name. */
   public Map<String, MemberLink> links() {
     return content.links();
   }
 
-  /** Returns who a member is to Ratis. */
+  /** Returns a member's Raft peer id. */
   public RaftPeerId peer(String name) {
     Entry entry = content.entries().get(name);
     if (name.equals(config.nodeId())) {

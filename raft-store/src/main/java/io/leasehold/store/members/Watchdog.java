@@ -16,18 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does what Ratis leaves undone when members cannot hear each other. Confined to the node's timer,
- * which calls {@link #tick} several times a second.
+ * Handles network partitions. Confined to the node's timer, which calls {@link #tick} several times
+ * a second.
  *
- * <ul>
- *   <li>A leader that goes on receiving batches never looks whether anybody follows it, and keeps
- *       the batches waiting. Here it steps down once it has not heard of a majority for an election
- *       timeout.
- *   <li>gRPC waits up to two minutes before it connects again to a member that was away, and a
- *       connection that was cut without a word takes as long to notice; meanwhile every vote and
- *       every entry for that member fails. Here, once a silent member can be connected to, the old
- *       connection is dropped.
- * </ul>
+ * <p>A Ratis leader that keeps receiving requests never checks its quorum, and the requests hang.
+ * This class steps down after an election timeout without a quorum.
+ *
+ * <p>gRPC backs off for up to two minutes and takes as long to detect a dead connection, while
+ * votes and appends fail. This class reconnects as soon as an unresponsive member's port is
+ * reachable.
  */
 public final class Watchdog {
 
@@ -53,27 +50,27 @@ public final class Watchdog {
   private boolean suspectsItself;
   private long leaderSeenNanos;
 
-  /** What it needs of this node's server. */
+  /** The local Raft server. */
   public interface Server {
 
-    /** Returns whom it follows, itself included. */
+    /** Returns the known leader, which may be this node. */
     Optional<String> leader();
 
-    /** Returns what it knows as a leader; empty if it does not lead. */
+    /** Empty unless this node is the leader. */
     Optional<LeaderView> lead();
 
-    /** Gives the leadership up in favour of nobody. */
+    /** Steps down without naming a successor. */
     CompletableFuture<Boolean> stepDown(Duration limit);
 
-    /** Drops its connections to a member at once; they are made anew when needed. */
+    /** Drops the connections to a member immediately; they are recreated on demand. */
     void dropConnection(String member);
   }
 
   /**
-   * A member that does not answer.
+   * The backoff for an unresponsive member.
    *
-   * @param nextNanos when the connection to it is looked at next
-   * @param pause until then and the time after; longer each time that connecting did not help
+   * @param nextNanos the time of the next probe
+   * @param pause the probe interval, which grows with each ineffective reconnect
    */
   private record Silence(long nextNanos, Duration pause) {
 
@@ -89,8 +86,7 @@ public final class Watchdog {
   }
 
   /**
-   * @param roster with the ways to all other members
-   * @param timer the thread that ticks
+   * @param timer the thread that calls {@link #tick}
    */
   public Watchdog(
       StoreConfig config,
@@ -129,8 +125,8 @@ public final class Watchdog {
   }
 
   /**
-   * Twice in a row, because all members seem silent to a process that was paused itself. A leader
-   * that is new has only asked so far.
+   * Requires two consecutive checks, because all members seem unresponsive after a local pause. A
+   * new leader gets time for its first responses.
    */
   private void stepDownAlone(Optional<LeaderView> lead) {
     boolean alone = lead.filter(this::isAlone).isPresent();
@@ -170,7 +166,7 @@ public final class Watchdog {
     }
   }
 
-  /** Elsewhere, because connecting waits. */
+  /** Uses its own thread, because connecting blocks. */
   private void reconnectTo(MemberLink link) {
     Threads.daemon(
             "leasehold-" + config.nodeId() + "-reconnect",

@@ -18,13 +18,12 @@ import org.apache.ratis.server.metrics.LogAppenderMetrics;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis' own meters as Micrometer's, in {@link Metrics#globalRegistry}: an application that wants
- * them adds its registry there. While nobody does they cost next to nothing, unlike the reservoirs
- * of samples that Ratis brings along. Ratis finds this class by {@link java.util.ServiceLoader}.
- * Safe for many threads.
+ * Publishes Ratis' metrics in {@link Metrics#globalRegistry}. Unlike Ratis' default reservoirs,
+ * they cost almost nothing until the application adds a registry there. Loaded by {@link
+ * java.util.ServiceLoader}. Thread-safe.
  *
- * <p>A meter is called {@code ratis.COMPONENT.NAME} and has the tag {@code member}, the node and
- * its group. Ratis unregisters meters that it still uses, as when a leader steps down, and never
+ * <p>Meters are named {@code ratis.COMPONENT.NAME}, with the node and group in the tag {@code
+ * member}. Ratis unregisters meters that it still uses, as when a leader steps down, and never
  * unregisters others. So a node {@linkplain #retainGlobally retains} its meters until it closes.
  * Any other Ratis server in the JVM keeps Ratis' behavior.
  */
@@ -132,7 +131,7 @@ public final class MicrometerRegistries extends MetricRegistries {
     return all;
   }
 
-  /** Does nothing: to report is Micrometer's work. */
+  /** Does nothing: Micrometer handles reporting. */
   @Override
   public void addReporterRegistration(
       Consumer<RatisMetricRegistry> start, Consumer<RatisMetricRegistry> stop) {}
@@ -145,7 +144,7 @@ public final class MicrometerRegistries extends MetricRegistries {
   @Override
   public void enableConsoleReporter(TimeDuration consoleReportRate) {}
 
-  /** Ratis creates a registry for each user of it, and counts on getting the same one. */
+  /** Reference-counted, because Ratis expects repeated creation to return the same registry. */
   private static final class Shared {
 
     private final MicrometerRegistry registry;

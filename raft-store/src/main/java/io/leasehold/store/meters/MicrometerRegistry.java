@@ -15,7 +15,7 @@ import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
 
-/** The meters of one component of one member. Safe for many threads. */
+/** The meters of one component of one member. Thread-safe. */
 final class MicrometerRegistry implements RatisMetricRegistry {
 
   private final MeterRegistry meters;
@@ -56,7 +56,7 @@ final class MicrometerRegistry implements RatisMetricRegistry {
     };
   }
 
-  /** A gauge, for Ratis' counters also fall. */
+  /** Registers a gauge, because Ratis' counters can decrease. */
   @Override
   public LongCounter counter(String name) {
     return counters.computeIfAbsent(name, this::newCounter);
@@ -83,7 +83,7 @@ final class MicrometerRegistry implements RatisMetricRegistry {
     };
   }
 
-  /** A value that is no number, or cannot be told now, shows as none. */
+  /** Reports NaN for a non-numeric or unavailable value. */
   @Override
   public <T> void gauge(String name, Supplier<Supplier<T>> value) {
     gaugeSources.put(name, value.get()); // each term as leader brings new sources

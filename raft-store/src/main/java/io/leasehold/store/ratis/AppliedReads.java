@@ -7,10 +7,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Who waits for this replica to have applied the log up to some index. Safe for many threads;
- * futures complete outside the lock.
- */
+/** Reads waiting for a log index to be applied. Thread-safe; futures complete outside the lock. */
 final class AppliedReads {
 
   private final Object lock = new Object();
@@ -39,7 +36,7 @@ final class AppliedReads {
     return future;
   }
 
-  /** Forgets a future that nobody waits for any more. */
+  /** Removes an abandoned wait. */
   void forget(long index, CompletableFuture<Void> future) {
     synchronized (lock) {
       waiting.computeIfPresent(
@@ -51,7 +48,7 @@ final class AppliedReads {
     }
   }
 
-  /** The index has been applied. */
+  /** Completes all waits up to this index. */
   void applied(long index) {
     List<CompletableFuture<Void>> due = new ArrayList<>(0);
     synchronized (lock) {
@@ -63,7 +60,7 @@ final class AppliedReads {
     due.forEach(future -> future.complete(null));
   }
 
-  /** Nothing will be applied any more. */
+  /** Fails all current and future waits. */
   void close(String because) {
     List<CompletableFuture<Void>> all = new ArrayList<>();
     synchronized (lock) {

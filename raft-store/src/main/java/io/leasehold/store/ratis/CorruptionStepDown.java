@@ -11,10 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a leader give way whose table is damaged. It could go on, but a newcomer gets the table from
- * the leader, and nobody would be let in.
- *
- * <p>Confined to the node's timer, which calls {@link #tick} several times a second.
+ * Transfers leadership when the leader's table is corrupt, because it could not send snapshots to
+ * new members. Confined to the node's timer, which calls {@link #tick} several times a second.
  */
 final class CorruptionStepDown {
 
@@ -22,7 +20,7 @@ final class CorruptionStepDown {
 
   private static final Duration LIMIT = Duration.ofSeconds(1);
 
-  /** The others may elect this member again; each time it waits twice as long, if they insist. */
+  /** Doubles with each attempt, since this member may be re-elected. */
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
 
   private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
@@ -42,16 +40,16 @@ final class CorruptionStepDown {
     this.nextNanos = ticker.nanos();
   }
 
-  /** What it needs of this member's server. */
+  /** The local Raft server. */
   interface Server {
 
-    /** Returns what it knows as a leader; empty if it does not lead. */
+    /** Empty unless this node is the leader. */
     Optional<LeaderView> lead();
 
-    /** Asks another member to lead instead. */
+    /** Transfers leadership. */
     CompletableFuture<Boolean> transfer(String to, Duration limit);
 
-    /** Has another member stand for election, whatever else is under way. */
+    /** Asks another member to campaign, even during a membership change. */
     void requestCampaign(String other);
   }
 
@@ -72,7 +70,7 @@ final class CorruptionStepDown {
                   "node {} transfers leadership to {} because its own table is damaged",
                   config.nodeId(),
                   transferee);
-              // Ratis transfers nothing while somebody is being added, who may be waiting for this.
+              // Ratis rejects transfers while adding a member, which may be waiting for this one.
               var unused =
                   server
                       .transfer(transferee, LIMIT)

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a leader hand over whose disk stands still. It goes on leading as long as the others hear of
- * it, and nobody is answered, however well their disks work. Those whose disks do are known by
- * their logs, which have got further than its own is on disk.
+ * Transfers leadership when the leader's disk stalls. Its heartbeats would otherwise keep it the
+ * leader while no request completes. A follower's disk counts as healthy if it has flushed further
+ * than the leader's.
  *
  * <p>Confined to the node's timer, which calls {@link #tick} several times a second.
  */
@@ -44,19 +44,19 @@ final class DiskStallDetector {
     this.transferNanos = ticker.nanos() - TRANSFER_INTERVAL.toNanos();
   }
 
-  /** What it needs of this member's server. */
+  /** The local Raft server. */
   interface Server {
 
-    /** Returns the last entry of the log, on disk or not; -1 without one. */
+    /** Returns the last log index, flushed or not; -1 if the log is empty. */
     long lastIndex();
 
     /** Returns the last entry of the log that is on disk. */
     long flushedIndex();
 
-    /** Returns what it knows as a leader; empty if it does not lead. */
+    /** Empty unless this node is the leader. */
     Optional<LeaderView> lead();
 
-    /** Asks another member to lead instead. */
+    /** Transfers leadership. */
     CompletableFuture<Boolean> transfer(String to, Duration limit);
   }
 
@@ -77,12 +77,12 @@ final class DiskStallDetector {
     }
   }
 
-  /** For how long nothing has come to the disk that was to; zero while it works. Any thread. */
+  /** Returns how long pending writes have made no progress, or zero. Thread-safe. */
   Duration stallDuration() {
     return stands ? Duration.ofNanos(ticker.nanos() - movedNanos) : Duration.ZERO;
   }
 
-  /** What is wrong with the disk at the moment, and what to do; empty while it works. */
+  /** Returns a warning while the disk is stalled. */
   Optional<String> warning() {
     return warning;
   }

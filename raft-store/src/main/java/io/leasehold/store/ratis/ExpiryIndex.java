@@ -13,14 +13,12 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 
 /**
- * When something of the table falls due: for each session a lease time before which nothing of it
- * can, kept up from the changes of each entry. Not safe for many threads: its owner guards it.
+ * Tracks the earliest possible expiry of each session from applied changes. Not thread-safe.
  *
- * <p>It keeps a few numbers for each session and nothing for each lease. So its times are early,
- * never late: a claim that has ended may have been the one that was due first. Whoever finds a
- * session {@link #dueBy due} reads its claims from the table, and tells with {@link #observe} what
- * is due first; renewals only move numbers. A node that holds a million leases and renews costs one
- * look for each of its times to live.
+ * <p>The index stores nothing per lease, so its times can be early, as when the shortest claim has
+ * ended, but never late. When a session is {@link #dueBy due}, the caller reads its claims and
+ * corrects the index with {@link #observe}. A renewing node with a million leases costs one lookup
+ * per TTL.
  */
 final class ExpiryIndex {
 
@@ -31,16 +29,16 @@ final class ExpiryIndex {
   private final Map<Claim, Long> revoked = new HashMap<>();
   private final TreeMap<Long, List<Claim>> revokedByExpiry = new TreeMap<>();
 
-  /** One session; its place in the queue may be earlier than what its numbers say now. */
+  /** One session. Its queue position may be earlier than its current due time. */
   private static final class Row implements Comparable<Row> {
     final SessionId id;
     long renewedNanos;
     long sessionTtlNanos;
 
-    /** No claim has a smaller ttl. */
+    /** A lower bound on the claims' TTLs. */
     long ttlNanosMin = NO_CLAIM;
 
-    /** Counts the claims that have come. */
+    /** Incremented for each new claim. */
     long version;
 
     long queuedNanos;
@@ -67,7 +65,6 @@ final class ExpiryIndex {
     revokedByExpiry.clear();
   }
 
-  /** Takes in what an entry has changed. */
   void apply(List<Change> changes) {
     for (Change change : changes) {
       if (change instanceof Change.PutSession put) {
@@ -123,7 +120,7 @@ final class ExpiryIndex {
     }
   }
 
-  /** Moves a session forward in the queue; backward it moves when its turn comes. */
+  /** Moves a session forward immediately; {@link #settle} moves it back lazily. */
   private void enqueueEarlier(Row row) {
     if (!row.queued || row.dueNanos() < row.queuedNanos) {
       requeue(row);
@@ -139,7 +136,7 @@ final class ExpiryIndex {
     queue.add(row);
   }
 
-  /** The lease time before which nothing falls due; empty when nothing ever does. */
+  /** Returns the earliest lease time at which anything can expire, if any. */
   OptionalLong nextDueNanos() {
     settle();
     long next = Long.MAX_VALUE;
@@ -165,7 +162,7 @@ final class ExpiryIndex {
                     || leaseTimeNanos - row.renewedNanos > row.sessionTtlNanos / 2);
   }
 
-  /** Brings the head of the queue to where its renewals have moved it. */
+  /** Requeues renewed sessions until the head is up to date. */
   private void settle() {
     while (!queue.isEmpty() && queue.element().queuedNanos < queue.element().dueNanos()) {
       requeue(queue.element());
@@ -173,13 +170,13 @@ final class ExpiryIndex {
   }
 
   /**
-   * A session of which something may be due.
+   * A session that may have expired claims.
    *
-   * @param version how far its claims were known when this was said
+   * @param version the row's version when it was selected
    */
   record Suspect(SessionId session, long version) {}
 
-  /** The sessions of which something may be due at a lease time. */
+  /** Returns the sessions that may have an expiry by this lease time. */
   List<Suspect> dueBy(long leaseTimeNanos) {
     List<Row> due = new ArrayList<>();
     while (true) {
@@ -200,9 +197,9 @@ final class ExpiryIndex {
   }
 
   /**
-   * What the table says of a suspect's claims; no effect if another claim has come meanwhile.
+   * Corrects a session from the table, unless it has gained a claim in the meantime.
    *
-   * @param ttlNanosMin the smallest ttl among them; empty when it has none
+   * @param ttlNanosMin its smallest TTL; empty without claims
    */
   void observe(Suspect suspect, OptionalLong ttlNanosMin) {
     Row row = rows.get(suspect.session());

@@ -30,9 +30,6 @@ final class ExpiryLog {
   private long suppressed;
   private volatile long lastOldIndex = NOT_BEGUN;
 
-  /**
-   * @param node this node
-   */
   ExpiryLog(String node) {
     this(node, System::nanoTime);
   }
@@ -43,9 +40,9 @@ final class ExpiryLog {
   }
 
   /**
-   * What expired while this node was away is no news. Only the first call counts.
+   * Skips expiries that occurred while this node was down. Only the first call has an effect.
    *
-   * @param lastIndex the last entry that it knows of, now that it has heard from a leader
+   * @param lastIndex the last known entry after contact with a leader
    */
   void beginAfter(LongSupplier lastIndex) {
     if (lastOldIndex == NOT_BEGUN) {
@@ -53,7 +50,6 @@ final class ExpiryLog {
     }
   }
 
-  /** What has happened by one entry. */
   void applied(long index, List<Event> events) {
     endIntervalIfDue();
     if (index <= lastOldIndex || events.isEmpty() || !LOG.isInfoEnabled()) {

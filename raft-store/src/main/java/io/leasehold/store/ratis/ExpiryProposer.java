@@ -21,16 +21,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * On the leader, proposes to expire what is due, when it is due; whether it really is, is decided
- * when the entry is applied. It sleeps until the next moment at which anything can be due ({@link
- * ExpiryIndex}), so nothing is looked at and nothing is written while everybody renews.
+ * Proposes expiries on the leader; the state machine checks them again when it applies them. Sleeps
+ * until the next time in the {@link ExpiryIndex}, so it neither scans nor writes while all sessions
+ * renew.
  *
- * <p>Safe for many threads. It learns on the thread that applies and looks on the timer's; one
- * batch is under way at a time.
+ * <p>Thread-safe. Changes arrive on the apply thread, and scans run on the timer. At most one batch
+ * is in flight.
  */
 final class ExpiryProposer {
 
-  /** How soon it tries again what has failed, or what the index could not settle. */
+  /** The retry delay after a failed or inconclusive attempt. */
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   /**
@@ -58,7 +58,7 @@ final class ExpiryProposer {
   @GuardedBy("lock")
   private final ExpiryBatchSize batchSize = new ExpiryBatchSize();
 
-  /** Which leadership this is; what belongs to an earlier one is ignored. */
+  /** Incremented on each leadership change, to invalidate older callbacks. */
   @GuardedBy("lock")
   private long epoch;
 
@@ -83,10 +83,8 @@ final class ExpiryProposer {
   private long recordedNanos;
 
   /**
-   * @param clock lease time
-   * @param table what may be due in
-   * @param propose hands a batch to this node's own server
-   * @param timer runs the looking
+   * @param propose submits a batch to the local server
+   * @param timer runs the scans
    */
   ExpiryProposer(
       LeaderClock clock,
@@ -99,14 +97,14 @@ final class ExpiryProposer {
     this.timer = timer;
   }
 
-  /** Lets the table be looked at as one entry has left it. */
+  /** Provides consistent views of the table. */
   interface Table {
 
-    /** Returns the answer; throws {@link TableException} when there is no table now. */
+    /** Runs a query; throws {@link TableException} if the table is unavailable. */
     List<Command> look(Function<ExpiryView, List<Command>> question);
   }
 
-  /** This node leads from now on. Called on the thread that applies, between two entries. */
+  /** Starts proposing. Called on the apply thread, between two entries. */
   void lead(ExpiryView view) {
     synchronized (lock) {
       index.clear();
@@ -125,7 +123,7 @@ final class ExpiryProposer {
     }
   }
 
-  /** This node leads no more. */
+  /** Stops proposing after a loss of leadership. */
   void follow() {
     synchronized (lock) {
       epoch++;
@@ -136,7 +134,7 @@ final class ExpiryProposer {
     }
   }
 
-  /** An entry has been applied. Called on the thread that applies. */
+  /** An entry has been applied. Called on the apply thread. */
   void applied(List<Change> changes) {
     synchronized (lock) {
       if (leading) {
@@ -175,7 +173,7 @@ final class ExpiryProposer {
     send(List.of(), now.getAsLong(), ofEpoch);
   }
 
-  /** Sees to it that it wakes not later than anything can be due. */
+  /** Schedules a scan no later than the next possible expiry. */
   @GuardedBy("lock")
   private void schedule() {
     OptionalLong next = index.nextDueNanos();
@@ -299,7 +297,7 @@ final class ExpiryProposer {
     }
   }
 
-  /** As {@link #schedule}, but never at once: what was due a moment ago has been dealt with. */
+  /** Like {@link #schedule}, but waits at least 1 ms because a scan has just finished. */
   @GuardedBy("lock")
   private void scheduleSoon() {
     OptionalLong next = index.nextDueNanos();

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether this member has to leave its group for good, and why. The first reason counts: what
- * follows from it is no news. Safe for many threads.
+ * Records why this member must stop permanently. Only the first reason is kept, since later ones
+ * are consequences. Thread-safe.
  */
 final class FatalErrorHandler {
 
@@ -22,24 +22,24 @@ final class FatalErrorHandler {
   private volatile boolean dismissed;
 
   /**
-   * @param listener is told why, once at most, on the thread that was first to see it
+   * @param listener receives the reason at most once, on the reporting thread
    */
   FatalErrorHandler(DataDirectory folder, Consumer<String> listener) {
     this.folder = folder;
     this.listener = listener;
   }
 
-  /** Why, and what to do, in a sentence; empty while it can stay. */
+  /** Returns the cause and remedy; empty if there was no fatal error. */
   Optional<String> reason() {
     return reason;
   }
 
-  /** Whether that is because the group has gone on without this node. */
+  /** Whether the reason is this node's removal from the cluster. */
   boolean isDismissal() {
     return dismissed;
   }
 
-  /** It cannot go on. */
+  /** Reports a fatal failure of the described operation. */
   void fail(String what, Throwable cause) {
     abort(folder.explain(what, cause), cause);
   }
@@ -53,7 +53,7 @@ final class FatalErrorHandler {
         });
   }
 
-  /** The group has gone on without this node. */
+  /** Reports this node's removal from the cluster. */
   void dismissed() {
     because(
         () -> {
@@ -62,7 +62,7 @@ final class FatalErrorHandler {
         });
   }
 
-  /** Its server has stopped, and nobody has said why. */
+  /** Reports that the Raft server stopped for an unknown reason. */
   void stopped() {
     because(
         () ->

@@ -7,21 +7,20 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
- * Lease time as this node tells it while it leads. Safe for many threads.
+ * The leader's source of lease time. Thread-safe.
  *
- * <p>In each term it starts at what the table's lease time is once every earlier entry has been
- * applied, and from there adds only the time that this node's own monotonic clock has measured
- * since. So time without a leader does not count, and no two clocks are ever compared
- * (CORRECTNESS.md, P1 and lemma 1). What it told in an earlier term is never used again: it may lie
- * above what the leaders between have told.
+ * <p>In each term, the clock starts from the table's lease time once all earlier entries are
+ * applied, and adds only local monotonic time. Time without a leader does not count, and clocks are
+ * never compared (CORRECTNESS.md, P1 and lemma 1). Readings of an earlier term are discarded,
+ * because they may exceed those of intervening leaders.
  *
- * <p>One step adds at most {@link #STEP_MAX}: a leader that was stalled for ten seconds does not
- * expire everybody when it wakes, before the renewals that arrived meanwhile. Slower is always
- * safe. While the node leads somebody has to read at least that often, see {@link #STEP_MAX}.
+ * <p>Each reading advances by at most {@link #STEP_MAX}, so a leader that resumes after a stall
+ * does not expire sessions ahead of their queued renewals. Running slow is always safe. To keep
+ * pace, the leader must read the clock at least that often.
  */
 final class LeaderClock {
 
-  /** What one reading adds at most to the reading before. */
+  /** The largest advance between two readings. */
   static final Duration STEP_MAX = Duration.ofMillis(500);
 
   private final Leadership leadership;
@@ -39,9 +38,7 @@ final class LeaderClock {
   private long readAtNanos;
 
   /**
-   * @param leadership what this node knows of its own leadership
-   * @param appliedLeaseTime the lease time that the entries applied so far have left
-   * @param ticker this node's monotonic clock
+   * @param appliedLeaseTime the lease time of the last applied entry
    */
   LeaderClock(Leadership leadership, LongSupplier appliedLeaseTime, Ticker ticker) {
     this.leadership = leadership;
@@ -52,19 +49,14 @@ final class LeaderClock {
   /** Whether this node leads, and in which term. */
   interface Leadership {
 
-    /** The term this node is in; never falls. */
+    /** Returns the current term, which never decreases. */
     long term();
 
-    /** Whether this node leads in its term and has applied everything of earlier terms. */
+    /** Whether this node is the leader and has applied all entries of earlier terms. */
     boolean isReady();
   }
 
-  /**
-   * A reading.
-   *
-   * @param nanos lease time
-   * @param term the only term in which it means anything
-   */
+  /** A lease time, valid only in the given term. */
   record Reading(long nanos, long term) {}
 
   /** Reads the clock; throws unless this node leads. */
@@ -80,7 +72,7 @@ final class LeaderClock {
     }
   }
 
-  /** Reads the clock if this node leads, which also keeps it going. */
+  /** Advances and reads the clock; empty unless this node is a ready leader. */
   OptionalLong tick() {
     if (!leadership.isReady()) {
       return OptionalLong.empty();
@@ -100,8 +92,8 @@ final class LeaderClock {
   }
 
   /**
-   * The term is read on both sides of the lease time: only if it is the same has everything of
-   * earlier terms been applied before, and nothing of later ones.
+   * Reads the term before and after the lease time. If it is unchanged, the time reflects all
+   * earlier terms and no later one.
    */
   @GuardedBy("lock")
   private void anchor(long term) {
@@ -118,7 +110,7 @@ final class LeaderClock {
     readAtNanos = nanos;
   }
 
-  /** The clock means nothing on this node now. */
+  /** Thrown when this node is not a ready leader. */
   static final class NotLeadingException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

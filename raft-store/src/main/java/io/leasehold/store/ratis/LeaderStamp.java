@@ -16,8 +16,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * What a leader does with a batch before it goes into the log: refuses what must not get there, and
- * stamps the rest with the lease time, the term and a floor for its tokens. Safe for many threads.
+ * Validates a batch on the leader and stamps it with the lease time, term and token floor before it
+ * is appended. Thread-safe.
  */
 final class LeaderStamp {
 
@@ -30,9 +30,9 @@ final class LeaderStamp {
   private final LongSupplier lastToken;
 
   /**
-   * @param wallClock read once in a cluster's life, for the base of its tokens
-   * @param sharedFormat the newest format of entries that all members read
-   * @param lastToken the newest token that the entries applied have granted, or 0
+   * @param wallClock determines the first fencing token of a new cluster
+   * @param sharedFormat the newest entry format that all members read
+   * @param lastToken the last token granted by an applied entry, or 0
    */
   LeaderStamp(
       DataDirectory folder,
@@ -51,15 +51,15 @@ final class LeaderStamp {
     this.lastToken = lastToken;
   }
 
-  /** An entry for the log, and what it says. */
+  /** A log entry in encoded and decoded form. */
   record Draft(ByteString bytes, StampedBatch batch) {}
 
   /**
-   * Makes an entry of what a node has proposed.
+   * Turns a proposal into a log entry.
    *
-   * @throws MalformedBatchException if it is not a batch
-   * @throws RefusedBatchException if this batch must not get into the log
-   * @throws LeaderClock.NotLeadingException if this node does not lead, or not yet
+   * @throws MalformedBatchException if it cannot be decoded
+   * @throws RefusedBatchException if it is not allowed
+   * @throws LeaderClock.NotLeadingException if this node is not a ready leader
    */
   Draft on(Message proposal) {
     ByteString bytes = proposal.getContent();
@@ -102,8 +102,8 @@ final class LeaderStamp {
   }
 
   /**
-   * A cluster that has never granted anything needs a base for its tokens, and one that began with
-   * a backup has to pass what was granted after it.
+   * A new cluster needs a token base, and a restored one must exceed the tokens granted after its
+   * backup.
    */
   private long tokenFloor() {
     long last = lastToken.getAsLong();
@@ -114,7 +114,7 @@ final class LeaderStamp {
     return floor > last ? floor : 0;
   }
 
-  /** A batch must not get into the log. */
+  /** Rejects a batch before it is appended. */
   static final class RefusedBatchException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

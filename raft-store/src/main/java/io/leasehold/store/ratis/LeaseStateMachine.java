@@ -40,12 +40,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What Ratis calls: has batches stamped on the leader, and applies entries on every member.
+ * The Ratis state machine: stamps batches on the leader and applies entries on every member.
  *
- * <p>{@link #startTransaction} runs on any thread. Entries are applied one after the other on one
- * thread of Ratis, "the thread that applies": decode, decide, write, then tell. Only a table or a
- * log that cannot be trusted throws there, which stops this member; everything a node may send is
- * answered with a value.
+ * <p>{@link #startTransaction} runs on any thread. Ratis' apply thread processes entries in order:
+ * decode, decide, write, notify. It throws only for a faulty table or log, which stops this member.
+ * Every client error is returned as a reply.
  */
 final class LeaseStateMachine extends BaseStateMachine {
 
@@ -63,12 +62,7 @@ final class LeaseStateMachine extends BaseStateMachine {
   private volatile @Nullable RocksLeaseTable table;
   private volatile StoreState applied = StoreState.INITIAL;
 
-  /**
-   * @param leadership of this node's own server
-   * @param wallClock see {@link LeaderStamp}
-   * @param sharedFormat see {@link LeaderStamp}
-   * @param listener is told of what happens
-   */
+  /** See {@link LeaderStamp} for {@code wallClock} and {@code sharedFormat}. */
   LeaseStateMachine(
       DataDirectory folder,
       LeaseMachine machine,
@@ -90,34 +84,34 @@ final class LeaseStateMachine extends BaseStateMachine {
     this.listener = listener;
   }
 
-  /** Is told what happens, on the threads of Ratis; must return at once. */
+  /** Receives events on Ratis' threads; must not block. */
   interface Listener {
 
-    /** The server of this node is about to begin, with what is in its folder. */
+    /** The local server is about to start from its data directory. */
     void begins(RaftServer server, RaftGroupId group) throws IOException;
 
-    /** An entry of so many bytes is about to be applied, or passed. On the thread that applies. */
+    /** An entry of this size is about to be applied or skipped. On the apply thread. */
     void read(int bytes);
 
-    /** An entry has been applied. On the thread that applies. */
+    /** An entry has been applied. On the apply thread. */
     void applied(long index, Outcome outcome);
 
-    /** The table has been replaced by a snapshot. On the thread that applies. */
+    /** The table has been replaced by a snapshot. On the apply thread. */
     void replaced(long index);
 
-    /** An entry that is not a batch has been passed. On the thread that applies. */
+    /** An entry without a batch was skipped. On the apply thread. */
     void passed(long index);
 
-    /** This node leads and is ready to. On the thread that applies, between two entries. */
+    /** This node has become a ready leader. On the apply thread, between two entries. */
     void leads();
 
-    /** This node leads no more. */
+    /** This node has lost leadership. */
     void follows();
 
-    /** Another leader is known, or none. */
+    /** The leader has changed; empty if it is unknown. */
     void leaderChanged(Optional<String> leader);
 
-    /** This member cannot go on and has to be stopped. Once at most, on any thread. */
+    /** This member must stop. Called at most once, on any thread. */
     void failed(String why);
   }
 
@@ -125,12 +119,11 @@ final class LeaseStateMachine extends BaseStateMachine {
     return clock;
   }
 
-  /** The numbers that the last entry applied has left. */
+  /** Returns the state after the last applied entry. */
   StoreState appliedState() {
     return applied;
   }
 
-  /** Whether this member has to leave its group. */
   FatalErrorHandler fatalErrors() {
     return fatalErrors;
   }
@@ -140,7 +133,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     return table().reader();
   }
 
-  /** The index of the last entry that the table or, where it holds no batch, this member has. */
+  /** Returns the last applied index, including entries without a batch. */
   long appliedIndex() {
     RocksLeaseTable current = table;
     long inTable = current == null ? 0 : current.appliedIndex();
@@ -164,7 +157,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     return current;
   }
 
-  // Life
+  // Lifecycle
 
   @Override
   public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
@@ -174,7 +167,7 @@ final class LeaseStateMachine extends BaseStateMachine {
         .startAndTransition(
             () -> {
               listener.begins(server, group);
-              // Ratis has made or found its state, and has not voted yet.
+              // Ratis has created or loaded its state, but has not voted yet.
               folder.identity().joined();
               snapshots.init(storage);
               openTable();
@@ -186,11 +179,11 @@ final class LeaseStateMachine extends BaseStateMachine {
     RocksLeaseTable opened = new TableOpening(folder, snapshots).open();
     table = opened;
     applied = opened.state();
-    // Ratis replays from the snapshot on; what the table has already is skipped.
+    // Ratis replays from the snapshot; entries already in the table are skipped.
     setLastAppliedTermIndex(snapshots.latest().orElse(TermIndex.INITIAL_VALUE));
   }
 
-  /** The leader is about to replace the snapshots; the thread that applies will reinitialize. */
+  /** The leader is about to replace the snapshots; the apply thread will reinitialize. */
   @Override
   public void pause() {
     snapshots.replacing();
@@ -224,7 +217,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     listener.replaced(index);
   }
 
-  /** Called last, when nothing is applied any more. */
+  /** Called after the last entry has been applied. */
   @Override
   public void close() throws IOException {
     getLifeCycle()
@@ -293,7 +286,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     boolean isFirst = current.appliedIndex() == 0;
     current.write(outcome.changes(), term, index);
     if (isFirst) {
-      current.flush(); // so that the table tells of a log that is gone
+      current.flush(); // so that a lost log can be detected from the table
     }
     applied = current.state();
     updateLastAppliedTermIndex(term, index);
@@ -301,7 +294,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     return new ReplyMessage(outcome.reply());
   }
 
-  /** Where this node leads it still has what it has decoded. */
+  /** The leader reuses the batch that it has already decoded. */
   private StampedBatch stampedBatch(TransactionContext transaction, long index) {
     if (transaction.getStateMachineContext() instanceof StampedBatch stamped) {
       return stamped;
@@ -319,14 +312,14 @@ final class LeaseStateMachine extends BaseStateMachine {
 
   @Override
   public CompletableFuture<Message> query(Message question) {
-    // Whoever asks only wants to know whether this member leads; that has been looked at before.
+    // Queries only test for leadership, which Ratis has already checked.
     return CompletableFuture.completedFuture(Message.EMPTY);
   }
 
   // Snapshots
 
   /**
-   * Ratis only asks when it is told to: {@link io.leasehold.store.folder.SnapshotTaker} takes them.
+   * Only reports the latest snapshot; {@link io.leasehold.store.folder.SnapshotTaker} takes them.
    */
   @Override
   public long takeSnapshot() {
@@ -338,7 +331,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     return snapshots;
   }
 
-  // News of Ratis
+  // Ratis events
 
   @Override
   public void notifyLeaderReady() {
@@ -355,7 +348,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     listener.leaderChanged(Optional.ofNullable(leader).map(PeerIdentity::nameOf));
   }
 
-  /** That this one alone was shut down says that the others have dismissed it. */
+  /** Ratis shuts down a single group when this member has been removed from it. */
   @Override
   public void notifyServerShutdown(RoleInfoProto role, boolean allServers) {
     if (!allServers) {

@@ -36,10 +36,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's own Raft server, as the rest of the store sees it. Safe for many threads once bound.
+ * The store's view of the local Raft server. Thread-safe once bound.
  *
- * <p>The server needs the state machine to be built, and the state machine asks the server whether
- * it leads: this class stands between them.
+ * <p>Late binding breaks a cycle: the server is built from the state machine, which queries the
+ * server's leadership.
  */
 final class LocalServer
     implements LeaderClock.Leadership,
@@ -55,32 +55,30 @@ final class LocalServer
 
   private static final String LOG_CLOSED = "the log is closed because the server is shutting down";
 
-  /** A member that has been silent for longer may be away, and the log does not wait for it. */
+  /** The log is not retained for members that are unresponsive for longer. */
   private static final Duration HEARD_WITHIN = Duration.ofSeconds(5);
 
   private final Function<String, RaftPeerId> peers;
   private volatile RaftServer.@Nullable Division division;
 
   /**
-   * @param peers says who a member is to Ratis
+   * @param peers maps member names to peer ids
    */
   LocalServer(Function<String, RaftPeerId> peers) {
     this.peers = peers;
   }
 
-  /** Called once, before it hears anything of the group or says anything. */
+  /** Called once, before the server exchanges any message with its group. */
   void bind(RaftServer server, RaftGroupId group) throws IOException {
     division = server.getDivision(group);
   }
 
-  /** Whether this node is in a group, or follows one at least, and its part has begun. */
   @Override
   public boolean isBound() {
     RaftServer.Division bound = division;
     return bound != null && bound.getInfo().getCurrentRole() != null;
   }
 
-  /** Returns the server, as Ratis has it. */
   @Override
   public RaftServer.Division division() {
     RaftServer.Division bound = division;
@@ -109,7 +107,6 @@ final class LocalServer
     return !isBound() || info().isAlive();
   }
 
-  /** Ratis' server is its own lock. */
   @Override
   public Object lock() {
     return RatisInternals.lock(division());
@@ -123,7 +120,7 @@ final class LocalServer
         || (term == leaderTerm && (role == RaftPeerRole.FOLLOWER || role == RaftPeerRole.LISTENER));
   }
 
-  /** Not once the log is closed: nothing is appended to it then. */
+  /** False once the log is closed, since nothing is appended then. */
   @Override
   public boolean isCutBy(AppendEntriesRequestProto request) {
     RaftLog log = division().getRaftLog();
@@ -163,7 +160,6 @@ final class LocalServer
     return last == null ? RaftLog.INVALID_LOG_INDEX : last.getIndex();
   }
 
-  /** Whether it is in the group, and will be when a change that is under way is done. */
   @Override
   public boolean isToStay() {
     RaftConfiguration members = division().getRaftConf();
@@ -172,16 +168,13 @@ final class LocalServer
         .anyMatch(peer -> peer.getId().equals(division().getId()));
   }
 
-  /** Whether its log has a peer among the members or listeners, before or after a change. */
+  /** Whether a peer is a voter or listener in the old or new configuration. */
   boolean hasInGroup(RaftPeerId peer) {
     return division().getRaftConf().getPeer(peer, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
         != null;
   }
 
-  /**
-   * The last entry that it knows to be committed, in its own log or, where that is not complete, in
-   * those of others; -1 before its log is open.
-   */
+  /** Returns the highest commit index known of any member; -1 unless the log is open. */
   long committedIndex() {
     if (!isBound()) {
       return RaftLog.INVALID_LOG_INDEX;
@@ -198,14 +191,12 @@ final class LocalServer
     }
   }
 
-  /** How many entries of its log it has not applied. */
   @Override
   public long entriesToApply() {
     TermIndex last = lastEntry();
     return last == null ? 0 : last.getIndex() - info().getLastAppliedIndex();
   }
 
-  /** Itself included. */
   @Override
   public Optional<String> leader() {
     return isBound()
@@ -226,10 +217,6 @@ final class LocalServer
     };
   }
 
-  /**
-   * Asks this server. Not by the server's front door: that would hand the request to another thread
-   * and wait for it.
-   */
   @Override
   public CompletableFuture<RaftClientReply> submitClientRequestAsync(RaftClientRequest request)
       throws IOException {
@@ -237,11 +224,10 @@ final class LocalServer
   }
 
   /**
-   * Asks the member that is nearest to this leader's log to lead instead.
+   * Transfers leadership to the most up-to-date voter.
    *
-   * @param heardWithin only members that have answered as recently as this are asked
-   * @param limit after which the attempt is given up
-   * @return completes when it leads or the attempt has failed; at once if nobody can be asked
+   * @param heardWithin considers only members that responded within this time
+   * @return whether it succeeded; immediately false if there is no candidate
    */
   CompletableFuture<Boolean> yieldLeadership(Duration heardWithin, Duration limit) {
     return lead()
@@ -250,17 +236,16 @@ final class LocalServer
         .orElseGet(() -> CompletableFuture.completedFuture(false));
   }
 
-  /** Gives the leadership up in favour of nobody. */
   @Override
   public CompletableFuture<Boolean> stepDown(Duration limit) {
     return transfer(null, limit);
   }
 
   /**
-   * Asks another member to lead instead of this server, if this one does.
+   * Transfers leadership if this server has it.
    *
-   * @param to whom; null for whoever is elected
-   * @return completes with whether that one leads now
+   * @param to null to step down without a successor
+   * @return whether the transfer succeeded
    */
   @Override
   public CompletableFuture<Boolean> transfer(@Nullable String to, Duration limit) {
@@ -274,11 +259,7 @@ final class LocalServer
     }
   }
 
-  /**
-   * Returns what a leader is asked with to hand over.
-   *
-   * @param to whom; null for whoever is elected
-   */
+  /** Builds a transfer request; a null {@code to} names no successor. */
   TransferLeadershipRequest toTransfer(RaftPeerId leader, @Nullable String to, Duration limit) {
     return new TransferLeadershipRequest(
         ClientId.randomId(),
@@ -299,7 +280,6 @@ final class LocalServer
     var unused = division().getRaftLog().purge(index);
   }
 
-  /** Returns the last entry of its log; null without one, and once the log is closed. */
   @Override
   public @Nullable TermIndex lastEntry() {
     RaftServer.Division self = division();
@@ -311,10 +291,7 @@ final class LocalServer
     }
   }
 
-  /**
-   * Ends what threads the closed server has left: one that changed its role while it was being
-   * closed goes on waiting for an election for ever.
-   */
+  /** Ends threads that the closed server has leaked. */
   void endStrays() {
     if (division != null) {
       RatisInternals.interruptThreads(division());
@@ -334,10 +311,6 @@ final class LocalServer
         : Optional.empty();
   }
 
-  /**
-   * Drops the server's connections to a member at once; they are made anew when needed. Ratis would
-   * wait three seconds for each to end in order, unless the thread is interrupted.
-   */
   @Override
   public void dropConnection(String member) {
     RatisInternals.dropConnection(division(), peers.apply(member));

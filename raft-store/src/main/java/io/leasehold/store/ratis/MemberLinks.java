@@ -9,7 +9,7 @@ import io.leasehold.store.workaround.LeaderWatch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The ways to the other members of a real cluster, for the watch over the leader. */
+/** Implements {@link LeaderWatch}'s network with real connections. */
 record MemberLinks(Roster roster) implements LeaderWatch.Network {
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(100);
@@ -24,7 +24,7 @@ record MemberLinks(Roster roster) implements LeaderWatch.Network {
     return roster.link(member.id()).map(MemberLink::isConnected).orElse(false);
   }
 
-  /** On a thread of its own, for names are looked up, too, and nobody knows for how long. */
+  /** Uses its own thread, because DNS lookups have no timeout. */
   @Override
   public CompletableFuture<Boolean> refuses(Member member) {
     CompletableFuture<Boolean> refused = new CompletableFuture<>();
@@ -33,7 +33,7 @@ record MemberLinks(Roster roster) implements LeaderWatch.Network {
     return refused;
   }
 
-  /** Only a host that is there refuses; one that is gone or cut off does not answer. */
+  /** Only a live host refuses; a dead or partitioned one does not respond. */
   private static boolean refusesNow(Member member) {
     try {
       return PortProbe.of(member, CONNECT_TIMEOUT) == PortProbe.REFUSED;

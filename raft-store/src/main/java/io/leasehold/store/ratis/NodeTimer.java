@@ -13,9 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's one thread for whatever has to happen later, or elsewhere: one task at a time. Safe for
- * many threads. After {@link #close} nothing runs any more, except what is {@link #execute
- * executed} on the caller's own thread.
+ * A node's single thread for scheduled and deferred tasks. Thread-safe. After {@link #close},
+ * scheduled tasks are dropped and {@link #execute} runs on the caller's thread.
  */
 final class NodeTimer implements Timer, Executor, AutoCloseable {
 
@@ -54,7 +53,7 @@ final class NodeTimer implements Timer, Executor, AutoCloseable {
     }
   }
 
-  /** Runs a task again and again, with this pause between. */
+  /** Repeats a task with a fixed delay. */
   void repeat(Duration pause, Runnable task) {
     // Not a periodic task of the executor, which silently drops one that it fails to requeue.
     var unused =
@@ -93,7 +92,7 @@ final class NodeTimer implements Timer, Executor, AutoCloseable {
     }
   }
 
-  /** Drops what is to happen later and waits a moment for what is happening. */
+  /** Drops scheduled tasks and waits briefly for the running one. */
   @Override
   public void close() {
     thread.shutdown();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What operators ask of this replica and its group. Safe for many threads. */
+/** Carries out leadership transfers for operators. Thread-safe. */
 final class Operations implements MembershipChange.Leading {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
@@ -26,10 +26,6 @@ final class Operations implements MembershipChange.Leading {
   private final Ticker ticker;
   private final Timer timer;
 
-  /**
-   * @param roster with the ways to all other members
-   * @param timer limits what is asked of others
-   */
   Operations(
       StoreConfig config,
       LocalServer local,
@@ -63,16 +59,13 @@ final class Operations implements MembershipChange.Leading {
     if (leader.get().equals(to)) {
       return CompletableFuture.completedFuture(true);
     }
-    // An election that is won at the first try takes less.
+    // Enough for an election that succeeds in the first round.
     Duration limit = config.electionTimeoutMax().multipliedBy(2).plusSeconds(1);
     return requireAnswer(to)
         .thenCompose(answered -> transfer(to, ticker.nanos() + limit.toNanos()));
   }
 
-  /**
-   * A leader that hands over serves nobody until the other one leads or the time is up, so one that
-   * cannot be reached is found out before.
-   */
+  /** A leader rejects requests until its transfer ends, so the target is probed first. */
   @Override
   public CompletableFuture<Void> requireAnswer(String member) {
     if (member.equals(config.nodeId())) {
@@ -94,7 +87,7 @@ final class Operations implements MembershipChange.Leading {
     return answer;
   }
 
-  /** Again after a failure: a change of the leader ends whatever is under way. */
+  /** Retries, because a leader change fails pending requests. */
   private CompletableFuture<Void> reach(String member, long untilNanos) {
     return proposer
         .reach(member)
@@ -105,7 +98,7 @@ final class Operations implements MembershipChange.Leading {
                     : later().thenCompose(unused -> reach(member, untilNanos)));
   }
 
-  /** A leader that is new refuses at first, and this node may not have heard of it yet. */
+  /** Retries, because a new leader may be unready or still unknown to this node. */
   private CompletableFuture<Boolean> transfer(String to, long untilNanos) {
     Optional<String> leader = local.leader();
     if (leader.equals(Optional.of(to))) {

@@ -5,8 +5,8 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * A batch that this node hands to its own server: the state machine gets the batch as it is, and
- * notes whether it came near the log. Safe for many threads.
+ * A batch submitted to the local server. Avoids decoding, and records whether the batch may have
+ * been appended. Thread-safe.
  */
 final class ProposedMessage implements Message {
 
@@ -28,7 +28,7 @@ final class ProposedMessage implements Message {
     return bytes;
   }
 
-  /** From here on the batch may be applied, whatever is said of it. */
+  /** From now on the batch may be applied, even if its request fails. */
   void appending() {
     appending = true;
   }

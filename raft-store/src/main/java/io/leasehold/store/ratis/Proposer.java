@@ -32,12 +32,11 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * Makes single attempts to have a batch committed: by this node's own server if it leads, else by
- * sending it to the member that does. Safe for many threads.
+ * Makes single attempts to commit a batch, locally on the leader or by forwarding. Thread-safe.
  *
- * <p>A member that is asked only because the leader is unknown or silent is first asked whether it
- * leads: it can say no to a question and nothing has happened, while a no to a batch may also come
- * from a leader that has appended it and been deposed since.
+ * <p>If the leader is unknown or unresponsive, another member is first asked whether it leads. A
+ * rejected query has no effect, whereas a rejected batch may have been appended by a leader that
+ * was then deposed.
  */
 final class Proposer {
 
@@ -59,16 +58,13 @@ final class Proposer {
   private final Map<Optional<Batch.Origin>, Set<String>> triedByBatch =
       new LinkedHashMap<>(16, 0.75f, true);
 
-  /** What a member has said of who leads, while this node's own server does not know. */
+  /** A peer's leader hint, used while the local server knows no leader. */
   @GuardedBy("lock")
   private Optional<String> suggestedLeader = Optional.empty();
 
   /**
-   * @param node this node
-   * @param group whose log batches go to, once there is one
-   * @param server its own server, for requests to this node
-   * @param knownLeader whom that server follows
-   * @param roster with the ways to all other members
+   * @param server the local server
+   * @param knownLeader the leader according to that server
    */
   Proposer(
       String node,
@@ -104,7 +100,7 @@ final class Proposer {
         : ask(member).thenCompose(unused -> send(batch, member));
   }
 
-  /** Makes one attempt by this node's own server. */
+  /** Makes one attempt through the local server. */
   CompletableFuture<BatchReply> proposeHere(Batch batch) {
     ProposedMessage message = new ProposedMessage(batch, encode(batch));
     CompletableFuture<RaftClientReply> reply;
@@ -122,10 +118,7 @@ final class Proposer {
         });
   }
 
-  /**
-   * This node's own server knows more about the leader now: what others have said is forgotten, and
-   * attempts that wait for a member which does not lead any more fail.
-   */
+  /** Discards leader hints and fails requests pending at members other than the new leader. */
   void leaderChanged(Optional<String> leader) {
     synchronized (lock) {
       suggestedLeader = Optional.empty();
@@ -170,7 +163,7 @@ final class Proposer {
     return new Target(leader, true);
   }
 
-  /** Completes when a member has answered, whatever it said; may stay open for ever. */
+  /** Completes on any response from a member. Has no timeout. */
   CompletableFuture<Void> reach(String member) {
     return link(member)
         .send(request(member, Message.EMPTY, true))
@@ -191,7 +184,7 @@ final class Proposer {
         failure);
   }
 
-  /** Completes if a member leads and is ready to; fails otherwise, certainly without effect. */
+  /** Succeeds only if the member is a ready leader. Has no side effects. */
   private CompletableFuture<Void> ask(String member) {
     return link(member)
         .send(request(member, Message.EMPTY, true))

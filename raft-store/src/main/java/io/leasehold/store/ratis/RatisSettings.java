@@ -20,10 +20,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/**
- * Every option of Ratis that matters to a store of leases, said out loud with its reason, also
- * where it equals the default: a default is somebody else's decision and may change.
- */
+/** Sets every relevant Ratis option explicitly, because defaults can change between versions. */
 final class RatisSettings {
 
   private static final long SEGMENT_BYTES_MAX = 8 << 20;
@@ -42,13 +39,9 @@ final class RatisSettings {
   }
 
   /**
-   * What cannot be said as a property.
+   * Returns the settings that are objects rather than properties.
    *
-   * @param server this node's own
-   * @param peerInfoService what it says of itself to whoever asks
-   * @param callers refuses those that are none
-   * @param filter refuses what is no call
-   * @param tls how the members speak; empty to speak in the clear
+   * @param tls empty for plaintext
    */
   static Parameters parameters(
       AtomicAppends.Server server,
@@ -62,7 +55,7 @@ final class RatisSettings {
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (builder, types) ->
-            callers // before the other guard, as they are added later
+            callers // added last, so it runs before AtomicAppends
                 .applyTo(filter.applyTo(guard.customize(builder, types)))
                 .addService(peerInfoService));
     return parameters;
@@ -77,9 +70,9 @@ final class RatisSettings {
     // Heartbeats do not queue behind entries or chunks of a snapshot.
     GrpcConfigKeys.Server.setHeartbeatChannel(properties, true);
     RaftServerConfigKeys.Rpc.setRequestTimeout(properties, seconds(3));
-    // Until a member counts as slow the leader spins on it, on a whole core, while it has nothing
-    // to send but cannot connect; the default is a minute. Slow has no other meaning. The answers
-    // to heartbeats, which go out every half timeout, have to come within it.
+    // An idle leader spins on a full core for an unreachable member until that member counts as
+    // slow, by default after a minute. The setting has no other effect. It must cover the responses
+    // to heartbeats, which are sent every half election timeout.
     RaftServerConfigKeys.Rpc.setSlownessTimeout(
         properties, time(config.electionTimeoutMin().multipliedBy(7).dividedBy(10)));
   }
@@ -87,20 +80,20 @@ final class RatisSettings {
   private static void elections(RaftProperties properties, StoreConfig config) {
     RaftServerConfigKeys.Rpc.setTimeoutMin(properties, time(config.electionTimeoutMin()));
     RaftServerConfigKeys.Rpc.setTimeoutMax(properties, time(config.electionTimeoutMax()));
-    // Nobody can be leading yet when all members start, and a member that starts alone only asks.
+    // A starting cluster has no leader to wait for, and a single restart only causes a pre-vote.
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
         properties, time(config.electionTimeoutMin().dividedBy(2)));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
         properties, time(config.electionTimeoutMin()));
-    // A member that comes back must not depose a leader that everybody else hears.
+    // A returning member must not depose a healthy leader.
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-    // A former leader that had lost its majority would wait ten seconds before it stands again, and
-    // there may be nobody else. The same value is the pause of the JVM after which a leader steps
-    // down; it is not one by then anyway.
+    // A leader that lost its quorum would wait 10 s before campaigning, even as the only viable
+    // candidate. This is also the JVM pause after which a leader steps down; it has been replaced
+    // by then anyway.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         properties, time(config.electionTimeoutMax().multipliedBy(4)));
-    // Ratis would close the server after a pause of a minute, and the application would go on
-    // without it. Whoever was paused finds out by his term.
+    // Ratis would close the server after a one-minute pause while the application keeps running.
+    // Terms already make pauses safe.
     RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(3_650, TimeUnit.DAYS));
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, millis(300));
     RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, seconds(60));
@@ -111,30 +104,28 @@ final class RatisSettings {
     RaftServerConfigKeys.setStorageFreeSpaceMin(
         properties, SizeInBytes.valueOf(Layout.FREE_BYTES_MIN));
     RaftServerConfigKeys.Log.setUseMemory(properties, false);
-    // An acknowledged entry is on the disks of a majority: nothing is flushed later or not at all.
+    // Entries must be synced before they are acknowledged.
     RaftServerConfigKeys.Log.setForceSyncNum(properties, 128);
     RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
     RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
     // FlushedIndexFile must be called after each log sync, not before it.
     RaftServerConfigKeys.Log.StateMachineData.setSync(properties, false);
-    // A log that cannot be read is refused, not cut at the first fault.
+    // Reject a corrupt log instead of truncating it.
     RaftServerConfigKeys.Log.setCorruptionPolicy(
         properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
-    // One entry less for each commit. What it would tell a follower comes with the next heartbeat.
+    // Saves an entry per commit; heartbeats carry the commit index.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-    // Otherwise an append that fails once, as one does that overtakes another when the leader has
-    // connected anew, makes all that follow fail until the next start; and AtomicAppends would
-    // guard
-    // nothing, for it is in the log only later.
+    // With composition, one failed append, such as one reordered by a reconnect, fails all later
+    // ones until a restart. Appends would also escape the lock of AtomicAppends.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     // The log is dropped segment by segment.
     long segment = Math.min(SEGMENT_BYTES_MAX, config.snapshotLogBytes() / 2);
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment));
-    // Segments are preallocated on each start of a term: 64 kB keep an idle node's folder small.
+    // Each term preallocates a segment; 64 kB keeps an idle node's data directory small.
     RaftServerConfigKeys.Log.setPreallocatedSize(
         properties, SizeInBytes.valueOf(Math.min(64 << 10, segment)));
     RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("3200KB"));
-    // What is cached of the log in memory, besides the open segment.
+    // The log cache, in addition to the open segment.
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("16MB"));
     RaftServerConfigKeys.Log.setQueueElementLimit(properties, 4_096);
@@ -142,33 +133,30 @@ final class RatisSettings {
   }
 
   private static void replication(RaftProperties properties) {
-    // The appender pauses this long between two sends. With the default of 1 ms an entry waits for
-    // it; with 0 the appender spins. Whole milliseconds are cut off where it waits to be woken.
+    // The pause between sends. The default of 1 ms adds latency, and 0 makes the appender spin.
+    // Ratis truncates its wait for a signal to whole milliseconds.
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(
         properties, TimeDuration.valueOf(200, TimeUnit.MICROSECONDS));
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("3MB"));
-    // Where more chunks of a snapshot than may be unanswered are on their way to a member that is
-    // away, a leader waits until the time of all of them is up, 1.2 s here and 24 s by default; a
-    // member that comes back meanwhile hears nothing. So many bytes in that time are 3.5 Mbit/s.
+    // With a full window of chunks to an unreachable member, the leader waits for all their
+    // timeouts (1.2 s here, 24 s by default), and a returning member receives nothing. These values
+    // need 3.5 Mbit/s.
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
         properties, SizeInBytes.valueOf("128KB"));
     GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(properties, 4);
     GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, millis(300));
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
-    // How long the leader waits before it tries a member again that does not answer. The default
-    // grows to 5 s, during which a member that is back hears nothing and stands for election.
+    // The default backoff grows to 5 s, during which a returning member gets no heartbeat and
+    // campaigns.
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(
         properties, "1ms,10, 50ms,100, 200ms,1000000000");
     GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 8);
   }
 
-  /**
-   * {@link io.leasehold.store.folder.SnapshotTaker} takes them and drops the log before them; Ratis
-   * must do neither.
-   */
+  /** {@link io.leasehold.store.folder.SnapshotTaker} takes snapshots and purges the log instead. */
   private static void snapshots(RaftProperties properties) {
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
-    // Closing is to be quick, and the log is short enough to be replayed.
+    // Keeps shutdown fast; the log is short enough to replay.
     RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
     RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(properties, false);
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, false);
@@ -177,9 +165,9 @@ final class RatisSettings {
   }
 
   private static void requests(RaftProperties properties) {
-    // Exactly-once rests on a batch's sequence, not on this cache: it is only kept from growing.
+    // Batch sequence numbers provide exactly-once semantics, so this cache can stay small.
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, seconds(2));
-    // Reads never ask Ratis: they go through the log.
+    // Reads go through the log and do not use Ratis' read path.
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.DEFAULT);
     RaftServerConfigKeys.Read.setTimeout(properties, seconds(1));
     RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);

@@ -8,16 +8,16 @@ import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 
 /**
- * What a refusal of Ratis means to a node.
+ * Classifies a request that Ratis rejected.
  *
- * @param sentence for people
- * @param beforeLog whether Ratis refuses so only before a request can reach the log
+ * @param sentence the error message
+ * @param beforeLog whether the request was certainly not appended
  */
 record Refusal(String sentence, boolean beforeLog) {
 
   static Refusal of(Throwable cause) {
     if (cause instanceof NotLeaderException) {
-      // Also what becomes of a request that a deposed leader had appended.
+      // A deposed leader also reports this for requests that it has appended.
       return new Refusal("the contacted member is not the leader: try again", false);
     } else if (cause instanceof LeaderNotReadyException
         || cause instanceof LeaderSteppingDownException
@@ -27,7 +27,7 @@ record Refusal(String sentence, boolean beforeLog) {
       return new Refusal(
           "the contacted member belongs to another cluster: check names and addresses", true);
     } else if (cause instanceof StateMachineException) {
-      // Thrown by our own startTransaction; what is applied answers with values only.
+      // Comes from startTransaction; applied batches always return a reply.
       return new Refusal("the leader rejected the batch: " + reason(cause), true);
     }
     return new Refusal("the request failed: " + cause.getMessage(), false);

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Reads of this node's own replica. Safe for many threads. */
+/** Reads of this node's own replica. Thread-safe. */
 final class ReplicaReads {
 
   private final StoreConfig config;
@@ -29,7 +29,7 @@ final class ReplicaReads {
   private final AppliedReads waiting = new AppliedReads();
 
   /**
-   * @param table opens a view of the table as it is now
+   * @param table opens a view of the current table
    */
   ReplicaReads(StoreConfig config, Supplier<TableReader> table, Timer timer) {
     this.config = config;
@@ -43,8 +43,8 @@ final class ReplicaReads {
   }
 
   /**
-   * See {@link io.leasehold.store.LeaseStore#digestAt}. The view is opened on the thread that
-   * applies, before the next entry.
+   * See {@link io.leasehold.store.LeaseStore#digestAt}. The view is opened on the apply thread,
+   * before the next entry.
    */
   CompletableFuture<TableDigest> digestAt(long index) {
     return reached(index)
@@ -60,12 +60,12 @@ final class ReplicaReads {
             digest -> Threads.named("leasehold-" + config.nodeId() + "-digest", digest).start());
   }
 
-  /** The index has been applied. On the thread that applies. */
+  /** Releases reads that wait for this index. Called on the apply thread. */
   void applied(long index) {
     waiting.applied(index);
   }
 
-  /** Nothing will be applied any more. */
+  /** Fails all waiting and future reads. */
   void close(String because) {
     waiting.close(because);
   }
@@ -97,7 +97,7 @@ final class ReplicaReads {
     }
   }
 
-  /** Reads the table when asked. */
+  /** Opens a new view for each call. */
   private final class TableReading implements Reading {
 
     @Override

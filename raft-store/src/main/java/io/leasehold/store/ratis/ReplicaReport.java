@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** How a replica is, as far as it knows itself. Safe for many threads. */
+/** Assembles a replica's status and metrics from local state. Thread-safe. */
 final class ReplicaReport {
 
   private final StoreConfig config;
@@ -31,9 +31,6 @@ final class ReplicaReport {
   private final Supervisor supervisor;
   private final BooleanSupplier closed;
 
-  /**
-   * @param closed whether the replica was closed
-   */
   ReplicaReport(
       StoreConfig config,
       LocalServer local,
@@ -61,24 +58,24 @@ final class ReplicaReport {
     this.closed = closed;
   }
 
-  /** Whom this node follows; nobody once it has stopped, whatever the server remembers. */
+  /** Returns the known leader; always empty once the replica has stopped. */
   Optional<String> leader() {
     return isOver() ? Optional.empty() : local.leader();
   }
 
-  /** Whether it takes no part in its group any more. */
+  /** Whether the replica has stopped. */
   boolean isOver() {
     return failure().isPresent() || !local.isAlive();
   }
 
-  /** Why this replica has stopped for good, or soon will have; empty while it serves. */
+  /** Returns why the replica has stopped or is stopping permanently, if so. */
   Optional<String> failure() {
     return closed.getAsBoolean()
         ? Optional.of("the node is closed")
         : stateMachine.fatalErrors().reason().or(supervisor::failure);
   }
 
-  /** Why it does not serve yet, or for a moment, and what to do; empty while it serves. */
+  /** Returns why the replica is temporarily not serving, if so. */
   Optional<String> waitsFor() {
     return local.isAlive()
         ? membership.waitsFor()
@@ -104,7 +101,7 @@ final class ReplicaReport {
         stateMachine.fatalErrors().isDismissal());
   }
 
-  /** Once it has stopped there is its failure, and what was found before may not be so any more. */
+  /** A stopped replica reports only its failure, because warnings may be stale. */
   private Optional<String> warning() {
     if (isOver()) {
       return Optional.empty();

@@ -6,10 +6,7 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/**
- * The reply to a batch. Its bytes are made only where somebody asks for them: not on a follower,
- * and not where the node that proposed leads. Immutable.
- */
+/** A batch reply that is encoded lazily, only when it is sent to another node. Immutable. */
 record ReplyMessage(BatchReply reply) implements Message {
 
   private static final ReplyCodec CODEC = new ReplyCodec();

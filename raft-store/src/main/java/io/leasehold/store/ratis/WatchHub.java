@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's watchers. Told on the thread that applies, in log order; leader changes come on
- * whichever thread of Ratis learns of them. Safe for many threads.
+ * Notifies this node's watchers: of entries in log order on the apply thread, and of leader changes
+ * on the thread that detects them. Thread-safe.
  */
 final class WatchHub {
 
@@ -22,7 +22,7 @@ final class WatchHub {
   private volatile Optional<String> stopped = Optional.empty();
 
   Subscription add(Watcher watcher) {
-    // A watcher may be added twice, and each subscription ends its own.
+    // Wrap the watcher so that duplicate subscriptions can be closed independently.
     Watcher own =
         new Watcher() {
           @Override
@@ -64,13 +64,13 @@ final class WatchHub {
     tell(watcher -> watcher.leaderChanged(leader));
   }
 
-  /** Nothing else will be told; who comes later is told the same. */
+  /** Sends the final notification, which later subscribers also receive. */
   void stopped(String why) {
     stopped = Optional.of(why);
     tell(watcher -> watcher.stopped(why));
   }
 
-  /** A watcher that throws must not stop the replica, nor keep others from hearing. */
+  /** A failing watcher must not affect the replica or other watchers. */
   private void tell(Consumer<Watcher> news) {
     for (Watcher watcher : watchers) {
       try {

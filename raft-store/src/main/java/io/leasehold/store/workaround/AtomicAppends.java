@@ -26,24 +26,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes one step of what Ratis does in several when a leader has entries appended (the Raft paper,
- * figure 2, AppendEntries). Safe for many threads.
+ * Makes AppendEntries atomic, as Raft requires (the Raft paper, figure 2). Thread-safe.
  *
- * <p>Ratis looks at the leader's term under its lock, gives that up, waits for the end of its own
- * candidacy, if there was one, and then appends. In between this member may vote in a later term,
- * and the old leader would take for committed what the new one was elected without; or it may lead
- * itself, and what it has committed would be cut off. So a member is first made a follower of the
- * leader by the same request without its entries, which may wait, and then appends under the lock
- * of everything that changes terms and roles, where nothing is left to wait for.
+ * <p>Ratis checks the leader's term under its lock, releases the lock, waits for its own election
+ * to end and then appends. In between, this member may vote in a later term, so the old leader
+ * commits entries that the new one lacks; or it may become the leader and have committed entries
+ * truncated. This class first sends the request without entries, which may block and makes the
+ * member a follower. It then appends under the lock that guards terms and roles.
  *
- * <p>An entry that comes again is acknowledged by Ratis at once, also where it is still on its way
- * to the disk. Such an acknowledgement is not sent; the leader asks again. What is on disk Ratis
- * cannot tell while the end of the log waits to be cut off. So that is done by a request that is
- * not answered, and under the lock: until it is on disk this member neither appends nor votes nor
- * stands, however long the disk takes, as if it had been stopped.
+ * <p>Ratis acknowledges a retransmitted entry even before it is flushed. Such a response is
+ * dropped, and the leader retries. The flush index is unreliable while a truncation is pending, so
+ * truncation runs as a separate, unanswered request under the lock. Until it is durable, the member
+ * does not append, vote or campaign, however long that takes.
  *
- * <p>A request commits no more than the last entry that it speaks of. Without an entry before it
- * Ratis takes one more for committed, whoever wrote it.
+ * <p>The commit index is capped at the request's last entry. Without a previous entry, Ratis would
+ * commit one entry too many, whichever leader wrote it.
  */
 public final class AtomicAppends implements GrpcServices.Customizer, ServerInterceptor {
 
@@ -59,25 +56,25 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
     this.server = server;
   }
 
-  /** What it needs of this member's server. */
+  /** The local Raft server. */
   public interface Server {
 
-    /** Whether it is in a group; until then it appends nothing. */
+    /** Whether the server has a group; until then it appends nothing. */
     boolean isBound();
 
-    /** Under which terms and roles change. */
+    /** Returns the monitor under which terms and roles change. */
     Object lock();
 
     /** Whether it has neither failed nor been closed. */
     boolean isAlive();
 
-    /** Whether appends of this term neither change the role nor the term, or are refused. */
+    /** Whether an append of this term would be rejected or leave the role and term unchanged. */
     boolean isSettledFor(long leaderTerm);
 
-    /** Whether the log has an entry of another term in the place of one of these. */
+    /** Whether the request conflicts with the log and would truncate it. */
     boolean isCutBy(AppendEntriesRequestProto request);
 
-    /** Does what is asked; completes when it is on disk, or has failed. */
+    /** Processes a request; completes when it is flushed or has failed. */
     CompletableFuture<?> append(AppendEntriesRequestProto request);
 
     /** The last entry of the log that is on disk. */
@@ -107,7 +104,7 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
         : request.toBuilder().setLeaderCommit(upTo).build();
   }
 
-  /** The last entry that a request speaks of. */
+  /** Returns the last index that a request covers. */
   private static long lastEntry(AppendEntriesRequestProto request) {
     int count = request.getEntriesCount();
     if (count > 0) {
@@ -118,7 +115,7 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
         : RaftLog.INVALID_LOG_INDEX;
   }
 
-  /** Returns whether it is done, well or not, which Ratis will say; false if it never will be. */
+  /** Waits for success or a failure that Ratis will report; false if stopped or interrupted. */
   private boolean await(CompletableFuture<?> done) {
     while (server.isAlive()) {
       try {
@@ -127,7 +124,7 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
       } catch (ExecutionException e) {
         return true;
       } catch (TimeoutException e) {
-        // Its disk may stand still, or it is being closed.
+        // The disk may be stalled, or the server closing.
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return false;
@@ -203,7 +200,7 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
       }
     }
 
-    /** Has the leader connect and ask again, from this call on. */
+    /** Fails the stream, so that the leader reconnects and retries from this call. */
     private void breakOff(String why, long callId) {
       LOG.info("Closing the append stream: {}", why);
       over = true;

@@ -21,12 +21,12 @@ import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's own Raft server, as far as elections go. Safe for many threads. */
+/** Starts elections without waiting for the election timeout. Thread-safe. */
 public final class ElectionTrigger implements LeaderWatch.Server {
 
   private static final Logger LOG = LoggerFactory.getLogger(ElectionTrigger.class);
 
-  /** How long another member may take to say where its log ends. */
+  /** The timeout for fetching a peer's last log entry. */
   private static final Duration ASK_LIMIT = Duration.ofMillis(50);
 
   private final ServerView server;
@@ -53,9 +53,9 @@ public final class ElectionTrigger implements LeaderWatch.Server {
   }
 
   /**
-   * Stands for election at once, as Ratis does when a leader that hands over asks for it; here
-   * nobody can ask any more. No effect unless this server still follows that leader. On a thread of
-   * its own, as it waits for appends that have begun.
+   * Sends this server the election request of a leadership transfer, in the dead leader's name. Has
+   * no effect if the leader has changed. Runs in the background because it waits for pending
+   * appends.
    */
   @Override
   public void campaign(String goneLeader) {
@@ -63,7 +63,7 @@ public final class ElectionTrigger implements LeaderWatch.Server {
     requestCampaign(self.getRaftServer(), peers.apply(goneLeader), self.getId());
   }
 
-  /** Whoever stands does so in a later term, in which this server does not lead any more. */
+  /** Asks another member to campaign. Its higher term deposes this leader. */
   public void requestCampaign(String other) {
     RaftServer.Division self = server.division();
     requestCampaign(self.getRaftServer().getServerRpc(), self.getId(), peers.apply(other));
@@ -101,9 +101,8 @@ public final class ElectionTrigger implements LeaderWatch.Server {
   }
 
   /**
-   * By asking for a vote as before an election, with an empty log: that is refused and changes
-   * nothing, and the refusal says where the other's log ends. Each on a thread of its own, as it
-   * waits for the answer.
+   * Sends each peer a pre-vote with an empty log. The rejection has no side effects and reports the
+   * peer's last entry. Each blocking request runs on its own thread.
    */
   @Override
   public CompletableFuture<Boolean> wouldLose(List<String> others) {
@@ -114,7 +113,7 @@ public final class ElectionTrigger implements LeaderWatch.Server {
       loses.complete(last == null);
       return loses;
     }
-    int members = others.size() + 2; // this one and the leader that is gone
+    int members = others.size() + 2; // plus this node and the dead leader
     AtomicInteger votes = new AtomicInteger(1 + others.size());
     AtomicInteger unanswered = new AtomicInteger(others.size());
     for (String other : others) {
@@ -136,7 +135,7 @@ public final class ElectionTrigger implements LeaderWatch.Server {
     Threads.daemon(name, task).start();
   }
 
-  /** Whether its log is newer, or its term: then it has voted already, maybe for itself. */
+  /** Whether the peer has a newer log, or a newer term in which it has already voted. */
   private boolean refusesVote(RaftServer.Division self, String other, TermIndex last) {
     try {
       long term = self.getInfo().getCurrentTerm();

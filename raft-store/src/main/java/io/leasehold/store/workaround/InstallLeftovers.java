@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 
 /**
- * What Ratis leaves behind when it receives a leader's snapshot. It collects the files beside the
- * folder of snapshots, renames that folder away, puts the new one in its place, and deletes the old
+ * Cleans up after interrupted snapshot installations. Ratis receives the files into a temporary
+ * directory, renames the snapshot directory away, moves the new one into place and deletes the old
  * one.
  */
 public final class InstallLeftovers {
@@ -27,10 +27,10 @@ public final class InstallLeftovers {
   private InstallLeftovers() {}
 
   /**
-   * Puts back what a crash has left when Ratis was replacing the snapshots, and clears away what it
-   * left of installs that came to nothing. To be called before anybody uses the folder.
+   * Restores the snapshot directory after a crash between the renames, and deletes incomplete
+   * downloads. Call it before the directory is used.
    *
-   * @param dir the folder of snapshots
+   * @param dir the snapshot directory
    */
   public static void repair(Path dir) throws IOException {
     Path group = dir.resolveSibling(".");
@@ -43,7 +43,7 @@ public final class InstallLeftovers {
       found.forEach(replaced::add);
     }
     if (!Files.exists(dir) && !replaced.isEmpty()) {
-      Path last = Collections.max(replaced); // named by their times
+      Path last = Collections.max(replaced); // names end with a timestamp
       Files.move(last, dir, StandardCopyOption.ATOMIC_MOVE);
       DurableFiles.force(group);
       replaced.remove(last);
@@ -55,10 +55,9 @@ public final class InstallLeftovers {
   }
 
   /**
-   * Deletes what Ratis has received of snapshots that were never whole; what is young may still
-   * become so.
+   * Deletes incomplete downloads, except recent ones that may still finish.
    *
-   * @param dir the folder of snapshots
+   * @param dir the snapshot directory
    */
   public static void deleteStale(Path dir) throws IOException {
     Path incoming = dir.resolveSibling(INCOMING);

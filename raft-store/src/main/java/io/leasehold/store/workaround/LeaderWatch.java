@@ -12,17 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * On a follower, notices at once that the leader's process has ended: its connection breaks and its
- * port refuses another one. Then this member need not wait for an election timeout, which has to be
- * long enough for a leader that is merely slow, before it stands for election. Confined to the
- * node's timer.
+ * Starts an election as soon as the leader's process dies: its connection breaks and its port
+ * refuses new ones. This avoids the election timeout, which must tolerate slow leaders. Confined to
+ * the node's timer.
  *
- * <p>An election that is not needed costs a moment without a leader, nothing else: Raft is safe
- * whoever stands and whenever. One that is lost costs an election timeout, as all others have moved
- * to its term. So the followers take turns; whoever would not get the votes, as the others have
- * newer logs, does not stand; and who has much to apply comes last, for a leader serves nobody
- * before it has applied its log. Each does this once in ten seconds at most, so that members which
- * cannot reach each other do not depose one leader after the other.
+ * <p>An unnecessary election is safe and brief, but a lost one costs an election timeout because it
+ * raises the term. So followers take turns, and one whose log is too old does not campaign. One
+ * with many unapplied entries goes last, since it could not serve immediately. Each campaigns at
+ * most every ten seconds, so partitioned members do not keep deposing leaders.
  */
 public final class LeaderWatch {
 
@@ -30,16 +27,16 @@ public final class LeaderWatch {
 
   static final Duration PAUSE = Duration.ofSeconds(10);
 
-  /** How much later the second follower stands than the first: an election takes less. */
+  /** The delay between followers' turns; longer than an election. */
   static final Duration TURN = Duration.ofMillis(120);
 
   /** A process that is killed may close its connections a moment before its port. */
   static final Duration SOON = Duration.ofMillis(20);
 
-  /** How often a leader is looked at that is there, but to which there is no connection. */
+  /** The probe interval for a disconnected leader that may be alive. */
   static final Duration AGAIN = Duration.ofMillis(200);
 
-  /** Who has more than this to apply, after a start for instance, lets the others go first. */
+  /** A follower with more unapplied entries lets the others go first. */
   static final long ENTRIES_BEHIND_MAX = 256;
 
   private final String node;
@@ -52,12 +49,11 @@ public final class LeaderWatch {
   private Optional<String> watched = Optional.empty();
   private long campaignedNanos;
 
-  /** Which look at the leader is the current one: an older one is given up. */
+  /** Identifies the current probe; older ones are abandoned. */
   private long looking;
 
   /**
-   * @param node this node
-   * @param voters the members that elect a leader; it stands only if it is one of them itself
+   * @param voters this node campaigns only if it is one of them
    */
   public LeaderWatch(
       String node,
@@ -75,28 +71,26 @@ public final class LeaderWatch {
     this.campaignedNanos = ticker.nanos() - PAUSE.toNanos();
   }
 
-  /** What it needs of this member's server. */
+  /** The local Raft server. */
   public interface Server {
 
     long term();
 
-    /** Whom this server follows. */
     Optional<String> leader();
 
-    /** How many entries of its log it has not applied. */
     long entriesToApply();
 
     /**
-     * Asks the other followers, by their ids, whether an election would be lost against the logs
-     * that they have; those that do not answer within a moment count as votes. On any thread.
+     * Asks the other followers whether their logs would make this node lose an election. A timeout
+     * counts as a vote in favor. Completes on any thread.
      */
     CompletableFuture<Boolean> wouldLose(List<String> others);
 
-    /** Stands for election at once, unless it does not follow this leader any more. */
+    /** Starts an election immediately, unless the leader has changed. */
     void campaign(String goneLeader);
   }
 
-  /** What it needs of the ways to other members. */
+  /** The connections to other members. */
   public interface Network {
 
     /** Connects, and runs a task once, on any thread, as soon as the connection breaks. */
@@ -104,11 +98,11 @@ public final class LeaderWatch {
 
     boolean isConnected(Member member);
 
-    /** Completes with whether a member's host says that nobody listens on its port. */
+    /** Completes with whether the member's host refuses a TCP connection. */
     CompletableFuture<Boolean> refuses(Member member);
   }
 
-  /** Another leader is known, or none. */
+  /** Watches the new leader, if any. */
   public void leaderChanged(Optional<String> leader) {
     watched = leader;
     looking++;
@@ -127,13 +121,13 @@ public final class LeaderWatch {
 
   private void broken(Member leader) {
     if (follows(leader)) {
-      watch(leader); // it may only have been cut off, or be connected to anew
+      watch(leader); // it may be only partitioned or reconnecting
       looking++;
       look(leader, looking, SOON);
     }
   }
 
-  /** Until it is gone or connected to again; if its connection breaks meanwhile, from the start. */
+  /** Probes until the leader is dead or reconnected. Another disconnect restarts probing. */
   private void look(Member leader, long mine, Duration pause) {
     if (follows(leader) && mine == looking) {
       var unused =
@@ -178,7 +172,7 @@ public final class LeaderWatch {
                           if (!loses) {
                             campaign(leader, term, followers.size());
                           } else if (once) {
-                            // Whoever has the newer log has stood by then, or cannot.
+                            // By then, a member with a newer log has had its turn.
                             ifStillWithout(
                                 leader,
                                 term,
@@ -200,7 +194,7 @@ public final class LeaderWatch {
         });
   }
 
-  /** Does so after some turns, unless there has been an election by then. */
+  /** Runs a task after some turns, unless an election has taken place. */
   private void ifStillWithout(Member leader, long term, int turns, Runnable task) {
     later(
         TURN.multipliedBy(turns),

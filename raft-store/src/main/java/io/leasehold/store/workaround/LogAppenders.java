@@ -20,15 +20,13 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * What sends a leader's log to its followers: Ratis' appenders, with what they lack. Safe for many
- * threads.
+ * Extends Ratis' log appenders. Thread-safe.
  *
- * <p>Ratis tells how far the log is committed with the next entries or the next heartbeat. In an
- * idle cluster that is half an election timeout later, and for so long a waiter there would not
- * hear that its turn has come, nor a holder that its hold has ended. Here the leader sends a
- * heartbeat when it is asked to.
+ * <p>Ratis sends the commit index only with the next append or heartbeat. In an idle cluster,
+ * waiters and holders on followers would learn of grants and losses half an election timeout late.
+ * These appenders send a heartbeat on demand.
  *
- * <p>An appender that cannot read the log Ratis starts again for ever, and tells nobody.
+ * <p>They also report log read errors, on which Ratis would restart an appender indefinitely.
  */
 public final class LogAppenders {
 
@@ -46,18 +44,18 @@ public final class LogAppenders {
     this.unreadable = unreadable;
   }
 
-  /** Has a server with these made so that it can be asked. */
+  /** Configures a server to use these appenders. */
   public void addTo(RaftProperties properties, Parameters parameters) {
     RaftConfigKeys.Rpc.setType(properties, new Rpc());
     parameters.put(KEY, this, LogAppenders.class);
   }
 
-  /** Tells all followers what is committed; without effect where this server does not lead. */
+  /** Sends the commit index to all followers; no effect unless this server is the leader. */
   public void tellCommit() {
     appenders.forEach(Appender::tell);
   }
 
-  /** Ratis over gRPC, as it comes, but for appenders that are remembered while they run. */
+  /** Ratis' gRPC transport with the custom appenders. */
   static final class Rpc implements RpcType {
 
     @Override
@@ -93,7 +91,7 @@ public final class LogAppenders {
       try {
         super.run();
       } catch (RaftLogIOException e) {
-        if (e.getCause() != null) { // without one no file was read: the entry is purged
+        if (e.getCause() != null) { // no cause means that the entry was purged
           unreadable.readFailed(e);
         }
         throw e;
@@ -119,7 +117,7 @@ public final class LogAppenders {
       notifyLogAppender();
     }
 
-    /** While entries are on their way to a follower, a heartbeat cannot say what is committed. */
+    /** A heartbeat cannot advance the commit index while appends are in flight. */
     @Override
     public boolean shouldSendAppendEntries() {
       if (toBeTold && !hasPendingDataRequests()) {

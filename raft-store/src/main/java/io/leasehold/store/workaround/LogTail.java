@@ -24,19 +24,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The end of a Raft log after the power has failed. What had been written and not yet forced to
- * disk may then be there in part, sector by sector. It was never acknowledged, so it is cut off.
- * Ratis only knows an end that is missing, and takes one with holes in it for a corrupt log.
+ * Inspects and repairs the end of a Raft log. After a power failure, any subset of the unsynced
+ * sectors may be on disk. These entries were never acknowledged and can be truncated, but Ratis
+ * treats holes as corruption.
  *
- * <p>Holes and corruption are told apart as etcd does (wal/decoder.go, isTornEntry): the file was
- * filled with zeros before, so a sector that was not written is all zeros. Only that is cut off: an
- * entry whose every sector is there, with whole entries behind it or made whole by turning one bit
- * of its length, has been damaged since. A log that is broken in such a way is left as it is, and
- * refused. A sector that the disk has lost since is all zeros, too: {@code AppliedIndexFile} tells
- * of that.
+ * <p>Torn writes are detected as in etcd (wal/decoder.go, isTornEntry): segments are preallocated,
+ * so an unwritten sector is all zeros. An invalid entry is corrupt instead if all its sectors are
+ * present, with valid entries after it or a single flipped bit in its length. A corrupt log is left
+ * unchanged and rejected. A sector that the disk lost later is also all zeros; {@code
+ * AppliedIndexFile} detects that case.
  *
- * <p>The file: eight bytes of header, then for each entry its length as a varint, its bytes, and
- * the CRC32C of both; zeros to the end.
+ * <p>Segment format: an 8-byte header; per entry a varint length, the bytes and the CRC32C of both;
+ * then zeros.
  */
 public final class LogTail {
 
@@ -54,7 +53,7 @@ public final class LogTail {
   private static final long SEARCH_BYTES_MAX = 8L << 30;
   private static final int TERM_TAG = LogEntryProto.TERM_FIELD_NUMBER << 3;
 
-  /** Named by its first entry, and by its last once it is closed. */
+  /** A segment's name has its first index and, once it is closed, its last. */
   private static final Pattern SEGMENT =
       Pattern.compile("log_(?:inprogress_)?(\\d{1,18})(?:-(\\d{1,18}))?");
 
@@ -73,9 +72,8 @@ public final class LogTail {
   }
 
   /**
-   * Cuts what is torn off the segments that were being written, and has the rest on disk. Ratis
-   * takes what it reads for what is on disk, and counts on it; but the process that wrote it may
-   * have been killed, or its disk may have failed, before it was forced.
+   * Truncates torn writes in open segments and syncs the rest. Ratis assumes that everything it
+   * reads is durable, but the previous process or its disk may have failed before the sync.
    */
   public static void repair(Path groupFolder) throws IOException {
     for (Segment segment : segments(groupFolder)) {
@@ -91,15 +89,12 @@ public final class LogTail {
     }
   }
 
-  /** Returns the index of the first entry that is still there; empty when there is no log. */
+  /** Returns the first retained index; empty if there is no log. */
   public static OptionalLong firstIndex(Path groupFolder) throws IOException {
     return segments(groupFolder).stream().mapToLong(Segment::first).min();
   }
 
-  /**
-   * Returns the index of the last entry that is there; empty when there is none. A log that Ratis
-   * is going to refuse may have any end.
-   */
+  /** Returns the last index, or {@link #UNKNOWN_END}; empty if there is no entry. */
   public static OptionalLong lastIndex(Path groupFolder) throws IOException {
     long last = -1;
     for (Segment segment : segments(groupFolder)) {
@@ -162,12 +157,7 @@ public final class LogTail {
     return 0;
   }
 
-  /**
-   * A file of the log.
-   *
-   * @param first its first entry
-   * @param last its last one, once it is closed
-   */
+  /** A log segment; {@code last} is empty while it is open. */
   private record Segment(Path file, long first, OptionalLong last) {
 
     boolean isOpen() {
@@ -175,7 +165,7 @@ public final class LogTail {
     }
   }
 
-  /** Returns the files of the log, the newest first; none when it has not been begun. */
+  /** Returns the segments, newest first. */
   private static List<Segment> segments(Path groupFolder) throws IOException {
     Path current = groupFolder.resolve("current");
     if (!Files.isDirectory(current)) {
@@ -242,7 +232,7 @@ public final class LogTail {
     }
   }
 
-  /** Forcing alone would not do: the system takes what it once failed to write for written. */
+  /** A sync alone is not enough: the kernel marks pages clean after a failed write-back. */
   private void writeAgain(Path file) throws IOException {
     try (RandomAccessFile access = new RandomAccessFile(file.toFile(), "rw")) {
       access.write(bytes, 0, (int) Math.min(bytes.length, access.length()));
@@ -250,7 +240,7 @@ public final class LogTail {
     }
   }
 
-  /** Where the first torn entry begins; empty if there is none, or the log is broken otherwise. */
+  /** Returns the offset of the first torn entry; empty if the log is intact or corrupt. */
   private OptionalLong tornAt() {
     return brokenAt().stream().filter(this::isTorn).asLongStream().findAny();
   }
@@ -296,13 +286,13 @@ public final class LogTail {
       }
       start = end;
     }
-    // Everything up to the last byte that is not zero is there: the rest of the entry is missing.
+    // There is no hole, so only the end of the entry can be missing.
     return isCutShort(position, lastWritten)
         && !hasEntryBehind(position, lastWritten)
         && !isMadeWholeByOneBit(position);
   }
 
-  /** Whether the entry goes on beyond the end of a sector, and nothing has been written there. */
+  /** Whether the entry extends into a sector that was never written. */
   private boolean isCutShort(int position, int lastWritten) {
     int end = (lastWritten / SECTOR_BYTES + 1) * SECTOR_BYTES;
     return end < claimedEnd(position);
@@ -335,7 +325,7 @@ public final class LogTail {
     return bytes[at + 1] == TERM_TAG;
   }
 
-  /** Whether the entry is as long as it claims but for one bit of the claim. */
+  /** Whether flipping one bit of the length makes the entry valid. */
   private boolean isMadeWholeByOneBit(int position) {
     int end = Math.min(position + LENGTH_BYTES_MAX, bytes.length);
     for (int bit = position * Byte.SIZE; bit < end * Byte.SIZE; bit++) {

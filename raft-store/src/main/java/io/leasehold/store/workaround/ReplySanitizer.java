@@ -7,9 +7,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Takes out of a reply what Ratis would read by Java's serialization, which makes objects of
- * whatever class a peer names: where an exception was thrown, and what caused it. What it says is
- * made fit for a log.
+ * Strips stack traces and causes from replies, because Ratis would deserialize arbitrary classes
+ * from them. Also escapes error messages for logging.
  */
 public final class ReplySanitizer {
 
@@ -38,7 +37,7 @@ public final class ReplySanitizer {
           NOTREPLICATEDEXCEPTION,
           LEADERNOTREADYEXCEPTION,
           EXCEPTIONDETAILS_NOT_SET -> {
-        return reply; // nothing of the kind
+        return reply; // no serialized fields
       }
     }
     return plain.build();

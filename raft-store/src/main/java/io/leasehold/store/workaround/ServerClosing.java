@@ -10,19 +10,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Closes a Raft server in bounded time. Confined to the thread that closes the node.
  *
- * <p>Ratis waits up to three seconds for each of its two connections to each member to end in
- * order, and a connection ends in order only if the member still answers. Nobody has a use for that
- * order here. The waiting threads are Ratis' own and cannot be named to it, but they are started by
- * the closing one and so are in its thread group: after a moment those that wait for a connection,
- * and only those, are interrupted, whereupon Ratis cuts it.
+ * <p>Ratis waits up to 3 s for each of its two connections to an unresponsive member. Its waiting
+ * threads are not exposed, but inherit the closing thread's group. After a grace period, this class
+ * interrupts only those that wait for a connection, and Ratis then drops it.
  *
- * <p>What then remains is up to a second until the writer of the log notices that it is to stop.
+ * <p>The log worker may take another second to stop.
  */
 public final class ServerClosing {
 
   private static final Logger LOG = LoggerFactory.getLogger(ServerClosing.class);
 
-  /** How long connections may take to end in order. */
+  /** The time allowed for a graceful shutdown of connections. */
   private static final Duration GRACE = Duration.ofMillis(200);
 
   private static final Duration LIMIT = Duration.ofSeconds(5);
@@ -32,15 +30,15 @@ public final class ServerClosing {
   private final Thread thread;
 
   /**
-   * @param name of the thread that closes
-   * @param close closes the server and what is to follow
+   * @param name the closing thread's name
+   * @param close closes the server and dependent resources
    */
   public ServerClosing(String name, Runnable close) {
     group = new ThreadGroup(name);
     thread = Threads.create(group, name, true, close);
   }
 
-  /** Returns when everything is closed; if that takes too long, leaves it to the background. */
+  /** Waits for the close, which continues in the background after a timeout. */
   public void run() {
     thread.start();
     try {

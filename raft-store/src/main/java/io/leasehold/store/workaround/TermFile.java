@@ -13,9 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code node.term}: a term in which a member was while its vote on disk was empty, or an older
- * one. The file has its size from the beginning and is written in place, so that it can be written
- * on a full disk. Confined to one thread at a time.
+ * {@code node.term}: the member's term while its vote file is empty or stale. The file is
+ * preallocated and overwritten in place, so it can be written on a full disk. Not thread-safe.
  */
 public final class TermFile {
 
@@ -30,7 +29,7 @@ public final class TermFile {
     this.file = file;
   }
 
-  /** Opens a folder's note; makes it, with nothing noted, if it is not there. */
+  /** Opens the file, creating it if necessary. */
   public static TermFile open(Path root) throws IOException {
     TermFile note = new TermFile(root.resolve(FILE));
     if (!Files.exists(note.file)) {
@@ -41,17 +40,17 @@ public final class TermFile {
   }
 
   /**
-   * What is noted.
+   * The file's content.
    *
-   * @param term 0 when nothing is
-   * @param lost whether the vote was empty, and not only older
+   * @param term 0 if none is recorded
+   * @param lost whether the vote file was empty rather than stale
    */
   public record Noted(long term, boolean lost) {
 
     static final Noted NOTHING = new Noted(0, false);
   }
 
-  /** Returns what is noted; nothing when it cannot be told. */
+  /** Returns the content, or {@link Noted#NOTHING} if it is malformed. */
   public Noted read() throws IOException {
     if (Files.size(file) > BYTES) {
       return Noted.NOTHING;
@@ -63,7 +62,7 @@ public final class TermFile {
         : Noted.NOTHING;
   }
 
-  /** Notes a term; it is on disk when this returns. */
+  /** Writes and syncs the file. */
   public void write(Noted noted) throws IOException {
     String written =
         String.format(Locale.ROOT, "%s=%019d;", noted.lost ? "lost" : "late", noted.term);

@@ -5,17 +5,17 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Tells a log that cannot be read for good, whatever has happened to its files, from a read that
- * fails by bad luck, as that of a segment that is being purged. Safe for many threads.
+ * Distinguishes persistent log read errors from transient ones, such as reading a segment that is
+ * being purged. Thread-safe.
  */
 public final class UnreadableLog {
 
-  /** Ratis tries again at once: failures further apart are of different bursts. */
+  /** Ratis retries immediately, so failures further apart belong to separate bursts. */
   private static final Duration APART_MAX = Duration.ofSeconds(1);
 
   private static final Duration FAILING_MAX = Duration.ofSeconds(3);
 
-  /** A disk may take many seconds to fail a read, which is a burst of its own then. */
+  /** A disk may take seconds to fail a read, which makes every failure a separate burst. */
   private static final int BURSTS_MAX = 10;
 
   private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(1);
@@ -27,7 +27,7 @@ public final class UnreadableLog {
   private int bursts;
 
   /**
-   * @param onPermanentFailure is told of each failure once they have gone on for too long
+   * @param onPermanentFailure receives each failure once the errors count as persistent
    */
   public UnreadableLog(Ticker ticker, Consumer<Throwable> onPermanentFailure) {
     this.ticker = ticker;

@@ -12,17 +12,17 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.internal.SerializingExecutor;
 import org.jspecify.annotations.Nullable;
 
-/** What gRPC's frames may have in them that is no message of a member. Thread-safe. */
+/** Recognizes malformed gRPC messages and suppresses their stack traces. Thread-safe. */
 public final class UnreadableMessages {
 
-  /** What gRPC says of frames that it cannot read; all else of that code comes from a member. */
+  /** gRPC's descriptions of malformed frames. Other INTERNAL errors come from members. */
   private static final List<String> OF_FRAMES =
       List.of(
           "gRPC frame header malformed",
           "Can't decode compressed gRPC message",
           "Encountered end-of-stream mid-frame");
 
-  /** Log a stack for each such message; kept, or their filters were lost. */
+  /** These log a stack trace per bad message. The references keep their filters alive. */
   private static final List<Logger> NOISY =
       List.of(
           Logger.getLogger(SerializingExecutor.class.getName()),
@@ -32,7 +32,7 @@ public final class UnreadableMessages {
 
   private UnreadableMessages() {}
 
-  /** What cannot be read, if that is why a call has ended so. */
+  /** Returns the parse error that ended a call, if any. */
   public static Optional<String> in(Status status) {
     for (Throwable each = status.getCause(); each != null; each = each.getCause()) {
       if (each instanceof InvalidProtocolBufferException) {
@@ -46,7 +46,7 @@ public final class UnreadableMessages {
         : Optional.empty();
   }
 
-  /** Has gRPC log no stacks of them: they are counted and told as all that is refused. */
+  /** Suppresses gRPC's stack traces; these messages are reported like other rejections. */
   public static synchronized void leaveOutOfLog() {
     if (!filtering) {
       filtering = true;

@@ -19,19 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ratis' file of this member's term and vote, {@code raft-meta}, and what keeps it from being
- * forgotten. Safe for many threads.
+ * Protects {@code raft-meta}, in which Ratis stores the term and vote. Thread-safe.
  *
- * <p>Ratis writes a temporary file, forces it to disk and renames it, and forgets to force the
- * rename: after a power failure the old vote may be there, and the new one beside it. When the
- * temporary file cannot be written, as on a full disk, it is renamed all the same, and the vote is
- * empty; when it cannot be made, the old vote stays, and entries of the new term are appended; and
- * a candidacy that meets a vote in a later term may write its own over it. No vote leaves that is
- * not in the file, but earlier ones have left.
+ * <p>Ratis syncs a temporary file and renames it, but does not sync the rename, so a power failure
+ * can leave both files. If the write fails, as on a full disk, it renames the empty file anyway. If
+ * creation fails, the old vote stays while entries of the new term are appended. A candidate may
+ * also overwrite a vote of a later term. A vote is sent only after it is saved, but these faults
+ * can lose earlier votes.
  *
- * <p>So at a start the latest of what is there counts: the file, the temporary one, what a running
- * member has noted that was not in the file, and the term of the log's last entry, in which
- * somebody leads already. An empty file that nobody has noted is refused.
+ * <p>Startup therefore uses the latest of the file, the temporary file, {@link TermFile} and the
+ * term of the last log entry, which already has a leader. An empty file with no recorded term is
+ * rejected.
  */
 public final class VoteFile {
 
@@ -49,8 +47,8 @@ public final class VoteFile {
   private boolean noted;
 
   /**
-   * @param root the node's folder
-   * @param group the folder that Ratis keeps in it for the group
+   * @param root the data directory
+   * @param group Ratis' directory for the group
    */
   public VoteFile(Path root, Path group, String node) throws IOException {
     this.root = root;
@@ -65,11 +63,11 @@ public final class VoteFile {
   }
 
   /**
-   * @param votedFor empty when nobody has the vote of that term
+   * @param votedFor empty if no vote was cast in this term
    */
   private record Vote(long term, String votedFor) {
 
-    /** What was noted without a name must not be given to anybody. */
+    /** Within a term, a cast vote takes precedence so that it is never cast twice. */
     boolean replaces(Vote other) {
       return term > other.term
           || (term == other.term && other.votedFor.isEmpty() && !votedFor.isEmpty());
@@ -80,35 +78,34 @@ public final class VoteFile {
     }
   }
 
-  /** Whether Ratis has ever made it, and it has not been taken away. */
   public boolean exists() {
     return Files.isRegularFile(file);
   }
 
-  /** Makes it, in a folder that is restored: this member has voted for nobody in that term. */
+  /** Creates the file in a restored data directory, with no vote cast. */
   public void make(long term) throws IOException {
     Files.createDirectories(file.resolveSibling("."));
     write(new Vote(term, ""));
   }
 
   /**
-   * Puts the latest vote into the file; to be called before Ratis reads it.
+   * Writes the latest known vote. Call it before Ratis reads the file.
    *
-   * @param joined whether the member has ever been in the group
+   * @param joined whether the member has ever joined its group
    * @throws StoreStartException if the vote is lost
    */
   public synchronized void restore(boolean joined) throws IOException {
     Optional<Vote> written = read(file);
     if (!joined) {
       if (written.isEmpty()) {
-        Files.deleteIfExists(file); // Nothing was promised yet: Ratis begins anew.
+        Files.deleteIfExists(file); // The node has never voted, so Ratis can start afresh.
       }
       return;
     }
     Noted found = note.read();
     Optional<Vote> beside = read(file.resolveSibling(file.getFileName() + ".tmp"));
     if (!exists() && beside.isEmpty()) {
-      return; // More than the vote is gone.
+      return; // The caller reports the lost Raft state.
     }
     Vote latest =
         Stream.of(written, beside, forItself(termToBelieve(found, written)))
@@ -122,11 +119,11 @@ public final class VoteFile {
           "node {} recovered term {}, which was missing from its vote file", node, latest.term);
     }
     if (found.term() != 0) {
-      note.write(Noted.NOTHING); // Votes will follow of which it knows nothing.
+      note.write(Noted.NOTHING); // Later votes would make it stale.
     }
   }
 
-  /** A note of an old vote knows nothing of the votes until the file was emptied. */
+  /** A record of a stale vote does not cover votes cast before the file was later emptied. */
   private static long termToBelieve(Noted found, Optional<Vote> written) {
     return found.lost() || written.isPresent() ? found.term() : 0;
   }
@@ -143,11 +140,10 @@ public final class VoteFile {
   }
 
   /**
-   * Looks after the file while the server runs. What is not in it is noted, as the process may end;
-   * a vote in a later term, if one is under way, leaves only once it is in the file.
+   * Checks the file while the server runs, and records a term that it lacks in case the process
+   * dies. A concurrent vote in a later term is sent only after it is saved.
    *
-   * @param term reads in which one the member is
-   * @return whether the file is empty, and was the last time: it may be for a moment
+   * @return whether the file was empty in two consecutive checks; once may be transient
    */
   public synchronized boolean isLost(LongSupplier term) throws IOException {
     boolean before = missed;
@@ -156,7 +152,7 @@ public final class VoteFile {
     return missed && before;
   }
 
-  /** Notes in which term the server is, or has stopped, if that is not in the file. */
+  /** Records the server's term if the vote file lacks it. */
   public synchronized void keep(long term) throws IOException {
     Optional<Vote> written = read(file);
     if (written.isEmpty() || written.get().term < term) {
@@ -172,7 +168,7 @@ public final class VoteFile {
     return exists() && Files.size(file) == 0;
   }
 
-  /** Returns what a file says; empty when it is not there or not whole. */
+  /** Parses a vote; empty if the file is missing or incomplete. */
   private static Optional<Vote> read(Path file) throws IOException {
     if (!Files.isRegularFile(file) || Files.size(file) > BYTES_MAX) {
       return Optional.empty();
