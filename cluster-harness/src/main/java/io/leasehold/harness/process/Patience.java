@@ -16,7 +16,7 @@ public final class Patience {
   /**
    * Looks until there is something.
    *
-   * @param what completes the sentence "… did not happen within 10s"
+   * @param what names the awaited event in the timeout message
    * @throws IllegalStateException when the limit has passed
    */
   public static <T> T until(String what, Duration limit, Supplier<Optional<T>> look) {
