@@ -104,7 +104,7 @@ final class IncidentLogIT {
           "node %s: %s leads".formatted(id, leader),
           killed + " did not renew in time: lease 'job' of 'first' expired");
     }
-    awaitTold(leader, killed + " does not answer", killed + " answers again");
+    awaitTold(leader, killed + " does not respond", killed + " is responding again");
   }
 
   @Test

@@ -180,7 +180,7 @@ final class MetricsIT {
       for (String node : others) {
         HealthView health = awaitState(node, "DEGRADED");
         assertThat(health.healthy()).isTrue();
-        assertThat(health.warning()).startsWith("member " + silent + " has not answered for ");
+        assertThat(health.warning()).startsWith("member " + silent + " has not responded for ");
         assertThat(NodeClient.await(cluster.client(node).status()).members())
             .filteredOn(member -> member.warning() != null)
             .extracting(StatusView.MemberView::id)

@@ -58,7 +58,7 @@ final class NodeStartIT {
                     .isInstanceOfSatisfying(
                         NodeCallException.class,
                         refusal -> assertThat(refusal.status()).isEqualTo(503))
-                    .hasMessageContaining("not there yet: n2"));
+                    .hasMessageContaining("not yet reachable: n2"));
     alone.terminate();
 
     assertThat(alone.awaitExit(LIMIT)).isZero();
@@ -184,7 +184,7 @@ final class NodeStartIT {
             plan.electionTimeout(),
             plan.jvmOptions());
 
-    assertFailure(exposed, 1, "would speak without TLS with n2 at 10.0.0.2:7101");
+    assertFailure(exposed, 1, "would connect without TLS to n2 at 10.0.0.2:7101");
   }
 
   @Test
@@ -277,7 +277,7 @@ final class NodeStartIT {
       fill(ballast, freeKilobytes);
       NodePlan plan = plans.get(0).withFolder(disk.resolve("n1"));
 
-      assertFailure(plan, 1, plan.folder() + "/store is full: make room and start it again");
+      assertFailure(plan, 1, plan.folder() + "/store is full: free some space and start it again");
 
       Files.delete(ballast);
       NodeProcess node = start(plan);
