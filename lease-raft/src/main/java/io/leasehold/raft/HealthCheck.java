@@ -13,9 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks whether a node can serve: whether a majority answers it now. That a leader is known is not
- * enough, for one that was cut off takes itself for the leader for a while. A probe under way is
- * shared, so that many who ask cost no more than one. Safe for many threads.
+ * Checks that a quorum responds. A known leader is not enough, because a partitioned leader keeps
+ * its role for a while. Concurrent checks share one probe. Thread-safe.
  */
 final class HealthCheck {
 
@@ -27,8 +26,8 @@ final class HealthCheck {
       new AtomicReference<>();
 
   /**
-   * @param quorumRead asks what only a majority can answer
-   * @param limit after which there is no answer
+   * @param quorumRead a request that succeeds only with a quorum
+   * @param limit the timeout of that request
    */
   HealthCheck(
       Supplier<StoreStatus> status,
@@ -41,7 +40,7 @@ final class HealthCheck {
     this.limit = limit;
   }
 
-  /** Completes within the limit, on whichever thread has the answer; never fails. */
+  /** Completes within the timeout, on any thread; never fails. */
   CompletionStage<NodeHealth> look() {
     NodeHealth before = NodeHealth.of(status.get());
     if (!before.serves()) {
@@ -55,7 +54,7 @@ final class HealthCheck {
                     .orElseGet(() -> NodeHealth.of(status.get())));
   }
 
-  /** Completes with why nobody has answered; with nothing if a majority has. */
+  /** Completes with the cause of the failure, or empty if a quorum responded. */
   private CompletableFuture<Optional<String>> probe() {
     CompletableFuture<Optional<String>> mine = new CompletableFuture<>();
     while (true) {
@@ -82,7 +81,7 @@ final class HealthCheck {
             () ->
                 probe.complete(
                     Optional.of(
-                        "no majority has answered within %s: see that most members run and can be reached"
+                        "no quorum responded within %s; check that a majority of the members is running and reachable"
                             .formatted(DurationText.of(limit)))));
     var unused =
         quorumRead

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Passes changes of the leader on to a user's handler. */
+/** Forwards leader changes to an application's handler. */
 record LeaderWatcher(Executor callbacks, Consumer<Optional<String>> handler)
     implements LeaseStore.Watcher {
 

@@ -9,21 +9,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Whether a node can serve, and what an operator should do.
+ * The result of a node's health check.
  *
- * @param state in a word
- * @param reasons why it is not ready, each a sentence with what to do; empty where it is
- * @param status what the node's replica knew of itself at that moment
+ * @param state the overall state
+ * @param reasons each problem with its remedy; empty if the node is ready
+ * @param status the replica's status at the time of the check
  */
 public record NodeHealth(State state, List<String> reasons, StoreStatus status) {
 
-  /** In a word. */
+  /** The overall state of a node. */
   public enum State {
-    /** It serves, and nothing is wrong that it knows of. */
+    /** The node serves requests and knows of no problem. */
     READY,
-    /** It serves, and somebody should look at it or at another member. */
+    /** The node serves requests, but it or another member needs attention. */
     DEGRADED,
-    /** It can neither acquire nor renew now. */
+    /** The node cannot acquire or renew leases. */
     NOT_SERVING
   }
 
@@ -32,30 +32,31 @@ public record NodeHealth(State state, List<String> reasons, StoreStatus status) 
     reasons = List.copyOf(reasons);
     requireNonNull(status, "status");
     if (reasons.isEmpty() != (state == State.READY)) {
-      throw new IllegalArgumentException("all but READY has a reason: " + state + " " + reasons);
+      throw new IllegalArgumentException(
+          "reasons must be empty exactly when the state is READY: " + state + " " + reasons);
     }
   }
 
-  /** Whether it can serve: what a readiness probe asks. */
+  /** Returns whether the node can serve requests. Use this for a readiness probe. */
   public boolean serves() {
     return state != State.NOT_SERVING;
   }
 
   /**
-   * Whether only another start of the process can help, as its replica has ended for good: what a
-   * liveness probe may ask. A node that waits for a majority or for being added does not need one;
-   * it would wait again. Nor does one that was taken out of its cluster: it would hear that again.
+   * Returns whether the replica has failed and needs a process restart. Use this for a liveness
+   * probe. It is false if the node is waiting for a quorum, is waiting to be added or has been
+   * removed, since a restart would not help.
    */
   public boolean needsRestart() {
     return status.failure().isPresent() && !status.dismissed();
   }
 
-  /** All reasons in one text; empty where it is ready. */
+  /** Returns all reasons as one string; empty if the node is ready. */
   public String reason() {
     return String.join("; ", reasons);
   }
 
-  /** What follows from what a replica says of itself. Whether a majority answers it, does not. */
+  /** Derives the health from local status only, without contacting a quorum. */
   static NodeHealth of(StoreStatus status) {
     Optional<String> no = reasonNotToServe(status);
     List<String> reasons = new ArrayList<>();
@@ -73,14 +74,14 @@ public record NodeHealth(State state, List<String> reasons, StoreStatus status) 
 
   private static Optional<String> reasonNotToServe(StoreStatus now) {
     if (now.failure().isPresent()) {
-      return Optional.of("this node does not serve any more: " + now.failure().get());
+      return Optional.of("this node has stopped serving: " + now.failure().get());
     }
     if (now.waitsFor().isPresent()) {
-      return Optional.of("this node does not serve yet: " + now.waitsFor().get());
+      return Optional.of("this node is not serving yet: " + now.waitsFor().get());
     }
     if (now.leader().isEmpty()) {
       return Optional.of(
-          "no leader is known: %s waits for a majority of its %s members; see that they run and can be reached"
+          "no leader is known: %s is waiting for a majority of its %s members; check that they are running and reachable"
               .formatted(now.node(), now.members().size()));
     }
     return Optional.empty();

@@ -64,11 +64,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leases for a cluster: this process embeds one replica of the store, and holds its leases by one
- * session. Safe for many threads.
+ * A lease provider that embeds one replica of a Raft cluster. All its leases are renewed through
+ * one session. Thread-safe.
  *
  * <pre>{@code
- * RaftLeases leases = RaftLeases.start(RaftLeasesConfig.of("shop", "n1", members, folder));
+ * RaftLeases leases = RaftLeases.start(RaftLeasesConfig.of("shop", "n1", members, directory));
  * Lease lease = leases.lease(LeaseSettings.of("invoices", "n1", Duration.ofSeconds(10)));
  * }</pre>
  */
@@ -76,7 +76,7 @@ public final class RaftLeases implements LeaseProvider {
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftLeases.class);
 
-  /** How long a majority may take to answer. */
+  /** How long a health check waits for a quorum. */
   private static final Duration HEALTH_LIMIT = Duration.ofMillis(1_500);
 
   private static final String PROBED_LEASE = "leasehold/health";
@@ -93,7 +93,7 @@ public final class RaftLeases implements LeaseProvider {
   private final CountDownLatch ended = new CountDownLatch(1);
 
   /**
-   * @param closedLast what was opened for this provider, in the order in which it is to be closed
+   * @param closedLast the provider's resources, in closing order
    */
   RaftLeases(
       LeaseStore store,
@@ -118,17 +118,17 @@ public final class RaftLeases implements LeaseProvider {
   }
 
   /**
-   * Starts a node where it left off. A new cluster begins when all of its members, with empty
-   * folders, have been up at once; from then on a majority is enough. A node with an empty folder
-   * whose cluster has begun before serves nobody until it is added, for it would have forgotten
-   * what a member of its name voted for: keep the folder on a disk that outlives the process.
-   * Returns when the replica runs, without waiting for the others; calls made before there is a
-   * quorum wait for it within their timeouts. The JVM runs on until the node is closed, also when
-   * its main thread has ended.
+   * Starts a node from its data directory. Returns once the local replica runs; calls made before
+   * there is a quorum wait for one until they time out. The node keeps the JVM running until it is
+   * closed.
    *
-   * @throws io.leasehold.store.StoreStartException with one sentence on what is wrong and what to
-   *     do: the port is in use, the folder belongs to another node, is not writable, is in use, is
-   *     full or is not readable
+   * <p>A new cluster bootstraps when all its members are up at the same time with empty data
+   * directories. After that, a majority is enough. A node that starts empty in an existing cluster
+   * has lost its votes, so it does not serve until it is {@linkplain #addMember added}. Keep the
+   * data directory on a persistent disk.
+   *
+   * @throws io.leasehold.store.StoreStartException if the port is in use, or the data directory is
+   *     in use, full, unreadable, unwritable or another node's; the message gives the remedy
    */
   public static RaftLeases start(RaftLeasesConfig config) {
     return builder(config).start();
@@ -166,7 +166,7 @@ public final class RaftLeases implements LeaseProvider {
     return StoreNode.recover(survivor, config.store());
   }
 
-  /** Returns a builder for the wiring that few need. */
+  /** Returns a builder for setting metrics, a callback executor or a shutdown hook. */
   public static Builder builder(RaftLeasesConfig config) {
     return new Builder(config);
   }
@@ -199,100 +199,96 @@ public final class RaftLeases implements LeaseProvider {
     return beforeClose.add(stop);
   }
 
-  /** Returns what this node's replica knows of itself and the group; local, never blocks. */
+  /** Returns the local replica's view of itself and the cluster. Never blocks. */
   public StoreStatus status() {
     return store.status();
   }
 
   /**
-   * How often this node has refused something of a kind since its start: calls to its port from
-   * others than members, and members that it called and that could not show who they are.
+   * Returns the number of peer rejections of one kind since the node started. This covers incoming
+   * requests from non-members and outgoing connections to members that failed authentication.
    */
   public long refused(PeerRefusal kind) {
     return store.refused(kind);
   }
 
   /**
-   * Looks whether this node can serve now, which takes a majority that answers it; what is wrong
-   * though it serves, here or with another member; and what to do. Many who ask at once cost no
-   * more than one.
+   * Checks whether this node can reach a quorum, and reports known problems of any member with
+   * their remedies. Concurrent checks share one request.
    *
-   * @return completes within two seconds, and never fails: good for a readiness probe. For a
-   *     liveness probe only {@link NodeHealth#needsRestart} is
+   * @return completes within two seconds and never fails. Use {@link NodeHealth#serves} for a
+   *     readiness probe, and only {@link NodeHealth#needsRestart} for a liveness probe
    */
   public CompletionStage<NodeHealth> health() {
     return onCallbacks(healthCheck.look());
   }
 
   /**
-   * Has the leadership of the store handed over, whichever member leads now. Takes a few seconds at
-   * most, during which calls may have to wait.
+   * Transfers Raft leadership. May be called on any member. Takes at most a few seconds, during
+   * which requests may be delayed.
    *
-   * @param to the id of the member that is to lead
-   * @return completes with whether it leads now; fails with {@link LeaseUnavailableException} when
-   *     nothing was tried, because no leader is known or that member does not answer
-   * @throws InvalidLeaseArgumentException if it is none of the members
+   * @param to the id of the new leader
+   * @return completes with whether that member is now the leader; fails with {@link
+   *     LeaseUnavailableException} if no leader is known or the member does not respond
+   * @throws InvalidLeaseArgumentException if the id is not a member's
    */
   public CompletionStage<Boolean> transferLeadership(String to) {
     return onCallbacks(store.transferLeadership(to));
   }
 
   /**
-   * Takes a node into the cluster as a member: a new one, or the one that takes the place of a
-   * member of that name whose folder is lost. To be called on a member, not on that node; which has
-   * to run, with an empty folder and the members in its configuration. It is sent all that the
-   * others hold, and counts for a majority from then on, unless it was started {@link
-   * io.leasehold.store.StoreConfig#asListener as a listener}. Leases are held and granted
-   * meanwhile. Without effect for what is a member already. One change at a time; another one is
-   * waited for up to ten seconds.
+   * Adds a new member, or replaces one that lost its data directory. Call this on an existing
+   * member. The new node must be running, with an empty data directory and the members in its
+   * configuration. It catches up and then counts toward the quorum, unless it was started
+   * {@linkplain io.leasehold.store.StoreConfig#asListener as a listener}.
    *
-   * @param member its id, and where the others reach it
-   * @return completes when it is a member, in this node's {@link #status} too; with much to send
-   *     that takes a while, and fails after two minutes. Fails with {@link
-   *     LeaseUnavailableException}, whose message says what is in the way and what to do: it does
-   *     not answer there, is another node, or is of another cluster; and with {@link
-   *     LeaseIndeterminateException} when it may still become a member, as after the end of the
-   *     leader that was to take it in: look at the members, and try again
+   * <p>Leases stay available throughout. Adding an existing member has no effect. Membership
+   * changes run one at a time; this call waits up to ten seconds for an earlier one.
+   *
+   * @param member the node's id and advertised address
+   * @return completes once the member has been added and appears in {@link #status}, or fails after
+   *     two minutes. Fails with {@link LeaseUnavailableException} if the node is unreachable or has
+   *     another id or cluster name. Fails with {@link LeaseIndeterminateException} if it may still
+   *     be added, for example after a leader failure; check the members and retry
    */
   public CompletionStage<Void> addMember(Member member) {
     return onCallbacks(store.addMember(member));
   }
 
   /**
-   * Takes a member, or a listener, out of the cluster for good; if it leads, another one does
-   * first. Its node serves nobody any more, and learns of it within seconds; what it holds expires:
-   * close it before, or soon after. To come back it needs an empty folder, and to be added.
+   * Permanently removes a member or listener, after transferring leadership if it is the leader.
+   * The removed node stops serving within seconds and its leases expire, so close it before or soon
+   * after. To rejoin, it must be added with an empty data directory.
    *
-   * @param id of the member
-   * @return completes when it is none any more; fails with {@link LeaseUnavailableException}, also
-   *     when those that stay could decide nothing without it, and with {@link
-   *     LeaseIndeterminateException} when it may still be taken out: look at the members, and try
-   *     again
-   * @throws InvalidLeaseArgumentException at once, if it is no member, or the last one that votes
+   * @param id the member's id
+   * @return completes once the member has been removed. Fails with {@link
+   *     LeaseUnavailableException} if nothing changed, for example because the remaining members
+   *     would have no quorum. Fails with {@link LeaseIndeterminateException} if it may still be
+   *     removed; check the members and retry
+   * @throws InvalidLeaseArgumentException if the id is unknown or is the last voting member's
    */
   public CompletionStage<Void> removeMember(String id) {
     return onCallbacks(store.removeMember(id));
   }
 
   /**
-   * Takes a snapshot of this node's replica now, so that its log up to there may be dropped; it
-   * also does so on its own now and then.
+   * Takes a snapshot of the local replica so that its log can be compacted. Snapshots are also
+   * taken automatically.
    *
-   * @return completes with the index of the last log entry in the newest snapshot; fails with
-   *     {@link LeaseUnavailableException} if there is none after a few seconds
+   * @return completes with the last log index in the newest snapshot; fails with {@link
+   *     LeaseUnavailableException} if there is no snapshot after a few seconds
    */
   public CompletionStage<Long> snapshot() {
     return onCallbacks(store.snapshot());
   }
 
   /**
-   * Returns a digest of this node's replica as one log entry has left it: for whoever wants to see
-   * that replicas agree. Reads the whole table, and local state only.
+   * Computes a digest of the local table, for comparing replicas. Reads the whole table.
    *
-   * @param index of the entry. If more has been applied already, as for 0, the digest is of what
-   *     there is now, and says of which entry
-   * @return fails with {@link LeaseUnavailableException} if the replica does not get there in time,
-   *     or cannot be read
+   * @param index the log index to digest at. If the replica is already past it, as with 0, the
+   *     digest covers the current state and reports that index
+   * @return fails with {@link LeaseUnavailableException} if the replica does not reach the index in
+   *     time or cannot be read
    */
   public CompletionStage<TableDigest> digestAt(long index) {
     return onCallbacks(store.digestAt(index));
@@ -338,14 +334,15 @@ public final class RaftLeases implements LeaseProvider {
   private static LeaseException toLeaseException(Throwable failure) {
     Throwable cause = Futures.unwrap(failure);
     return cause instanceof ProposeException refusal && refusal.certainlyNotApplied()
-        ? new LeaseUnavailableException("The store has refused: " + cause.getMessage(), cause)
+        ? new LeaseUnavailableException(
+            "The store rejected the request: " + cause.getMessage(), cause)
         : new LeaseIndeterminateException(
-            "The store has not confirmed it: " + cause.getMessage(), cause);
+            "The store did not confirm the request: " + cause.getMessage(), cause);
   }
 
   /**
-   * Tells of each change of the leader as far as this node knows; empty when it knows of none. The
-   * handler runs on the callback executor.
+   * Registers a handler for the leader changes that this node observes. The handler runs on the
+   * callback executor and receives the leader's id, or empty if no leader is known.
    */
   public Subscription onLeaderChange(Consumer<Optional<String>> handler) {
     requireNonNull(handler, "handler");
@@ -361,8 +358,7 @@ public final class RaftLeases implements LeaseProvider {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    // A worker that is told to end by an interrupt closes all the same, and its leases are
-    // released.
+    // Clear the flag so that an interrupted thread still releases its leases.
     boolean interrupted = Thread.interrupted();
     beforeClose.run();
     try {
@@ -372,7 +368,8 @@ public final class RaftLeases implements LeaseProvider {
     } catch (InterruptedException e) {
       interrupted = true;
     } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("The leases of this node could not be released in time; they end with their ttl", e);
+      LOG.warn(
+          "The leases of this node could not be released in time; they expire after their TTL", e);
     }
     client.failTimedCalls();
     closeAll(closedLast);
@@ -392,20 +389,20 @@ public final class RaftLeases implements LeaseProvider {
     }
   }
 
-  /** Closes it, or waits a bounded time for whoever is closing it already. */
+  /** Closes the provider, or waits a bounded time for a concurrent close. */
   void closeInFull() {
     close();
     try {
       long limitNanos = beforeClose.limit().toNanos() + 2 * closeWaitNanos;
       if (!ended.await(limitNanos, TimeUnit.NANOSECONDS)) {
-        LOG.warn("This provider is still being closed; not waiting for it any longer");
+        LOG.warn("Timed out waiting for another thread to close this provider");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Wires a provider. Not thread-safe. */
+  /** Configures and starts a provider. Not thread-safe. */
   public static final class Builder {
 
     private final RaftLeasesConfig config;
@@ -419,9 +416,9 @@ public final class RaftLeases implements LeaseProvider {
     }
 
     /**
-     * Sets where handlers and completions run, instead of on threads of the provider's own. It must
-     * not run tasks on the calling thread, and is not shut down with the provider. What it refuses
-     * runs on threads of the provider's own, and a warning is logged.
+     * Sets the executor for handlers and completions. It must not run tasks on the calling thread,
+     * and is not shut down with the provider. Tasks that it rejects run on the provider's own
+     * threads, with a logged warning.
      */
     public Builder callbackExecutor(Executor executor) {
       this.callbacks = requireNonNull(executor, "executor");
@@ -429,8 +426,8 @@ public final class RaftLeases implements LeaseProvider {
     }
 
     /**
-     * Has this node measured into a registry until it is closed: docs/METERS.md has what. Without
-     * one nothing is measured.
+     * Registers this node's metrics until it is closed; docs/metrics.md lists them. Without a
+     * registry they are not recorded.
      */
     public Builder meters(MeterRegistry registry) {
       this.meters = requireNonNull(registry, "registry");
@@ -438,16 +435,16 @@ public final class RaftLeases implements LeaseProvider {
     }
 
     /**
-     * Has meters of acquires, releases, losses and hand-overs told for each lease, by the tag
-     * {@code lease}. Each lease that is ever asked for is some two dozen meters more until this
-     * provider is closed: for applications that have few names, and know them.
+     * Adds the tag {@code lease} to the meters for acquires, releases, losses and hand-overs. Each
+     * lease name adds about two dozen meters until the provider is closed, so use this only with a
+     * small, fixed set of names.
      */
     public Builder metersByLease() {
       this.metersByLease = true;
       return this;
     }
 
-    /** Closes the provider when the JVM shuts down in order. */
+    /** Closes the provider from a JVM shutdown hook. */
     public Builder closeOnJvmShutdown() {
       this.shutdownHook = true;
       return this;

@@ -14,19 +14,16 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one node of a cluster is to run. Immutable.
+ * The configuration of one node; see docs/configuration.md. Immutable.
  *
- * @param store the replica that this node embeds: cluster name, node id, members, folder, timeouts
- *     of Raft
- * @param margin the part of each ttl that a holder gives up early, 0.01 to 0.9. 0.2, the default,
- *     covers clocks whose rates are up to 11 % off real time; a margin m covers m / (2 - m)
- * @param requestTimeout how long an acquire, a release or a read may go unanswered before its
- *     caller is told so
- * @param sessionTtl how long the store remembers this process when it holds nothing and is silent,
- *     1 s to 1 h
+ * @param store the embedded replica: cluster name, node id, members, data directory, Raft timeouts
+ * @param margin the fraction of each TTL that a holder gives up early, from 0.01 to 0.9. A margin m
+ *     tolerates a clock rate error of m / (2 - m), which is 11% for the default of 0.2
+ * @param requestTimeout the timeout of an acquire, a release or a read
+ * @param sessionTtl how long the store keeps an unrenewed session without leases, from 1 s to 1 h
  * @param closeTimeout how long {@link RaftLeases#close()} waits for the store to confirm the
  *     releases
- * @param callsMax how many commands may wait to be sent before further acquires are refused
+ * @param callsMax the number of unsent commands at which further acquires are rejected
  */
 public record RaftLeasesConfig(
     StoreConfig store,
@@ -37,7 +34,9 @@ public record RaftLeasesConfig(
     int callsMax) {
 
   /**
-   * @throws IllegalArgumentException naming the value that is out of its limits
+   * Validates the settings.
+   *
+   * @throws IllegalArgumentException naming the value that is out of range
    */
   public RaftLeasesConfig {
     require("store", store);
@@ -53,14 +52,13 @@ public record RaftLeasesConfig(
   }
 
   /**
-   * A configuration with the defaults: margin 20 %, request timeout 5 s, session ttl 30 s, close
-   * timeout 2 s, 100,000 waiting commands.
+   * Returns a configuration with the defaults: margin 0.2, request timeout 5 s, session TTL 30 s,
+   * close timeout 2 s and 100,000 unsent commands.
    *
-   * @param cluster the cluster's name, the same on all its members
-   * @param nodeId which of the members this node is
-   * @param members all members with their addresses, this one included; the same list on each of
-   *     them before the cluster has begun
-   * @param dataFolder where this node keeps its state; its own, and never another node's
+   * @param cluster the cluster name, the same on all members
+   * @param nodeId this node's id in {@code members}
+   * @param members all members, including this node; must be the same on all of them at bootstrap
+   * @param dataFolder this node's data directory, which no other node may use
    */
   public static RaftLeasesConfig of(
       String cluster, String nodeId, List<Member> members, Path dataFolder) {
@@ -108,47 +106,47 @@ public record RaftLeasesConfig(
     return new ConfigReader(new ConfigValues(variables, ConfigKey::variable)).read();
   }
 
-  /** This configuration with another replica. */
+  /** Returns a copy with the given replica configuration. */
   public RaftLeasesConfig withStore(StoreConfig newStore) {
     return new RaftLeasesConfig(
         newStore, margin, requestTimeout, sessionTtl, closeTimeout, callsMax);
   }
 
-  /** This configuration with TLS between the members: see {@link StoreConfig#withTls}. */
+  /** Returns a copy that uses TLS between members; see {@link StoreConfig#withTls}. */
   public RaftLeasesConfig withTls(TlsFiles files) {
     return withStore(store.withTls(files));
   }
 
   /**
-   * This configuration for a network that nobody else can reach: see {@link
+   * Returns a copy that allows plaintext on a trusted network; see {@link
    * StoreConfig#withInsecureNetwork}.
    */
   public RaftLeasesConfig withInsecureNetwork() {
     return withStore(store.withInsecureNetwork());
   }
 
-  /** This configuration with another margin. */
+  /** Returns a copy with the given margin. */
   public RaftLeasesConfig withMargin(double newMargin) {
     return new RaftLeasesConfig(
         store, newMargin, requestTimeout, sessionTtl, closeTimeout, callsMax);
   }
 
-  /** This configuration with another request timeout. */
+  /** Returns a copy with the given request timeout. */
   public RaftLeasesConfig withRequestTimeout(Duration newTimeout) {
     return new RaftLeasesConfig(store, margin, newTimeout, sessionTtl, closeTimeout, callsMax);
   }
 
-  /** This configuration with another session ttl. */
+  /** Returns a copy with the given session TTL. */
   public RaftLeasesConfig withSessionTtl(Duration newTtl) {
     return new RaftLeasesConfig(store, margin, requestTimeout, newTtl, closeTimeout, callsMax);
   }
 
-  /** This configuration with another close timeout. */
+  /** Returns a copy with the given close timeout. */
   public RaftLeasesConfig withCloseTimeout(Duration newTimeout) {
     return new RaftLeasesConfig(store, margin, requestTimeout, sessionTtl, newTimeout, callsMax);
   }
 
-  /** This configuration with another limit of waiting commands. */
+  /** Returns a copy with the given limit on unsent commands. */
   public RaftLeasesConfig withCallsMax(int newCallsMax) {
     return new RaftLeasesConfig(
         store, margin, requestTimeout, sessionTtl, closeTimeout, newCallsMax);

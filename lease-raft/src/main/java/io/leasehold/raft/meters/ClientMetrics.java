@@ -2,125 +2,110 @@ package io.leasehold.raft.meters;
 
 import io.leasehold.LeaseLost;
 
-/**
- * Is told what happens on the holder's side of a node. Where nobody measures, nothing is done.
- * Calls come on any thread unless they say otherwise, and must return at once.
- */
+/** Records client metrics. Methods must not block, and may be called on any thread unless noted. */
 public interface ClientMetrics {
 
   /** Measures nothing. */
   ClientMetrics NONE = new ClientMetrics() {};
 
-  /** How a call of acquire ended for its caller. */
+  /** The outcome of an acquire call. */
   enum AcquireOutcome {
     ACQUIRED,
-    /** Another holder had it. */
+    /** Another owner held the lease. */
     REFUSED,
-    /** It certainly had no effect. */
+    /** The call failed without effect. */
     UNAVAILABLE,
-    /** It may have had one. */
+    /** The call failed and may have had an effect. */
     INDETERMINATE,
-    /** Its caller did not wait for the end. */
+    /** The caller cancelled. */
     CANCELLED
   }
 
-  /** How a call of release ended for its caller. */
+  /** The outcome of a release call. */
   enum ReleaseOutcome {
     RELEASED,
-    /** There was no hold when it was called. */
+    /** The lease was not held. */
     NOT_HELD,
     INDETERMINATE
   }
 
-  /** What became of a batch, all of which renew. */
+  /** The outcome of a batch. Every batch is a renewal. */
   enum RenewalOutcome {
     ACKNOWLEDGED,
-    /**
-     * It was answered, and no deadline counts from it: what is held has to be compared with the
-     * store first, or the clock stood still meanwhile.
-     */
+    /** Applied without moving deadlines, because the digests differed or the clock stalled. */
     UNCONFIRMED,
-    /** The store did not know the session any more. */
+    /** The session had ended. */
     SESSION_LOST,
-    /** The store took no part of it, because of a limit. */
+    /** The store refused the whole batch because of a limit. */
     REFUSED,
-    /** It never reached the log, and goes again in another batch. */
+    /** The batch never reached the log; its commands are requeued. */
     REJECTED
   }
 
-  /** Why a batch was handed over once more. */
+  /** The reason for retrying a batch. */
   enum AttemptFailure {
     FAILED,
-    /** Too long without an answer. */
+    /** The attempt timed out. */
     UNANSWERED
   }
 
-  /** Who has refused a call because it has too much already. */
+  /** The limit that rejected a call. */
   enum Limit {
-    /** This node: too many commands wait to be sent. */
+    /** This node: too many unsent commands. */
     NODE,
     /** The store: too many waiters, leases or sessions. */
     STORE
   }
 
-  /** Why a watcher was told all that is held anew. */
+  /** The reason for restarting a watch. */
   enum Reread {
-    /** It was too slow, and has missed what happened meanwhile. */
+    /** The observer fell behind. */
     BEHIND,
     /** The leader has sent this member a snapshot. */
     REPLACED
   }
 
-  /**
-   * A call of acquire has ended.
-   *
-   * @param queued whether it was ready to wait
-   * @param nanos since it was called
-   */
+  /** Records an acquire call; {@code queued} is whether the caller was willing to wait. */
   default void acquireEnded(String lease, boolean queued, AcquireOutcome outcome, long nanos) {}
 
-  /** A call of release has ended. */
+  /** Records a release call. */
   default void releaseEnded(String lease, ReleaseOutcome outcome, long nanos) {}
 
-  /**
-   * A batch has come back. On the node's strand.
-   *
-   * @param nanos since it was first handed over
-   */
+  /** Records a batch's outcome and the time since its first send. On the strand. */
   default void renewalEnded(RenewalOutcome outcome, long nanos) {}
 
   /**
-   * The deadlines have moved. On the node's strand.
+   * Records a renewal. On the strand.
    *
-   * @param leftNanos what was left until the nearest of them
-   * @param validityNanos what there is between a renewal and that one
+   * @param leftNanos the time that was left to the nearest deadline
+   * @param validityNanos the validity period of that grant
    */
   default void deadlineMoved(long leftNanos, long validityNanos) {}
 
-  /** A batch was handed over once more. On the node's strand. */
+  /** Counts a failed attempt. On the strand. */
   default void attemptFailed(AttemptFailure cause) {}
 
-  /** A batch of so many commands goes. On the node's strand. */
+  /** Records the size of a batch. On the strand. */
   default void batchSent(int commands) {}
 
-  /** So many leases are held here now. On the node's strand. */
+  /** Sets the number of held leases. On the strand. */
   default void held(int leases) {}
 
-  /** So many owners here have a place in a queue now. On the node's strand. */
+  /** Sets the number of queued owners. On the strand. */
   default void waiting(int owners) {}
 
-  /** So many commands wait to be sent now. On the node's strand. */
+  /** Sets the number of unsent commands. On the strand. */
   default void unsent(int commands) {}
 
-  /** A hold was lost. */
+  /** Counts a lost lease. */
   default void lost(String lease, LeaseLost.Reason reason) {}
 
-  /** A waiter here was handed a lease. On the node's strand. */
+  /** Counts a hand-over to a local waiter. On the strand. */
   default void handedOver(String lease) {}
 
-  /** A call was refused by a limit. On the node's strand. */
+  /** Counts a call rejected by a limit. On the strand. */
   default void limitReached(Limit limit) {}
 
-  /** A watcher begins anew. On the node's strand. */
+  /** Counts the restart of a watch. On the strand. */
   default void reread(Reread cause) {}
 }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts what a replica applies, and the leaders it has known. It is told on the thread that
- * applies, where it neither locks nor allocates; read on any.
+ * Counts applied events and leader changes. Runs on the apply thread without locking or allocating.
+ * Thread-safe.
  */
 final class EventCounts implements LeaseStore.Watcher {
 
@@ -25,7 +25,6 @@ final class EventCounts implements LeaseStore.Watcher {
     }
   }
 
-  /** What can happen. */
   enum Kind {
     GRANTED,
     RELEASED,
@@ -60,14 +59,14 @@ final class EventCounts implements LeaseStore.Watcher {
 
   @Override
   public void applied(long index, List<Event> events) {
-    for (int i = 0; i < events.size(); i++) { // an iterator would have to be allocated
+    for (int i = 0; i < events.size(); i++) { // avoids allocating an iterator
       of(Kind.of(events.get(i))).increment();
     }
   }
 
   @Override
   public void replaced(long index) {
-    // What was between is not counted.
+    // Events within a snapshot are not counted.
   }
 
   @Override

@@ -16,21 +16,18 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 
-/**
- * Where the meters of one node are put, and from where they are taken when it closes. Safe for many
- * threads.
- */
+/** Registers a node's meters and removes them on close. Thread-safe. */
 final class MeterRegistrations implements AutoCloseable {
 
   private final MeterRegistry registry;
   private final Tags tags;
   private final Queue<Meter> meters = new ConcurrentLinkedQueue<>();
 
-  /** What Micrometer asks, and holds only weakly. */
-  private final Queue<Object> asked = new ConcurrentLinkedQueue<>();
+  /** Keeps the suppliers that Micrometer references only weakly. */
+  private final Queue<Object> suppliers = new ConcurrentLinkedQueue<>();
 
   /**
-   * @param tags of all of them
+   * @param tags the tags common to all meters
    */
   MeterRegistrations(MeterRegistry registry, Tags tags) {
     this.registry = registry;
@@ -38,7 +35,7 @@ final class MeterRegistrations implements AutoCloseable {
   }
 
   Timer timer(NodeMeter meter, Tags own) {
-    return kept(
+    return track(
         Timer.builder(meter.meterName())
             .description(meter.description())
             .tags(tags.and(own))
@@ -46,7 +43,7 @@ final class MeterRegistrations implements AutoCloseable {
   }
 
   DistributionSummary summary(NodeMeter meter) {
-    return kept(
+    return track(
         DistributionSummary.builder(meter.meterName())
             .description(meter.description())
             .baseUnit(meter.unit())
@@ -55,35 +52,35 @@ final class MeterRegistrations implements AutoCloseable {
   }
 
   Counter counter(NodeMeter meter, Tags own) {
-    return kept(
+    return track(
         Counter.builder(meter.meterName())
             .description(meter.description())
             .tags(tags.and(own))
             .register(registry));
   }
 
-  /** A counter that is asked when it is looked at, for what must cost nothing where it happens. */
+  /** Registers a counter that is polled, which keeps Micrometer off the hot path. */
   void counter(NodeMeter meter, Tags own, DoubleSupplier count) {
     FunctionCounter.Builder<DoubleSupplier> builder =
         FunctionCounter.builder(meter.meterName(), count, DoubleSupplier::getAsDouble)
             .description(meter.description())
             .tags(tags.and(own));
     FunctionCounter unused =
-        kept(
+        track(
             (meter.unit().isEmpty() ? builder : builder.baseUnit(meter.unit())).register(registry));
-    asked.add(count);
+    suppliers.add(count);
   }
 
   void timer(NodeMeter meter, LongSupplier count, DoubleSupplier totalSeconds) {
     ToDoubleFunction<LongSupplier> total = unused -> totalSeconds.getAsDouble();
     FunctionTimer unused =
-        kept(
+        track(
             FunctionTimer.builder(
                     meter.meterName(), count, LongSupplier::getAsLong, total, TimeUnit.SECONDS)
                 .description(meter.description())
                 .tags(tags)
                 .register(registry));
-    asked.add(count);
+    suppliers.add(count);
   }
 
   void gauge(NodeMeter meter, Tags own, DoubleSupplier value) {
@@ -93,21 +90,20 @@ final class MeterRegistrations implements AutoCloseable {
             .tags(tags.and(own))
             .strongReference(true);
     Gauge unused =
-        kept(
+        track(
             (meter.unit().isEmpty() ? builder : builder.baseUnit(meter.unit())).register(registry));
   }
 
-  private <M extends Meter> M kept(M meter) {
+  private <M extends Meter> M track(M meter) {
     meters.add(meter);
     return meter;
   }
 
-  /** Takes all of them away. */
   @Override
   public void close() {
     for (Meter meter = meters.poll(); meter != null; meter = meters.poll()) {
       Meter unused = registry.remove(meter);
     }
-    asked.clear();
+    suppliers.clear();
   }
 }

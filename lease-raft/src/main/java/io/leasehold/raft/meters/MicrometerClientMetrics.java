@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** The meters of the holder's side. Safe for many threads. */
+/** Records client metrics in Micrometer. Thread-safe. */
 final class MicrometerClientMetrics implements ClientMetrics {
 
   private final MeterRegistrations registrations;
@@ -28,9 +28,6 @@ final class MicrometerClientMetrics implements ClientMetrics {
   private volatile int waiting;
   private volatile int unsent;
 
-  /**
-   * @param taggedWithLease whether what concerns one lease is told with its name
-   */
   MicrometerClientMetrics(MeterRegistrations registrations, boolean taggedWithLease) {
     this.registrations = registrations;
     if (taggedWithLease) {
@@ -58,7 +55,7 @@ final class MicrometerClientMetrics implements ClientMetrics {
     registrations.gauge(NodeMeter.UNSENT, Tags.empty(), () -> unsent);
   }
 
-  /** What is told of one lease, or of all together. */
+  /** The meters of one lease, or of all leases together. */
   private final class OfLease {
     final Map<AcquireOutcome, Timer> acquires;
     final Map<AcquireOutcome, Timer> queuedAcquires;
@@ -98,7 +95,7 @@ final class MicrometerClientMetrics implements ClientMetrics {
     return meters;
   }
 
-  /** A tag as Micrometer writes them: {@code taken-over}. */
+  /** Formats a constant as a tag value, such as {@code taken-over}. */
   static Tags tag(String key, Enum<?> value) {
     return Tags.of(key, value.name().toLowerCase(Locale.ROOT).replace('_', '-'));
   }

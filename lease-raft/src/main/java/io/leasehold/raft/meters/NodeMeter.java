@@ -1,8 +1,7 @@
 package io.leasehold.raft.meters;
 
 /**
- * Every meter of a node, with its name, tags and unit as docs/METERS.md has them. Each has the tags
- * {@code cluster} and {@code node}, too.
+ * The meters listed in docs/metrics.md. All also have the tags {@code cluster} and {@code node}.
  */
 public enum NodeMeter {
   ACQUIRES(
@@ -10,91 +9,78 @@ public enum NodeMeter {
       Kind.TIMER,
       "seconds",
       "outcome, queued",
-      "Calls of acquire, by what their callers were told; queued are those that were ready to wait"),
-  RELEASES(
-      "leasehold.releases",
-      Kind.TIMER,
-      "seconds",
-      "outcome",
-      "Calls of release, by what their callers were told"),
+      "Acquire calls by outcome; queued is true if the caller was willing to wait"),
+  RELEASES("leasehold.releases", Kind.TIMER, "seconds", "outcome", "Release calls by outcome"),
   RENEWALS(
       "leasehold.renewals",
       Kind.TIMER,
       "seconds",
       "outcome",
-      "Round trips of batches to the store, each of which renews all leases of the node"),
+      "Batch round trips; every batch renews all leases of the node"),
   ATTEMPTS_FAILED(
       "leasehold.attempts.failed",
       Kind.COUNTER,
       "",
       "cause",
-      "Attempts at a batch that failed or had no answer in time, so that it was handed over again"),
+      "Attempts to send a batch that failed or timed out"),
   DEADLINE_LEFT(
       "leasehold.deadline.left",
       Kind.TIMER,
       "seconds",
       "",
-      "Time that was left to the nearest local deadline when a renewal was acknowledged"),
+      "Time left to the nearest local deadline when a renewal was acknowledged"),
   DEADLINE_USED(
       "leasehold.deadline.used",
       Kind.SUMMARY,
       "ratio",
       "",
-      "Part of the time to the nearest local deadline that had passed when a renewal was acknowledged: 0.42 is usual, and at 1 a lease is lost"),
-  HELD("leasehold.held", Kind.GAUGE, "leases", "", "Leases that are held on this node"),
+      "Fraction of the time to the nearest local deadline used when a renewal was acknowledged; 0.42 is typical, and at 1 a lease is lost"),
+  HELD("leasehold.held", Kind.GAUGE, "leases", "", "Leases held on this node"),
   WAITING(
       "leasehold.waiting",
       Kind.GAUGE,
       "owners",
       "",
-      "Owners on this node that have a place in the queue of a lease"),
+      "Owners on this node that are queued for a lease"),
   UNSENT(
-      "leasehold.unsent", Kind.GAUGE, "commands", "", "Commands on this node that wait to be sent"),
-  LOSSES("leasehold.losses", Kind.COUNTER, "", "reason", "Leases that were lost on this node"),
+      "leasehold.unsent", Kind.GAUGE, "commands", "", "Commands waiting to be sent from this node"),
+  LOSSES("leasehold.losses", Kind.COUNTER, "", "reason", "Leases lost on this node"),
   HANDOVERS(
-      "leasehold.handovers",
-      Kind.COUNTER,
-      "",
-      "",
-      "Leases that were handed to a waiter on this node"),
+      "leasehold.handovers", Kind.COUNTER, "", "", "Leases handed over to a waiter on this node"),
   BATCHES(
       "leasehold.batches",
       Kind.SUMMARY,
       "commands",
       "",
-      "Commands in each batch that this node sends, none in a mere renewal"),
+      "Commands per batch; 0 for a plain renewal"),
   LIMITED(
       "leasehold.limited",
       Kind.COUNTER,
       "",
       "limit",
-      "Calls that this node or the store refused, most of all because of a limit"),
+      "Calls rejected by this node or the store, usually because of a limit"),
   REREADS(
       "leasehold.rereads",
       Kind.COUNTER,
       "",
       "cause",
-      "Times that a watcher missed events and was told all that is held instead"),
+      "Watches that missed events and restarted from the current state"),
   EVENTS(
-      "leasehold.events",
-      Kind.COUNTER,
-      "",
-      "kind",
-      "What has happened in the whole store, as this member applied it"),
-  LEASES("leasehold.leases", Kind.GAUGE, "leases", "", "Leases that are held in the whole store"),
-  SESSIONS("leasehold.sessions", Kind.GAUGE, "sessions", "", "Sessions that the store knows"),
+      "leasehold.events", Kind.COUNTER, "", "kind", "Cluster-wide events applied by this member"),
+  LEASES("leasehold.leases", Kind.GAUGE, "leases", "", "Leases held in the cluster"),
+  SESSIONS("leasehold.sessions", Kind.GAUGE, "sessions", "", "Open sessions in the cluster"),
   LEASE_TIME(
       "leasehold.lease.time",
       Kind.COUNTER,
       "seconds",
       "",
-      "Lease time, which stands still while there is no leader"),
+      "Lease time, which pauses while there is no leader"),
   CLOCK_TIME(
       "leasehold.clock.time",
       Kind.COUNTER,
       "seconds",
       "",
-      "Time since the node's start by its monotonic clock; lease time grows as fast"),
+      "Monotonic time since the node started; lease time normally advances at the same rate"),
   ROLE("leasehold.role", Kind.GAUGE, "", "role", "1 for the member's role, 0 for the others"),
   TERM("leasehold.term", Kind.GAUGE, "", "", "The Raft term"),
   SERVING(
@@ -102,54 +88,55 @@ public enum NodeMeter {
       Kind.GAUGE,
       "",
       "",
-      "1 while the member takes part in its cluster, 0 while it waits to or does not any more"),
+      "1 while the member participates in the cluster, 0 before it joins or after it stops"),
   LEADER_KNOWN("leasehold.leader.known", Kind.GAUGE, "", "", "1 while this member knows a leader"),
   LEADER_CHANGES(
       "leasehold.leader.changes",
       Kind.COUNTER,
       "",
       "",
-      "Times that this member has come to know a leader, another one or the same again"),
-  MEMBERS("leasehold.members", Kind.GAUGE, "members", "", "Members that this one knows of"),
+      "Times this member learned of a leader, including the same leader again"),
+  MEMBERS("leasehold.members", Kind.GAUGE, "members", "", "Members known to this node"),
   MEMBERS_AILING(
       "leasehold.members.ailing",
       Kind.GAUGE,
       "",
       "",
-      "Other members with which something is wrong as far as this one can tell; its status says what"),
+      "Other members with a known problem; the node's status has the details"),
   PEERS_REFUSED(
       "leasehold.peers.refused",
       Kind.COUNTER,
       "",
       "kind",
-      "What was refused at this member's port, or of who answered at another's; the log says who it was"),
-  APPLIED("leasehold.applied", Kind.GAUGE, "index", "", "The last log entry applied"),
+      "Rejected peer connections and requests, incoming or outgoing; the log names the peer"),
+  APPLIED("leasehold.applied", Kind.GAUGE, "index", "", "Index of the last applied log entry"),
   BEHIND(
       "leasehold.behind",
       Kind.GAUGE,
       "entries",
       "",
-      "Log entries that are known to be committed and not applied here"),
+      "Log entries known to be committed but not yet applied here"),
   SNAPSHOT_AGE(
       "leasehold.snapshot.age",
       Kind.GAUGE,
       "seconds",
       "",
-      "Since the newest snapshot was taken or installed, or the node started"),
-  SNAPSHOTS("leasehold.snapshots", Kind.TIMER, "seconds", "", "Snapshots that this member took"),
+      "Time since the last snapshot was taken or installed, or since the node started"),
+  SNAPSHOTS("leasehold.snapshots", Kind.TIMER, "seconds", "", "Snapshots taken by this member"),
   DISK_USED(
       "leasehold.disk.used",
       Kind.GAUGE,
       "bytes",
       "part",
       "Size of the log, the table and the snapshots on disk"),
-  DISK_FREE("leasehold.disk.free", Kind.GAUGE, "bytes", "", "Room that is left on the node's disk"),
+  DISK_FREE(
+      "leasehold.disk.free", Kind.GAUGE, "bytes", "", "Free space on the data directory's disk"),
   DISK_STALLED(
       "leasehold.disk.stalled",
       Kind.GAUGE,
       "seconds",
       "",
-      "For how long nothing of the log has come to the disk although there was something");
+      "Time for which pending Raft log writes have not been flushed");
 
   private final String meterName;
   private final Kind kind;
@@ -165,24 +152,18 @@ public enum NodeMeter {
     this.description = description;
   }
 
-  /** What is counted and how. */
+  /** The Micrometer meter type. */
   public enum Kind {
-    /** How often and how long. */
     TIMER,
-    /** How often and how much. */
     SUMMARY,
-    /** Only grows. */
     COUNTER,
-    /** As it is now. */
     GAUGE
   }
 
-  /** Returns its name in Micrometer. */
   public String meterName() {
     return meterName;
   }
 
-  /** Returns what kind of meter it is. */
   public Kind kind() {
     return kind;
   }
@@ -192,12 +173,11 @@ public enum NodeMeter {
     return unit;
   }
 
-  /** Returns the tags that it has beside those of all, with commas between. */
+  /** Returns the tags other than the common ones, separated by commas. */
   public String tags() {
     return tags;
   }
 
-  /** Returns what it tells, in a sentence. */
   public String description() {
     return description;
   }

@@ -13,10 +13,7 @@ import io.micrometer.core.instrument.Tags;
 import java.time.Duration;
 import java.util.function.ToDoubleFunction;
 
-/**
- * All meters of one node, from its start to its end. What the store measures is asked for when the
- * meters are looked at. Safe for many threads.
- */
+/** All meters of one node. Store values are polled when the meters are read. Thread-safe. */
 public final class NodeMeters implements AutoCloseable {
 
   private final MeterRegistrations registrations;
@@ -31,10 +28,10 @@ public final class NodeMeters implements AutoCloseable {
   }
 
   /**
-   * Puts them into a registry.
+   * Registers the meters.
    *
-   * @param taggedWithLease whether what concerns one lease is told with its name
-   * @throws IllegalArgumentException if the registry has meters of these names with other tags
+   * @param taggedWithLease whether per-lease meters have the tag {@code lease}
+   * @throws IllegalArgumentException if the registry has meters with these names and other tags
    */
   public static NodeMeters open(
       MeterRegistry registry,
@@ -150,12 +147,12 @@ public final class NodeMeters implements AutoCloseable {
     return duration.toNanos() / 1e9;
   }
 
-  /** Returns what the holder's side is to tell. */
+  /** Returns the recorder for the client. */
   public ClientMetrics holder() {
     return holder;
   }
 
-  /** Takes them out of the registry. */
+  /** Removes the meters from the registry. */
   @Override
   public void close() {
     events.close();

@@ -1,10 +1,10 @@
 /**
- * What a node measures, told to Micrometer; all of it is in {@link
- * io.leasehold.raft.meters.NodeMeter}. For users is the builder of {@link
- * io.leasehold.raft.RaftLeases}: this package may change in every version, and the names, tags and
- * units of the meters do not.
+ * Publishes a node's metrics through Micrometer; {@link io.leasehold.raft.meters.NodeMeter} lists
+ * them. These classes are internal, but the meters' names, tags and units are stable.
  */
+@Internal
 @NullMarked
 package io.leasehold.raft.meters;
 
+import io.leasehold.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -16,8 +16,8 @@ import org.springframework.core.env.Environment;
 /**
  * Starts a node if a node property is set or {@code leasehold.enabled} is true.
  *
- * <p>It is closed as any bean is: after everything with a life cycle has been stopped, and after
- * the beans that it was injected into. So they may release what they hold when they are destroyed.
+ * <p>The node closes after lifecycle beans have stopped and dependent beans have been destroyed, so
+ * those beans can still release their leases.
  */
 @AutoConfiguration
 @Conditional(OnLeaseholdCondition.class)
@@ -32,8 +32,8 @@ public final class LeaseholdAutoConfiguration {
   }
 
   /**
-   * Never lazy: the other members need it, whether or not this application does yet. Measured into
-   * the application's registry of meters, if it has one.
+   * Never lazy, because the other members need this node for a quorum. Uses the application's meter
+   * registry, if any.
    */
   @Bean(destroyMethod = "close")
   @Lazy(false)

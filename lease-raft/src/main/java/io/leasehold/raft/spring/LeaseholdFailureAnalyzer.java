@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Shows people why a node could not start: the sentence that says it, and no stack trace. */
+/** Reports a startup failure as a message without a stack trace. */
 final class LeaseholdFailureAnalyzer extends AbstractFailureAnalyzer<RuntimeException> {
 
   @Override

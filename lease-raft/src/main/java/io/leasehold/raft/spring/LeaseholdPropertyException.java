@@ -2,7 +2,7 @@ package io.leasehold.raft.spring;
 
 import org.jspecify.annotations.Nullable;
 
-/** Properties are missing or do not fit; the message is one sentence that names them. */
+/** A property is missing or invalid; the message names it. */
 final class LeaseholdPropertyException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

@@ -3,15 +3,14 @@ package io.leasehold.raft.internal.lease;
 import io.leasehold.raft.internal.runtime.Completion;
 
 /**
- * One call of acquire that shares in an attempt.
+ * One acquire call that takes part in an {@link AcquireOperation}.
  *
- * @param future what the caller waits for
- * @param waits whether it waits in the queue at all
- * @param waitUntilNanos when its wait ends
+ * @param waits whether the caller is willing to queue
+ * @param waitUntilNanos the end of its wait
  */
 record AcquireCaller(Completion<Boolean> future, boolean waits, long waitUntilNanos) {
 
-  /** Whether it has cancelled. */
+  /** Whether the caller has cancelled. */
   boolean isGone() {
     return future.isDone();
   }

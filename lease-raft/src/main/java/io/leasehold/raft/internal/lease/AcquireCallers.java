@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The callers that share an attempt and have not been answered. Confined to the strand. */
+/** The pending callers of one acquire operation. Confined to the strand. */
 final class AcquireCallers {
 
   private final ClientRuntime runtime;
@@ -30,12 +30,12 @@ final class AcquireCallers {
     return Set.copyOf(callers);
   }
 
-  /** Whether any of them waits in the queue, also one whose wait is over. */
+  /** Whether any caller is queued, even if its wait has elapsed. */
   boolean anyWaits() {
     return callers.stream().anyMatch(AcquireCaller::waits);
   }
 
-  /** Whether any of them has a wait that goes on. */
+  /** Whether any caller has waiting time left. */
   boolean anyWaitsAt(long nowNanos) {
     return callers.stream().anyMatch(caller -> caller.waits() && !caller.isOverAt(nowNanos));
   }
@@ -44,7 +44,7 @@ final class AcquireCallers {
     return callers.stream().filter(caller -> !caller.waits()).toList();
   }
 
-  /** How long until the first wait ends; {@code atMost} if none does before. */
+  /** Returns the time until the first wait ends, capped at {@code atMost}. */
   long untilNextWaitsEndNanos(long nowNanos, long atMost) {
     long until = atMost;
     for (AcquireCaller caller : callers) {
@@ -55,7 +55,7 @@ final class AcquireCallers {
     return until;
   }
 
-  /** Ends the waits that are over, and returns whose they were. */
+  /** Ends the elapsed waits and returns their callers. */
   List<AcquireCaller> endWaits(long nowNanos) {
     List<AcquireCaller> over =
         callers.stream().filter(caller -> caller.waits() && caller.isOverAt(nowNanos)).toList();
@@ -69,7 +69,7 @@ final class AcquireCallers {
     callers.removeIf(AcquireCaller::isGone);
   }
 
-  /** Tells one that another holder has it; true unless it has been answered before. */
+  /** Completes a caller with false; returns whether it was still pending. */
   boolean refuse(AcquireCaller caller) {
     boolean there = callers.remove(caller);
     if (there) {
@@ -93,7 +93,10 @@ final class AcquireCallers {
     callers.clear();
   }
 
-  /** Tells them that the lease is theirs. */
+  /**
+   * Completes all callers with true. Releases the grant if every recipient, of this operation or
+   * another, has cancelled.
+   */
   void deliver(Grant grant) {
     List<Completion<Boolean>> futures = callers.stream().map(AcquireCaller::future).toList();
     callers.clear();

@@ -9,38 +9,34 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What can keep an acquire from being answered, in sentences for people.
+ * Builds the exceptions of a failed acquire.
  *
- * @param limit how long the store is given to answer
- * @param waitsFor why this node does not serve yet; empty once it does
+ * @param limit the request timeout
+ * @param waitsFor why the store cannot serve this client yet, if known
  */
 record AcquireFailures(
     String name, String owner, Duration limit, Supplier<Optional<String>> waitsFor) {
 
   LeaseException overloaded() {
     return new LeaseUnavailableException(
-        "This node has too many commands waiting for the store; lease '%s' was not asked for, try again later"
+        "This node has too many pending commands to request lease '%s'; retry later or raise callsMax"
             .formatted(name));
   }
 
   LeaseException refused(String reason) {
     return new LeaseUnavailableException(
-        "The store refused lease '%s' to '%s': %s".formatted(name, owner, reason));
+        "The store rejected the request for lease '%s' by '%s': %s".formatted(name, owner, reason));
   }
 
-  /** This node does not ask the store any more. */
+  /** The client has stopped sending requests. */
   LeaseException stopped(String why, boolean mayHaveBeenApplied) {
-    String message = "'%s' has not acquired lease '%s': %s".formatted(owner, name, why);
+    String message = "'%s' could not acquire lease '%s': %s".formatted(owner, name, why);
     return mayHaveBeenApplied
         ? new LeaseIndeterminateException(message)
         : new LeaseUnavailableException(message);
   }
 
-  /**
-   * Nothing has come of it.
-   *
-   * @param what could not be done
-   */
+  /** A timeout of a request that had no effect. */
   LeaseException timedOut(String what) {
     return new LeaseUnavailableException(
         "Lease '%s' %s for '%s' within %s: %s"
@@ -52,42 +48,42 @@ record AcquireFailures(
                 waitsFor
                     .get()
                     .orElse(
-                        "no leader answered; check that a majority of the members runs and can be reached")));
+                        "no leader responded; check that a majority of the members is running and reachable")));
   }
 
   LeaseException unanswered() {
     return new LeaseIndeterminateException(
-        "Lease '%s' was asked for by '%s', and no answer came within %s; should it be granted, it is given back"
+        "Request for lease '%s' by '%s' got no response within %s; a late grant will be released"
             .formatted(name, owner, DurationText.of(limit)));
   }
 
   LeaseException grantedTooLate() {
     return new LeaseIndeterminateException(
-        "Lease '%s' was granted to '%s' too late to be believed in; it is being given back"
+        "Grant of lease '%s' to '%s' arrived after its local deadline; releasing it"
             .formatted(name, owner));
   }
 
   LeaseException silent() {
     return new LeaseIndeterminateException(
-        "The store was silent for the ttl of lease '%s', so '%s' has lost its place in the queue"
+        "The store did not respond within the TTL of lease '%s', so '%s' lost its place in the queue; acquire again"
             .formatted(name, owner));
   }
 
   LeaseException skipped() {
     return new LeaseUnavailableException(
-        "'%s' lost its place in the queue of lease '%s': its session was not renewed for the ttl"
+        "'%s' lost its place in the queue of lease '%s': its session was not renewed within the TTL; acquire again"
             .formatted(owner, name));
   }
 
   LeaseException sessionEnded() {
     return new LeaseIndeterminateException(
-        "The session of '%s' ended while it waited for lease '%s'; should it have been granted, that ended with it"
+        "The session of '%s' ended while it waited for lease '%s', which also ended any grant; acquire again"
             .formatted(owner, name));
   }
 
   LeaseException leavingUnanswered() {
     return new LeaseIndeterminateException(
-        "'%s' is leaving the queue of lease '%s', and no answer came within %s; should it be granted, it is given back"
+        "Request by '%s' to leave the queue of lease '%s' got no response within %s; a late grant will be released"
             .formatted(owner, name, DurationText.of(limit)));
   }
 }

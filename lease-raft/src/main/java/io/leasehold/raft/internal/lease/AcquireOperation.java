@@ -25,12 +25,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to acquire a lease, shared by the callers that came while it ran. Confined to the
- * strand.
+ * One acquisition of a lease, shared by concurrent callers. Confined to the strand.
  *
- * <p>It confirms what is held already, else asks the store, and then waits between tries or for its
- * turn in the queue ({@link QueuedAcquire}). It ends once; whatever the store answers to an attempt
- * that has ended is undone by the {@link Command.Leave} that was sent after the question.
+ * <p>Confirms an existing grant or requests a new one, then retries or waits in the queue ({@link
+ * QueuedAcquire}). If the operation ends with a request outstanding, a {@link Command.Leave}
+ * follows that request and undoes it.
  */
 final class AcquireOperation implements QueuedAcquire.Outcome {
 
@@ -49,16 +48,16 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
   private State state = State.CONFIRMING;
   private int triesLeft;
 
-  /** Who was there when the store was asked last: its no is an answer to nobody else. */
-  private Set<AcquireCaller> asked = Set.of();
+  /** The callers present at the last request. A refusal applies only to them. */
+  private Set<AcquireCaller> requesters = Set.of();
 
   private long acquisitionId;
   private @Nullable PendingCommand request;
 
-  /** While queued. */
+  /** Set while queued. */
   private @Nullable QueuedAcquire queued;
 
-  /** The log index by which the store had given it that place. */
+  /** The log index at which the request was queued. */
   private long queuedIndex;
 
   private final Set<Long> endedEarly = new HashSet<>();
@@ -102,13 +101,13 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
   }
 
   private enum State {
-    /** Asks whether what is held locally is still held in the store. */
+    /** Checking that the store still has the local grant. */
     CONFIRMING,
-    /** Has asked for a grant. */
+    /** Waiting for the response to an acquire request. */
     REQUESTING,
-    /** Waits for the next try. */
+    /** Waiting to retry. */
     PAUSING,
-    /** Has a place in the queue, or is leaving it. */
+    /** In the queue, or leaving it. */
     QUEUED,
     ENDED
   }
@@ -125,7 +124,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     }
   }
 
-  /** Whether a further caller may share it: not when it is on its way out. */
+  /** Whether another caller may join; false once the operation is ending. */
   boolean admits() {
     return state != State.ENDED && !isLeaving() && releases.isEmpty();
   }
@@ -164,11 +163,13 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     if (answer instanceof CommandResult.Stopped stopped) {
       fail(failures.stopped(stopped.why(), false));
     } else if (isConfirmed(answer) && (held.isAliveAt(runtime.nowNanos()) || !releases.isEmpty())) {
-      callers.deliver(held); // perhaps it is being released since
+      callers.deliver(held); // a release may have started since
       end(Optional.empty());
     } else {
       holder.lose(
-          held, LeaseLost.Reason.EXPIRED, "The store did not have this hold any more when asked");
+          held,
+          LeaseLost.Reason.EXPIRED,
+          "The store no longer had this grant when asked to confirm it");
       sendRequest();
     }
   }
@@ -191,7 +192,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     }
     acquisitionId = counters.nextId();
     long id = acquisitionId;
-    asked = callers.copy();
+    requesters = callers.copy();
     boolean waits = callers.anyWaitsAt(runtime.nowNanos());
     request =
         session.send(
@@ -230,28 +231,28 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
       meters.limitReached(Limit.STORE);
       fail(failures.refused(refused.reason()));
     } else {
-      throw new IllegalStateException("not an answer to an acquire: " + reply);
+      throw new IllegalStateException("unexpected reply to an acquire: " + reply);
     }
   }
 
   private void heldByOther() {
     triesLeft--;
     if (!releases.isEmpty()) {
-      refuseAsked();
+      refuseRequesters();
     } else if (callers.anyWaitsAt(runtime.nowNanos())) {
       sendRequest();
     } else if (triesLeft <= 0) {
-      refuseAsked();
+      refuseRequesters();
     } else {
       state = State.PAUSING;
       nextTry = runtime.after(settings.acquireRetryDelay(), this::sendRequest);
     }
   }
 
-  /** Who came after the question was asked has an attempt of its own. */
+  /** Refuses the callers of the last request, and starts over for those that joined later. */
   @Override
-  public void refuseAsked() {
-    callers.refuseEach(asked::contains);
+  public void refuseRequesters() {
+    callers.refuseEach(requesters::contains);
     if (callers.isEmpty()) {
       end(Optional.empty());
     } else {
@@ -265,7 +266,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     state = State.QUEUED;
     queuedIndex = index;
     cancelDeadline();
-    QueuedAcquire got =
+    QueuedAcquire position =
         new QueuedAcquire(
             runtime,
             session,
@@ -276,22 +277,21 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
             callers,
             failures,
             this);
-    queued = got;
+    queued = position;
     counters.enqueued();
     EarlyGrant early = earlyGrant;
     if (early != null && early.acquisitionId() == acquisitionId) {
       granted(early.token(), early.index());
     } else if (releases.isEmpty()) {
-      got.keep(asked);
+      position.keep(requesters);
     } else {
-      got.leave(true);
+      position.leave(true);
     }
   }
 
   /**
-   * The store has granted this attempt's acquisition by a hand-over. Where that is heard before the
-   * answer that there is a place in the queue, it waits for that answer: only an answer renews the
-   * session that the deadline counts from.
+   * Accepts a hand-over. If it arrives before the response that queued the request, it is deferred
+   * until then, because only a response renews the session from which the deadline counts.
    */
   void handedOver(long token, long index) {
     if (state == State.QUEUED) {
@@ -301,7 +301,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     }
   }
 
-  /** A hold of this claimant's has ended that it may not know of yet. */
+  /** Records the end of a grant that may not have been reported yet. */
   void ended(long token) {
     endedEarly.add(token);
   }
@@ -309,10 +309,10 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
   private void granted(long token, long index) {
     LiveSession current = session.current();
     if (current == null) {
-      return; // the grant ended with its session, and the attempt hears of that
+      return; // the grant ended with its session, whose loss is reported separately
     }
     if (endedEarly.contains(token) || releaser.isReleasing(token)) {
-      sendRequest(); // it is over already, only the news of it came first
+      sendRequest(); // the end of this grant was reported before the grant
       return;
     }
     Grant grant =
@@ -334,15 +334,15 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     if (releases.isEmpty() && !callers.isEmpty()) {
       holder.accept(grant);
     } else {
-      holder.undo(token); // never alive: its release was called before, or nobody waits for it
+      holder.undo(token); // already released, or no caller is left
     }
     callers.deliver(grant);
     end(Optional.empty());
   }
 
   /**
-   * Asks again where the place is gone and the news of that was lost: the lease has been handed
-   * over, and has ended since.
+   * Repeats the request if the store no longer queues it: the lease was handed over and has ended,
+   * and both events were lost.
    */
   void queuedOnlyIf(Set<Long> waiting, long index) {
     if (state == State.QUEUED
@@ -357,23 +357,18 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     fail(failures.skipped());
   }
 
-  /**
-   * The session has gone, and a place in a queue with it. An unanswered question learns of it by
-   * its answer.
-   */
+  /** Fails a queued operation. An outstanding request learns of the loss from its result. */
   void sessionLost() {
     if (state == State.QUEUED && !isLeaving()) {
       fail(failures.sessionEnded());
     }
   }
 
-  /**
-   * @param release called when this attempt has ended, with its failure if it has one
-   */
+  /** Defers a release until this operation ends, and passes it the failure, if any. */
   void releaseAfterwards(Consumer<Optional<LeaseException>> release) {
     releases.add(release);
     if (state == State.PAUSING) {
-      refuseAsked();
+      refuseRequesters();
     } else if (queued != null && !queued.isLeaving()) {
       queued.leave(true);
     }
@@ -387,7 +382,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     }
   }
 
-  /** The store cannot be asked any more. An unanswered question learns of it by its answer. */
+  /** Fails a waiting operation. An outstanding request learns of the stop from its result. */
   void storeStopped(String why) {
     if (state == State.QUEUED && !isLeaving()) {
       fail(failures.stopped(why, true)); // it may be granted before its session ends
@@ -411,7 +406,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
         withdrawRequest();
         fail(failures.timedOut("could not be confirmed"));
       }
-      case PAUSING -> refuseAsked();
+      case PAUSING -> refuseRequesters();
       case REQUESTING -> {
         boolean noEffect = withdraw();
         fail(noEffect ? failures.timedOut("could not be requested") : failures.unanswered());
@@ -420,14 +415,14 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     }
   }
 
-  /** Ends it and undoes what the store may have granted. */
+  /** Fails the operation and undoes any grant. */
   @Override
   public void giveUp(LeaseException failure) {
     withdraw();
     fail(failure);
   }
 
-  /** Makes sure that nothing comes of what was asked; true if nothing can have come of it. */
+  /** Withdraws or undoes the request; returns true if it cannot have had an effect. */
   private boolean withdraw() {
     if (state == State.REQUESTING && withdrawRequest()) {
       return true;

@@ -8,12 +8,11 @@ import io.leasehold.raft.meters.ClientMetrics.AcquireOutcome;
 import io.leasehold.raft.meters.ClientMetrics.ReleaseOutcome;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the node's meters how one call of a user has ended, and how long it took. Immutable. */
+/** Records the outcome and duration of application calls. */
 final class CallMetrics {
 
   private CallMetrics() {}
 
-  /** A call of acquire. */
   record OfAcquire(
       ClientRuntime runtime, ClientMetrics meters, String lease, boolean waits, long calledNanos)
       implements Completion.Measure<Boolean> {
@@ -40,7 +39,7 @@ final class CallMetrics {
     }
   }
 
-  /** A call of release; one whose caller does not wait for its end is not measured. */
+  /** Cancelled releases are not recorded. */
   record OfRelease(
       ClientRuntime runtime, ClientMetrics meters, String lease, boolean held, long calledNanos)
       implements Completion.Measure<Void> {

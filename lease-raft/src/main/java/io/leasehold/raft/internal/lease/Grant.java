@@ -7,15 +7,14 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * One grant as this node believes in it. Its end is latched: whatever comes later, a hold that was
- * once seen not alive never lives again. {@link #isAliveAt} and {@link #end} may be called from any
- * thread; neither locks nor allocates.
+ * A grant with its local deadline. The end is latched: once seen invalid, a grant never becomes
+ * valid again. {@link #isAliveAt} and {@link #end} are thread-safe and neither lock nor allocate.
  */
 final class Grant {
 
   private static final int LIVE = 0;
 
-  /** Somebody has seen that its deadline has passed; nobody has been told of the loss yet. */
+  /** A thread has seen the deadline pass, but the loss has not been reported yet. */
   private static final int OVERDUE = 1;
 
   private static final int ENDED = 2;
@@ -41,9 +40,8 @@ final class Grant {
   private volatile int state = LIVE;
 
   /**
-   * @param grantedIndex the log index by which the store had granted it
-   * @param validityNanos how long it may be believed in after its session's last renewal: the ttl
-   *     less the margin
+   * @param grantedIndex a log index at or after the grant
+   * @param validityNanos the time from a renewal to the deadline: the TTL minus the margin
    */
   Grant(
       Holder holder,
@@ -84,7 +82,7 @@ final class Grant {
     return renewalIntervalNanos;
   }
 
-  /** Who is told of it. */
+  /** The callers that receive this grant. */
   Recipients recipients() {
     return recipients;
   }
@@ -95,11 +93,11 @@ final class Grant {
   }
 
   /**
-   * Whether it may be believed in at {@code nowNanos}, read by the caller before. The latch is read
-   * last: an acknowledgement latches every hold whose deadline had passed before it moves the
-   * deadline, so a moved deadline is never seen without the latch. Who sees the deadline passed
-   * while an acknowledgement is just about to move it leaves a mark, or another look could find the
-   * hold alive again.
+   * Whether the grant is valid at {@code nowNanos}, which the caller has already read.
+   *
+   * <p>The latch is read last. A renewal latches overdue grants before it moves the deadline, so a
+   * moved deadline is never seen without the latch. A reader that sees the deadline pass sets the
+   * latch itself; otherwise a concurrent renewal could revive the grant.
    */
   boolean isAliveAt(long nowNanos) {
     if (remainingNanos(nowNanos) <= 0) {
@@ -109,7 +107,7 @@ final class Grant {
     return state == LIVE;
   }
 
-  /** Ends it; true for the one call that did. */
+  /** Ends the grant; returns true for the first call only. */
   boolean end() {
     return (int) STATE.getAndSet(this, ENDED) != ENDED;
   }

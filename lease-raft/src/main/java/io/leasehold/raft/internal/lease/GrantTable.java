@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All holds of this node, in classes of equal life. They share their session's renewal, so that an
- * acknowledgement costs the same for one hold as for many, and the shortest-lived class has the
- * next deadline. Confined to the strand.
+ * The client's grants and their deadline timer. Grants share the session's renewal time and are
+ * grouped by validity period, so the cost of a renewal does not depend on their number, and the
+ * first group has the next deadline. Confined to the strand.
  */
 final class GrantTable {
 
@@ -30,8 +30,7 @@ final class GrantTable {
   private int count;
 
   /**
-   * @param onDeadline called for each hold whose deadline has passed; has to end it and to {@link
-   *     #remove} it
+   * @param onDeadline must end and {@link #remove} the overdue grant that it receives
    */
   GrantTable(
       ClientRuntime runtime,
@@ -71,7 +70,7 @@ final class GrantTable {
     return all;
   }
 
-  /** Ends what has passed its deadline; a renewal that is heard of later cannot revive it. */
+  /** Ends overdue grants, so that a late renewal cannot revive them. */
   void endOverdue() {
     long nowNanos = runtime.nowNanos();
     List<Grant> overdue = new ArrayList<>();
@@ -81,19 +80,19 @@ final class GrantTable {
         if (grant.remainingNanos(nowNanos) <= 0) {
           overdue.add(grant);
         } else {
-          break; // one class has one deadline
+          break; // a group shares one deadline
         }
       }
       if (overdue.size() == before) {
-        break; // and longer lives have later ones
+        break; // later groups have later deadlines
       }
     }
     overdue.forEach(onDeadline);
   }
 
   /**
-   * Moves the deadlines, after what had passed its own is ended (CORRECTNESS.md, P8). What passed
-   * it between is ended too: another thread may have seen that and said no already.
+   * Ends overdue grants, then moves the deadlines (CORRECTNESS.md, P8). A grant that becomes
+   * overdue between the two steps ends too, because another thread may have seen it invalid.
    */
   void renew(LiveSession session, long firstSentNanos) {
     endOverdue();
@@ -117,7 +116,7 @@ final class GrantTable {
     long remainingNanos = Math.max(0, next.remainingNanos(runtime.nowNanos()));
     long dueNanos = runtime.nowNanos() + remainingNanos;
     if (wakeUp != null && wakeUpNanos - dueNanos <= 0) {
-      return; // it wakes earlier, and looks then
+      return; // an earlier check is already scheduled
     }
     if (wakeUp != null) {
       wakeUp.cancel();

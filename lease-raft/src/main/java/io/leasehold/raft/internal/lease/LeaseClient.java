@@ -31,10 +31,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The holder's side of one node: its session, its claimants, its holds. Everything that it learns,
- * from the client's replies, the replica's events or the clock, is brought to one strand, where
- * each loss is found once whoever tells it first. Methods are for the strand unless they say
- * otherwise.
+ * Assembles a client on a {@link Transport}, creates its handles and shuts it down. Responses,
+ * events and timeouts all run on one strand, so each loss is reported once, whichever reveals it
+ * first. The public methods are thread-safe.
  */
 public final class LeaseClient {
 
@@ -137,8 +136,8 @@ public final class LeaseClient {
   }
 
   /**
-   * Ends all holds at once, as their deadlines cannot be trusted; what was under way makes no new
-   * ones. Any thread.
+   * Ends all grants because their deadlines are unreliable, as after a suspend. Requests in flight
+   * cannot produce valid grants either.
    */
   public void distrustClock(String why) {
     runtime.run(
@@ -168,7 +167,7 @@ public final class LeaseClient {
   }
 
   private void close(boolean workStopped, CompletableFuture<Boolean> closed) {
-    grants.endOverdue(); // what was lost before is not given back in order
+    grants.endOverdue(); // these count as lost, not as released
     registry.forEach(LeaseState::providerClosed);
     List<Grant> ended = new ArrayList<>();
     List<Grant> toRelease = new ArrayList<>();
@@ -221,7 +220,7 @@ public final class LeaseClient {
       boolean confirmed,
       CompletableFuture<Boolean> closed) {
     if (stopped) {
-      return; // stopping answers what is unanswered, the closing among it
+      return; // reentered: stopping the session also fails the close command
     }
     stopped = true;
     if (!confirmed) {

@@ -9,9 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the one claimant for each name and owner. A claimant that nobody uses any more is
- * forgotten, so that memory follows what is in use and not what ever was: handles, holds, attempts
- * and registered handlers keep theirs. Safe for many threads.
+ * Maps each name and owner to one {@link LeaseState}. Entries are weak: a state lives as long as a
+ * handle, grant, operation or loss handler needs it. Thread-safe.
  */
 final class LeaseRegistry {
 
@@ -43,7 +42,7 @@ final class LeaseRegistry {
     }
   }
 
-  /** Returns the claimant if anybody uses it. */
+  /** Returns the state if it is in use. */
   @Nullable LeaseState find(String name, String owner) {
     return find(new Key(name, owner));
   }

@@ -22,9 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One owner of one lease on this node: what all handles with that name and owner are views of. It
- * holds the lease or not, and there is one attempt to acquire it at a time. Confined to the strand,
- * but for {@link #grant()} and {@link #onLost}.
+ * The state shared by all handles with one lease name and owner: at most one grant and one acquire
+ * operation. Confined to the strand, except where noted.
  */
 final class LeaseState implements AcquireOperation.Owner {
 
@@ -80,10 +79,7 @@ final class LeaseState implements AcquireOperation.Owner {
     return owner;
   }
 
-  /**
-   * Registers a handler of losses; keeps this claimant for as long as it has any. Safe on any
-   * thread.
-   */
+  /** Registers a loss handler, which keeps this state reachable. Safe on any thread. */
   Subscription onLost(Consumer<LeaseLost> handler) {
     Subscription registration = losses.register(handler);
     pinned.add(this);
@@ -93,7 +89,7 @@ final class LeaseState implements AcquireOperation.Owner {
         pinned.remove(this);
       }
       if (!losses.isEmpty()) {
-        pinned.add(this); // another handler came between
+        pinned.add(this); // a handler was registered concurrently
       }
     };
   }
@@ -108,7 +104,7 @@ final class LeaseState implements AcquireOperation.Owner {
     return expiresOnClose;
   }
 
-  /** Returns the current hold, which may have ended. Safe on any thread. */
+  /** Returns the current grant, which may have ended. Safe on any thread. */
   @Override
   public @Nullable Grant grant() {
     return grant;
@@ -116,14 +112,14 @@ final class LeaseState implements AcquireOperation.Owner {
 
   void acquire(LeaseSettings settings, AcquireCaller caller) {
     if (caller.isGone()) {
-      return; // cancelled while it waited for an earlier attempt to end
+      return; // cancelled while waiting for an earlier operation
     }
     if (runtime.isClosing()) {
       caller
           .future()
           .fail(
               new LeaseUnavailableException(
-                  "The provider is closed; lease '%s' was not asked for".formatted(name)));
+                  "The provider is closed; lease '%s' was not requested".formatted(name)));
       return;
     }
     AcquireOperation current = operation;
@@ -138,7 +134,7 @@ final class LeaseState implements AcquireOperation.Owner {
     }
   }
 
-  /** A caller's future was completed from outside, so it was cancelled. */
+  /** A caller has cancelled or completed its own future. */
   void callerGone() {
     AcquireOperation current = operation;
     if (current != null) {
@@ -146,7 +142,7 @@ final class LeaseState implements AcquireOperation.Owner {
     }
   }
 
-  /** An attempt has ended: first what was to be released after it, then the next callers. */
+  /** Runs the deferred releases, then the deferred calls. */
   @Override
   public void operationEnded(AcquireOperation ended, Runnable releases) {
     if (operation != ended) {
@@ -154,21 +150,23 @@ final class LeaseState implements AcquireOperation.Owner {
     }
     operation = null;
     releases.run();
-    // In their order: an acquire begins the next attempt, and what follows may wait for that one.
+    // In call order: an acquire starts the next operation, which may defer the rest again.
     List<Runnable> waiting = List.copyOf(afterOperation);
     afterOperation.clear();
     waiting.forEach(Runnable::run);
   }
 
   /**
-   * @param ended the hold that the caller's thread has ended already, so that {@code checkAlive} is
-   *     false before anything is sent
+   * Releases the current grant and undoes pending acquires.
+   *
+   * @param ended the grant that the caller's thread has already ended, so that {@code checkAlive}
+   *     is false before anything is sent
    */
   void release(@Nullable Grant ended, Completion<Void> future) {
     Grant current = grant;
     if (current != null && (ended == null || ended == current)) {
       if (ended == null && !current.isAliveAt(runtime.nowNanos())) {
-        losePastDeadline(current); // before it was released, unless somebody else did that
+        losePastDeadline(current); // the deadline passed before the release
       }
       current.end();
       forget(current);
@@ -176,8 +174,7 @@ final class LeaseState implements AcquireOperation.Owner {
     }
     AcquireOperation running = operation;
     if (!afterOperation.isEmpty()) {
-      afterOperation.add(
-          () -> release(null, future)); // it undoes the acquires that wait there, too
+      afterOperation.add(() -> release(null, future)); // also undoes the deferred acquires
     } else if (running != null) {
       running.releaseAfterwards(
           failure -> {
@@ -192,7 +189,7 @@ final class LeaseState implements AcquireOperation.Owner {
     }
   }
 
-  /** Completes once the store has confirmed the last release; at once if it has. */
+  /** Completes the future once the store has confirmed the last release. */
   private void awaitRelease(Completion<Void> future) {
     CompletableFuture<Void> pending = lastRelease;
     Timer.Cancellable timeout =
@@ -203,7 +200,7 @@ final class LeaseState implements AcquireOperation.Owner {
                 () ->
                     future.fail(
                         new LeaseIndeterminateException(
-                            "The release of lease '%s' by '%s' was not confirmed within %s; it is repeated in the background, and the lease ends with its ttl at the latest"
+                            "The release of lease '%s' by '%s' was not confirmed within %s; retrying in the background. The lease expires after its TTL at the latest"
                                 .formatted(
                                     name, owner, DurationText.of(config.requestTimeout())))));
     CompletableFuture<Void> unused =
@@ -218,13 +215,13 @@ final class LeaseState implements AcquireOperation.Owner {
             });
   }
 
-  /** Gives back a grant that was released before it came. */
+  /** Releases a grant that is no longer wanted when it arrives. */
   @Override
   public void undo(long token) {
     lastRelease = sendRelease(token);
   }
 
-  /** Ends a grant that nobody has heard of. An attempt that is confirming it asks anew. */
+  /** Releases a grant that no caller received. An operation that is confirming it starts over. */
   @Override
   public void releaseIfAbandoned(Grant abandoned) {
     if (grant == abandoned && abandoned.recipients().haveLeft() && abandoned.end()) {
@@ -233,7 +230,7 @@ final class LeaseState implements AcquireOperation.Owner {
     }
   }
 
-  /** Frees the hold in the store; repeated until the store answers or the session is gone. */
+  /** Retried until the store responds or the session ends. */
   private CompletableFuture<Void> sendRelease(long token) {
     CompletableFuture<Void> released = new CompletableFuture<>();
     releaser.release(
@@ -243,7 +240,7 @@ final class LeaseState implements AcquireOperation.Owner {
           if (answer instanceof CommandResult.Stopped stopped) {
             released.completeExceptionally(
                 new LeaseIndeterminateException(
-                    "The release of lease '%s' by '%s' was not confirmed, and the lease ends with its ttl at the latest: %s"
+                    "The release of lease '%s' by '%s' was not confirmed, so the lease expires after its TTL at the latest: %s"
                         .formatted(name, owner, stopped.why())));
           } else {
             released.complete(null);
@@ -253,9 +250,9 @@ final class LeaseState implements AcquireOperation.Owner {
   }
 
   /**
-   * The store has handed something over to this claimant; it may be told more than once.
+   * Accepts a hand-over, which may be reported more than once.
    *
-   * @return whether somebody here believes in it
+   * @return whether the grant is held or expected
    */
   boolean handedOver(long token, long acquisitionId, long index) {
     Grant current = grant;
@@ -270,7 +267,7 @@ final class LeaseState implements AcquireOperation.Owner {
     return false;
   }
 
-  /** At this index the store had places in queues for exactly these acquisition ids. */
+  /** Reports all acquisition ids that the store had queued at this index. */
   void queuedOnlyIf(Set<Long> waiting, long index) {
     AcquireOperation running = operation;
     if (running != null) {
@@ -289,7 +286,7 @@ final class LeaseState implements AcquireOperation.Owner {
   public void accept(Grant granted) {
     Grant former = grant;
     if (former != null) {
-      forget(former); // ended by a release that has not got to the strand yet
+      forget(former); // ended by a release that has not reached the strand yet
     }
     grant = granted;
     grants.add(granted);
@@ -303,8 +300,7 @@ final class LeaseState implements AcquireOperation.Owner {
   }
 
   /**
-   * Ends the hold with this token, if it is this claimant's and lives. Where the news comes before
-   * the grant, the attempt has to know.
+   * Ends the grant with this token. If the loss arrives before the grant, the operation records it.
    */
   void lose(long token, LeaseLost.Reason reason, String message) {
     Grant current = grant;
@@ -336,7 +332,6 @@ final class LeaseState implements AcquireOperation.Owner {
     losses.deliver(loss);
   }
 
-  /** The store cannot be asked any more, and its answers do not come. */
   void storeStopped(String why) {
     AcquireOperation running = operation;
     if (running != null) {
@@ -344,7 +339,6 @@ final class LeaseState implements AcquireOperation.Owner {
     }
   }
 
-  /** The provider is being closed: what is under way fails. */
   void providerClosed() {
     AcquireOperation running = operation;
     if (running != null) {
@@ -352,7 +346,7 @@ final class LeaseState implements AcquireOperation.Owner {
     }
   }
 
-  /** Ends a hold that is released together with all others; true if it lived. */
+  /** Ends a grant without releasing it; returns false if it had already ended. */
   @Override
   public boolean endForClose(Grant ending) {
     boolean lived = ending.end();
@@ -360,7 +354,7 @@ final class LeaseState implements AcquireOperation.Owner {
     return lived;
   }
 
-  /** The provider has ended without being able to release this hold. */
+  /** Reports that the provider closed without releasing this grant. */
   @Override
   public void lostByClose(Grant ended) {
     meters.lost(name, LeaseLost.Reason.CLOSED);
@@ -370,7 +364,7 @@ final class LeaseState implements AcquireOperation.Owner {
             owner,
             ended.token(),
             LeaseLost.Reason.CLOSED,
-            "The provider was closed without a confirmed release; the lease ends with its ttl"));
+            "The provider was closed without a confirmed release; the lease expires after its TTL"));
   }
 
   private void forget(Grant ended) {

@@ -27,11 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What one observer is told: the state first, then every change in order. It begins by listening to
- * the replica, then reads the table, and passes on what came after that reading. When the observer
- * falls behind, or the replica's table was replaced by a snapshot, it begins anew, and so never
- * misses the last state silently. Confined to the node's strand; the observer is called on the
- * callback executor, one event at a time.
+ * One watch: delivers the current state, then every change in order.
+ *
+ * <p>Subscribes first, then reads the table, and forwards the events that the read does not
+ * include. It restarts if the observer falls behind or a snapshot replaces the table, so the latest
+ * state is never missed. Confined to the strand; the observer runs on the callback executor, one
+ * event at a time.
  */
 final class LeaseWatch implements LeaseStore.Watcher {
 
@@ -53,7 +54,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
   private boolean closed;
   private long round;
 
-  /** Null until the table has been read in this round. */
+  /** Null until this round has a view of the table. */
   private @Nullable InitialState state;
 
   private Timer.@Nullable Cancellable retry;
@@ -86,13 +87,13 @@ final class LeaseWatch implements LeaseStore.Watcher {
   public void applied(long index, List<Event> events) {
     List<LeaseEvent> relevant = new ArrayList<>();
     for (Event event : events) {
-      LeaseEvent told = leaseEvent(event);
-      if (told != null && name.map(told.name()::equals).orElse(true)) {
-        relevant.add(told);
+      LeaseEvent converted = leaseEvent(event);
+      if (converted != null && name.map(converted.name()::equals).orElse(true)) {
+        relevant.add(converted);
       }
     }
     if (!relevant.isEmpty()) {
-      runtime.run(() -> relevant.forEach(event -> heard(new Indexed(index, event))));
+      runtime.run(() -> relevant.forEach(event -> received(new Indexed(index, event))));
     }
   }
 
@@ -108,14 +109,14 @@ final class LeaseWatch implements LeaseStore.Watcher {
     begin();
   }
 
-  private void heard(Indexed heard) {
+  private void received(Indexed received) {
     if (closed) {
       return;
     }
     if (state != null && !readingPage) {
-      deliverIfNew(heard);
+      deliverIfNew(received);
     } else if (buffered.size() < BACKLOG_MAX) {
-      buffered.add(heard);
+      buffered.add(received);
     } else {
       restart(Reread.BEHIND);
     }
@@ -175,22 +176,22 @@ final class LeaseWatch implements LeaseStore.Watcher {
   }
 
   private void retryLater(@Nullable Throwable failure) {
-    LOG.debug("A watch could not read the leases; trying again", failure);
+    LOG.debug("A watch could not read the leases; retrying", failure);
     state = null;
     retry = runtime.after(RETRY, this::begin);
   }
 
-  /** The replica writes its table before it tells, so the state may be ahead of what is heard. */
-  private void deliverIfNew(Indexed heard) {
-    if (state != null && !state.includes(heard.event().name(), heard.index())) {
-      deliver(heard.event());
+  /** The replica writes before it publishes, so a page may already include an event. */
+  private void deliverIfNew(Indexed received) {
+    if (state != null && !state.includes(received.event().name(), received.index())) {
+      deliver(received.event());
     }
   }
 
   private void deliver(LeaseEvent event) {
     if (backlog.size() >= BACKLOG_MAX) {
       LOG.warn(
-          "An observer of {} fell behind by {} events; it starts anew",
+          "An observer of {} fell behind by {} events; restarting from the current state",
           name.orElse("all leases"),
           BACKLOG_MAX);
       restart(Reread.BEHIND);
@@ -218,11 +219,11 @@ final class LeaseWatch implements LeaseStore.Watcher {
       return;
     }
     delivering = true;
-    // Only now, for what is in the backlog is forgotten when the feed begins anew.
+    // Recorded on delivery, because a restart discards the backlog.
     switch (next.kind()) {
       case CURRENT, GRANTED -> reportedHeld.add(next.name());
       case FREE, RELEASED, EXPIRED, TAKEN_OVER -> reportedHeld.remove(next.name());
-      case REVOKED -> {} // its end is still to be told, as FREE if the event is missed
+      case REVOKED -> {} // still held; the end follows, as FREE if its event is missed
     }
     runtime
         .callbacks()

@@ -13,7 +13,7 @@ final class LossLog {
   private static final int LINES_MAX = 20;
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  /** Users configure this logger name. */
+  /** Applications configure this logger by name, so the name does not follow the class. */
   private static final Logger LOG = LoggerFactory.getLogger("io.leasehold.raft.Claimant");
 
   private static final String LINE = "Lost lease '{}' of '{}': {} ({})";

@@ -11,8 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the handlers of one claimant of a loss: those registered at that moment, each on the
- * callback executor, never on the thread that found out. Safe for many threads.
+ * Calls the currently registered loss handlers of one lease on the callback executor. Thread-safe.
  */
 final class LossNotifier {
 
@@ -40,8 +39,7 @@ final class LossNotifier {
       try {
         callbacks.execute(() -> call(registration.handler, lost));
       } catch (RejectedExecutionException e) {
-        LOG.warn(
-            "The provider is closed: a handler was not told any more that {} is lost", lost, e);
+        LOG.warn("The provider is closed; an onLost handler was not called for {}", lost, e);
       }
     }
   }

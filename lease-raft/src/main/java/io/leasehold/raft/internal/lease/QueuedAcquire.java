@@ -15,8 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attempt's place in the queue of a lease: it is kept while somebody waits and the store is
- * heard of, and left when the last wait is over. Confined to the strand.
+ * An acquire's position in a lease's queue. It is kept while a caller is waiting and the session is
+ * being renewed. Confined to the strand.
  */
 final class QueuedAcquire {
 
@@ -33,7 +33,7 @@ final class QueuedAcquire {
   private State state = State.WAITING;
   private boolean closing;
 
-  /** When to look again while it waits; how long it may take to leave. */
+  /** The next check while waiting, or the timeout while leaving. */
   private Timer.@Nullable Cancellable wakeUp;
 
   /** Completes the callers when the wait ends without a grant to keep. */
@@ -42,7 +42,7 @@ final class QueuedAcquire {
 
     void refuse();
 
-    void refuseAsked();
+    void refuseRequesters();
 
     void fail(LeaseException failure);
 
@@ -51,15 +51,11 @@ final class QueuedAcquire {
 
   private enum State {
     WAITING,
-    /** Gives the place up because the last wait is over. */
+    /** A request to leave the queue is outstanding. */
     LEAVING,
     ENDED
   }
 
-  /**
-   * @param acquisitionId the acquire that has the place
-   * @param outcome is told how it ends, unless by a grant
-   */
   QueuedAcquire(
       ClientRuntime runtime,
       SessionClient session,
@@ -86,28 +82,28 @@ final class QueuedAcquire {
   }
 
   /**
-   * Begins to wait.
+   * Starts waiting.
    *
-   * @param asked who was there when the store was asked: the place says no to those who do not wait
+   * @param requesters the callers present at the request; those unwilling to wait are refused
    */
-  void keep(Set<AcquireCaller> asked) {
-    callers.refuseEach(caller -> !caller.waits() && asked.contains(caller));
+  void keep(Set<AcquireCaller> requesters) {
+    callers.refuseEach(caller -> !caller.waits() && requesters.contains(caller));
     callers.notWaiting().forEach(this::answerOnceStillQueued);
-    leaveIfNobodyWaits();
+    leaveIfNoWaiters();
     if (state == State.WAITING) {
-      wakeAtNextWaitsEnd();
+      scheduleCheck();
     }
   }
 
   void join(AcquireCaller caller) {
     if (caller.waits()) {
-      wakeAtNextWaitsEnd();
+      scheduleCheck();
     } else {
       answerOnceStillQueued(caller);
     }
   }
 
-  /** Another holder has it as long as a round trip brings no grant. */
+  /** Refuses the caller if a round trip brings no grant, which proves that the lease is taken. */
   private void answerOnceStillQueued(AcquireCaller caller) {
     session.send(
         PendingCommand.BARRIER,
@@ -115,49 +111,46 @@ final class QueuedAcquire {
           if (answer instanceof CommandResult.Applied
               && state == State.WAITING
               && callers.refuse(caller)) {
-            leaveIfNobodyWaits();
+            leaveIfNoWaiters();
           }
         });
   }
 
-  private void leaveIfNobodyWaits() {
+  private void leaveIfNoWaiters() {
     if (state == State.WAITING && !callers.anyWaits()) {
       leave(false);
     }
   }
 
-  /**
-   * Looks again when a caller's wait ends, or when this node's silence has cost the place in the
-   * queue.
-   */
-  private void wakeAtNextWaitsEnd() {
+  /** Schedules a check for when a wait ends or the position expires for lack of renewal. */
+  private void scheduleCheck() {
     cancelWakeUp();
     long nowNanos = runtime.nowNanos();
-    long delayNanos = callers.untilNextWaitsEndNanos(nowNanos, silenceLeftNanos(nowNanos));
-    wakeUp = runtime.after(Duration.ofNanos(Math.max(0, delayNanos)), this::waited);
+    long delayNanos = callers.untilNextWaitsEndNanos(nowNanos, untilExpiryNanos(nowNanos));
+    wakeUp = runtime.after(Duration.ofNanos(Math.max(0, delayNanos)), this::check);
   }
 
-  private void waited() {
+  private void check() {
     long nowNanos = runtime.nowNanos();
-    if (silenceLeftNanos(nowNanos) <= 0) {
+    if (untilExpiryNanos(nowNanos) <= 0) {
       outcome.giveUp(failures.silent());
     } else if (!callers.anyWaitsAt(nowNanos)) {
       leave(false);
     } else {
       callers.endWaits(nowNanos).forEach(this::answerOnceStillQueued);
-      wakeAtNextWaitsEnd();
+      scheduleCheck();
     }
   }
 
-  private long silenceLeftNanos(long nowNanos) {
+  private long untilExpiryNanos(long nowNanos) {
     LiveSession current = session.current();
     return current == null ? 0 : config.validityNanos(ttl) - (nowNanos - current.renewedNanos());
   }
 
   /**
-   * Gives the place up, or what has been granted meanwhile.
+   * Leaves the queue, releasing the lease if it was granted meanwhile.
    *
-   * @param released whether the callers have released, so that a grant was theirs
+   * @param released whether the callers called release, so that such a grant counts as acquired
    */
   void leave(boolean released) {
     state = State.LEAVING;
@@ -177,14 +170,14 @@ final class QueuedAcquire {
     if (answer instanceof CommandResult.Stopped stopped) {
       outcome.fail(failures.stopped(stopped.why(), true));
     } else if (closing) {
-      // If it has not left, it has been handed the lease before.
+      // Unless it left the queue, the lease may have been handed over first.
       outcome.fail(failures.stopped(ClientRuntime.CLOSED, !hasLeft(answer)));
     } else if (hasLeft(answer)) {
-      outcome.refuse(); // another holder had it all the while
+      outcome.refuse(); // another owner held the lease throughout
     } else if (hasReleased(answer) && released) {
-      outcome.succeed(); // it had been handed over, and is released since
+      outcome.succeed(); // handed over, then released
     } else {
-      outcome.refuseAsked();
+      outcome.refuseRequesters();
     }
   }
 
@@ -197,7 +190,7 @@ final class QueuedAcquire {
         && applied.reply() instanceof Reply.Released;
   }
 
-  /** It may have been handed the lease: only leaving tells. */
+  /** Leaves the queue, since only the response shows whether the lease was handed over. */
   void providerClosed() {
     closing = true;
     if (state == State.WAITING) {
@@ -205,7 +198,7 @@ final class QueuedAcquire {
     }
   }
 
-  /** The attempt does not rest on it any more. */
+  /** Stops the timer and ignores further responses. */
   void end() {
     state = State.ENDED;
     cancelWakeUp();

@@ -26,11 +26,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * The view for observers and operators. A read goes through the log first: Ratis' own linearizable
- * reads have been seen stale on a leader just cut off, so the answer to an empty command says how
- * far the local replica has to be, and then the local table is read. Safe for many threads.
- */
+/** Linearizable reads, watches and revocation. Thread-safe. */
 final class RaftInspector implements LeaseInspector {
 
   private final ClientRuntime runtime;
@@ -131,9 +127,7 @@ final class RaftInspector implements LeaseInspector {
                 runtime.callbacks()));
   }
 
-  /**
-   * Brings the result to where the user's code may run, with no exception but the two of leases.
-   */
+  /** Completes on the callback executor, and fails only with a {@link LeaseException}. */
   private <T> CompletionStage<T> onCallbacks(CompletableFuture<T> source) {
     CompletableFuture<T> result = new CompletableFuture<>();
     CompletableFuture<T> unused =

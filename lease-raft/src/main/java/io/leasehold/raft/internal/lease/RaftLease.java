@@ -17,10 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** A handle: one user's view of a claimant, with the settings for what is acquired through it. */
+/** A handle: a shared {@link LeaseState} and the settings for acquiring it. Thread-safe. */
 final class RaftLease implements Lease {
 
-  /** Longer waits than anybody means; keeps the arithmetic of nanoseconds from overflowing. */
+  /** Caps waits so that nanosecond arithmetic cannot overflow. */
   private static final Duration WAIT_MAX = Duration.ofDays(3650);
 
   private final ClientRuntime runtime;
@@ -63,7 +63,7 @@ final class RaftLease implements Lease {
       measure.ended(AcquireOutcome.UNAVAILABLE);
       return CompletableFuture.failedFuture(
           new LeaseUnavailableException(
-              "The provider is closed; lease '%s' was not asked for".formatted(settings.name())));
+              "The provider is closed; lease '%s' was not requested".formatted(settings.name())));
     }
     Completion<Boolean> future = completion(() -> runtime.run(holder::callerGone), measure);
     long waitNanos = (maxWait.compareTo(WAIT_MAX) < 0 ? maxWait : WAIT_MAX).toNanos();

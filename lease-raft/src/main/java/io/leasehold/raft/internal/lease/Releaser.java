@@ -17,10 +17,7 @@ final class Releaser {
     this.session = session;
   }
 
-  /**
-   * Frees a hold in the store, this one and no other; repeated until the store answers or the
-   * session is gone.
-   */
+  /** Releases the grant with this token, retrying until the store responds or the session ends. */
   void release(String name, long token, Consumer<CommandResult> onResult) {
     releasing.add(token);
     session.send(
@@ -31,12 +28,12 @@ final class Releaser {
         });
   }
 
-  /** Whether a hold is being freed in the store, so that it is not to be believed in. */
+  /** Whether the grant is being released and so must not be accepted. */
   boolean isReleasing(long token) {
     return releasing.contains(token);
   }
 
-  /** Frees in the store what nobody here believes in, unless that is under way. */
+  /** Releases an unwanted or lost grant, unless its release is already pending. */
   void releaseInBackground(String name, long token) {
     if (!releasing.contains(token)) {
       release(name, token, answer -> {});

@@ -10,9 +10,8 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Brings what is told of this node's session to the claimants concerned, whoever tells it first: a
- * reply, which is certain and complete, or the replica, which is only faster. Methods are for the
- * strand unless they say otherwise.
+ * Routes session events to the affected leases. An event may arrive twice, from the event stream
+ * and in a response. Confined to the strand.
  */
 final class SessionEventDispatcher implements SessionListener {
 
@@ -22,9 +21,6 @@ final class SessionEventDispatcher implements SessionListener {
   private final AcquireCounters counters;
   private final Duration sessionTtl;
 
-  /**
-   * @param sessionTtl how long the store remembers a silent session
-   */
   SessionEventDispatcher(
       LeaseRegistry registry,
       GrantTable grants,
@@ -59,8 +55,7 @@ final class SessionEventDispatcher implements SessionListener {
           .lose(
               grant,
               LeaseLost.Reason.SESSION_LOST,
-              "The store does not know this node's session any more; it was not renewed for "
-                  + DurationText.of(sessionTtl));
+              "This node's session expired; it was not renewed for " + DurationText.of(sessionTtl));
     }
     registry.forEach(LeaseState::sessionLost);
   }
@@ -69,11 +64,9 @@ final class SessionEventDispatcher implements SessionListener {
   public void endedUnless(Set<Long> heldTokens, long index) {
     for (Grant grant : grants.all()) {
       if (grant.grantedIndex() <= index && !heldTokens.contains(grant.token())) {
-        grant
-            .holder()
-            .lose(grant, LeaseLost.Reason.EXPIRED, "The store does not have this hold any more");
+        grant.holder().lose(grant, LeaseLost.Reason.EXPIRED, "The store no longer has this grant");
         releaser.releaseInBackground(
-            grant.holder().name(), grant.token()); // it may only be revoked
+            grant.holder().name(), grant.token()); // the store may still have it as revoked
       }
     }
   }
@@ -130,14 +123,14 @@ final class SessionEventDispatcher implements SessionListener {
           expired.holder().owner(),
           expired.token(),
           LeaseLost.Reason.EXPIRED,
-          "The store ended it because it was not renewed for its ttl");
+          "The lease expired because it was not renewed within its TTL");
     } else if (event instanceof Event.TakenOver takenOver) {
       lose(
           takenOver.name(),
           takenOver.holder().owner(),
           takenOver.token(),
           LeaseLost.Reason.TAKEN_OVER,
-          "It is now held by '%s' on node %s"
+          "The lease is now held by '%s' on node %s"
               .formatted(takenOver.by().owner(), takenOver.by().node()));
     } else if (event instanceof Event.Revoked revoked) {
       lose(
@@ -145,7 +138,7 @@ final class SessionEventDispatcher implements SessionListener {
           revoked.holder().owner(),
           revoked.token(),
           LeaseLost.Reason.REVOKED,
-          "An operator revoked it: " + revoked.reason());
+          "An operator revoked the lease: " + revoked.reason());
       if (!revoked.freed()) {
         releaser.releaseInBackground(revoked.name(), revoked.token());
       }
@@ -155,13 +148,13 @@ final class SessionEventDispatcher implements SessionListener {
         holder.skipped(skipped.acquisitionId());
       }
     } else if (event instanceof Event.Released released) {
-      // A no-op wherever this node has asked for it: it does not believe in the hold any more.
+      // A no-op if this client requested the release, because the grant has already ended.
       lose(
           released.name(),
           released.holder().owner(),
           released.token(),
           LeaseLost.Reason.EXPIRED,
-          "The store has released it without being asked by this handle");
+          "The store released the lease without a request from this handle");
     }
   }
 

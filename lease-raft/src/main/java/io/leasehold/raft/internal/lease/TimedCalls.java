@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Creates a node's timed leases and tracks their pending calls. Thread-safe. */
+/** Tracks, limits and times out the pending calls of a client's timed leases. Thread-safe. */
 public final class TimedCalls {
 
   /** Limit on unfinished calls, including those that are still being retried after a timeout. */

@@ -13,10 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads Linux' {@code CLOCK_BOOTTIME}, which counts suspends, by the foreign function interface of
- * Java 22 and later. That interface is looked up by reflection, so that one class file serves Java
- * 17 as well; the calls themselves go through a constant method handle and allocate nothing after a
- * thread's first.
+ * Reads Linux' {@code CLOCK_BOOTTIME}, which includes suspends, through the foreign function API of
+ * Java 22 and later. The API is linked by reflection so that this class also loads on Java 17.
+ * Calls use a constant method handle and allocate only on a thread's first use.
  */
 final class BootTimeTicker implements Ticker {
 
@@ -25,7 +24,7 @@ final class BootTimeTicker implements Ticker {
   private static final int FIRST_JAVA_WITH_FOREIGN_FUNCTIONS = 22;
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-  /** {@code int clock_gettime(int clock, Object timespec)}; null where it cannot be had. */
+  /** {@code int clock_gettime(int clock, Object timespec)}; null if unavailable. */
   @SuppressWarnings("NullAway") // read only after open() has seen it
   private static final MethodHandle CLOCK_GETTIME = find().orElse(null);
 
@@ -37,7 +36,7 @@ final class BootTimeTicker implements Ticker {
 
   private BootTimeTicker() {}
 
-  /** Returns a ticker if this Java and this system have the clock. */
+  /** Returns a ticker if the JVM and operating system support the clock. */
   static Optional<Ticker> open() {
     if (CLOCK_GETTIME == null) {
       return Optional.empty();
@@ -113,7 +112,7 @@ final class BootTimeTicker implements Ticker {
     return handle.asType(MethodType.methodType(int.class, int.class, Object.class));
   }
 
-  /** One thread's memory for the answer. */
+  /** Allocates one thread's result buffer. */
   private static Map.Entry<Object, ByteBuffer> newTimespec() {
     ByteBuffer memory = ByteBuffer.allocateDirect(16).order(ByteOrder.nativeOrder());
     try {

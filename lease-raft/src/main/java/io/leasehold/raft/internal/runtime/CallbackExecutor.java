@@ -15,10 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where users' handlers and completions run unless they brought an executor of their own: daemon
- * threads that come when all others are busy, since user code may block, and go when idle. At most
- * {@value #THREADS_MAX}; what comes beyond, or when the system has no thread left, waits its turn.
- * Safe for many threads.
+ * The default executor for handlers and completions. Application code may block, so daemon threads
+ * are added on demand, up to {@value #THREADS_MAX}, and end when idle. Tasks queue when no thread
+ * is available. Thread-safe.
  */
 public final class CallbackExecutor implements Executor, AutoCloseable {
 
@@ -35,10 +34,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   private final Timer timer;
   private final ThreadPoolExecutor pool;
 
-  /**
-   * @param node names the threads
-   * @param timer looks after what had to wait
-   */
+  /** Creates an executor whose threads are named after the node. The timer retries queued tasks. */
   public CallbackExecutor(String node, Timer timer) {
     this(
         timer,
@@ -51,9 +47,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
             Threads.numberedDaemons("lease-callbacks-" + node)));
   }
 
-  /**
-   * @param pool refuses what it has no thread for
-   */
+  /** The pool must reject a task when it has no free thread. */
   public CallbackExecutor(Timer timer, ThreadPoolExecutor pool) {
     this.timer = timer;
     this.pool = pool;
@@ -62,15 +56,15 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   @Override
   public void execute(Runnable task) {
     if (pool.isShutdown()) {
-      throw new RejectedExecutionException("this node's callbacks are closed");
+      throw new RejectedExecutionException("the callback executor is closed");
     }
     tasks.add(task);
     wakeOne();
   }
 
   /**
-   * Has one more thread look for tasks, unless one is about to: each wakes the next before it runs
-   * what it has found, so that as many come as there is work for, and none that would find nothing.
+   * Wakes one worker unless one is already waking. Each worker wakes the next before it runs a
+   * task, so the number of threads follows the amount of work.
    */
   private void wakeOne() {
     if (!waking.compareAndSet(false, true)) {
@@ -85,26 +79,28 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
       }
     }
     if (!begun && pool.isShutdown()) {
-      drain(); // closed in between: others may have left their tasks to the one that did not begin
+      drain(); // closed concurrently; other submitters may rely on the worker that never started
     } else if (!begun) {
       retryLater();
     }
   }
 
-  /** Returns whether there was a thread for it. */
+  /** Returns whether a worker started. */
   private boolean begin() {
     try {
       pool.execute(this::work);
       return true;
     } catch (RejectedExecutionException e) {
-      return false; // all are busy, and will look for more when they have done
+      return false; // all workers are busy, and poll the queue when they finish
     } catch (OutOfMemoryError e) {
-      LOG.warn("The system has no thread for a callback, which waits until it has", e);
+      LOG.warn(
+          "Cannot start a callback thread; retrying. Check the process's thread and memory limits",
+          e);
       return false;
     }
   }
 
-  /** For when the last thread had looked for more to do just before there was more. */
+  /** Covers a task that arrives just after the last worker found the queue empty. */
   private void retryLater() {
     if (!pool.isShutdown() && retrying.compareAndSet(false, true)) {
       try {
@@ -124,7 +120,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   }
 
   private void work() {
-    waking.set(false); // before looking: who comes from now on wakes another
+    waking.set(false); // before polling, so that a later submitter wakes another worker
     isMine.set(true);
     for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
       if (!tasks.isEmpty()) {
@@ -140,7 +136,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     }
   }
 
-  /** Runs users' code, which may throw anything. */
+  /** Runs application code and logs anything that it throws. */
   static void run(Runnable task) {
     try {
       task.run();
@@ -149,7 +145,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     }
   }
 
-  /** Lets what has begun finish for a moment, unless this is called by a callback itself. */
+  /** Waits briefly for running callbacks, unless called from one. */
   @Override
   public void close() {
     pool.shutdown();
@@ -158,7 +154,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     }
     try {
       if (!pool.awaitTermination(CLOSE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-        LOG.info("Callbacks still run at shutdown; they are left to finish");
+        LOG.info("Callbacks are still running at shutdown; not waiting for them");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

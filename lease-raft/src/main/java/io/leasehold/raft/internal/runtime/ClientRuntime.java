@@ -57,7 +57,7 @@ public final class ClientRuntime {
               if (failure instanceof Error) {
                 onFatalError.accept(failure); // first, because logging needs memory
               }
-              LOG.error("A task of the lease node failed", failure);
+              LOG.error("A lease client task failed", failure);
             },
             TASKS_PER_DRAIN,
             overflow);
@@ -80,7 +80,10 @@ public final class ClientRuntime {
     strand.execute(task);
   }
 
-  /** Runs a task on the strand after a delay, unless it is cancelled on the strand before. */
+  /**
+   * Runs a task on the strand after a delay. Cancelling from the strand always prevents a pending
+   * run.
+   */
   public Timer.Cancellable after(Duration delay, Runnable task) {
     AtomicBoolean cancelled = new AtomicBoolean();
     Timer.Cancellable scheduled =
@@ -118,7 +121,7 @@ public final class ClientRuntime {
     }
   }
 
-  /** Completes a caller's future where the caller's code may run. */
+  /** Completes an application's future on the callback executor. */
   public <T> void complete(
       CompletableFuture<T> future, @Nullable T value, @Nullable Throwable failure) {
     callback(

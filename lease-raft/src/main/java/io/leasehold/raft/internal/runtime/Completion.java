@@ -14,12 +14,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a call completes with, whoever answers it, on any thread. Stages that depend on it run on
- * the callback executor, since they may block. A caller that waits in {@code get} or {@code join}
- * needs no other thread to wake it, so it is woken at once and completes the future itself.
+ * The future of an application call. Dependent stages may block, so they run on the callback
+ * executor. A caller blocked in {@code get} or {@code join} is woken directly and completes the
+ * future itself, which saves a thread switch.
  *
- * <p>As with any future its owner may end it first, by cancelling it or otherwise. Safe for many
- * threads.
+ * <p>The caller, or owner, may cancel or complete it first. Thread-safe.
  */
 public final class Completion<T> extends CompletableFuture<T> {
 
@@ -28,16 +27,18 @@ public final class Completion<T> extends CompletableFuture<T> {
   private final Runnable ifEndedByOwner;
   private final Measure<T> measure;
 
-  /** Open until there is an answer, or the owner has ended it. */
+  /** Released once there is a result or the owner has completed the future. */
   private final CountDownLatch known = new CountDownLatch(1);
 
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicReference<@Nullable Runnable> unpublished = new AtomicReference<>();
 
   /**
-   * @param whenAnswered told of an answer, not of a failure, on the thread that has it
-   * @param ifEndedByOwner told at once, on the owner's thread
-   * @param measure told once how it has ended
+   * Creates a pending future.
+   *
+   * @param whenAnswered runs on success, on the thread that supplies the result
+   * @param ifEndedByOwner runs on the owner's thread if the owner completes the future
+   * @param measure receives the outcome once
    */
   public Completion(
       Executor callbacks, Runnable whenAnswered, Runnable ifEndedByOwner, Measure<T> measure) {
@@ -47,22 +48,22 @@ public final class Completion<T> extends CompletableFuture<T> {
     this.measure = measure;
   }
 
-  /** Is told how a call has ended, on whichever thread has ended it. */
+  /** Receives a call's outcome on the completing thread. */
   public interface Measure<T> {
 
-    /** With an answer, or a failure. */
+    /** The client supplied a result or a failure. */
     void answered(@Nullable T value, @Nullable Throwable failure);
 
-    /** Its owner has ended it before. */
+    /** The owner completed the future first. */
     void endedByOwner();
   }
 
-  /** Completes it, unless it has been answered or ended before. */
+  /** Supplies the result, unless the future is already complete. */
   public void answer(@Nullable T value) {
-    answer(value, heard -> {});
+    answer(value, delivered -> {});
   }
 
-  /** As {@link #answer(Object)}. */
+  /** Supplies a failure, unless the future is already complete. */
   public void fail(Throwable failure) {
     toBePublished(
         () -> {
@@ -73,17 +74,17 @@ public final class Completion<T> extends CompletableFuture<T> {
   }
 
   /**
-   * As {@link #answer(Object)}.
+   * Like {@link #answer(Object)}.
    *
-   * @param told hears whether somebody gets this answer: not if it has been ended before
+   * @param onDelivery receives whether this result completed the future
    */
-  public void answer(@Nullable T value, Consumer<Boolean> told) {
+  public void answer(@Nullable T value, Consumer<Boolean> onDelivery) {
     whenAnswered.run();
     toBePublished(
         () -> {
-          boolean heard = super.complete(value);
-          told.accept(heard);
-          if (heard) {
+          boolean delivered = super.complete(value);
+          onDelivery.accept(delivered);
+          if (delivered) {
             measure.answered(value, null);
           }
         });
@@ -91,7 +92,7 @@ public final class Completion<T> extends CompletableFuture<T> {
 
   private void toBePublished(Runnable publication) {
     if (!unpublished.compareAndSet(null, publication)) {
-      callbacks.execute(publication); // another answer is on its way
+      callbacks.execute(publication); // another result is being published
       return;
     }
     boolean waitedFor = waiting.get() > 0;
@@ -147,7 +148,7 @@ public final class Completion<T> extends CompletableFuture<T> {
     return known.getCount() == 0;
   }
 
-  /** Whoever leaves this sees to it that what is known is published: an answer relies on it. */
+  /** A waiter must publish any result on every exit, because the supplier relies on it. */
   private void await(Wait wait) throws InterruptedException {
     waiting.incrementAndGet();
     try {
@@ -162,7 +163,7 @@ public final class Completion<T> extends CompletableFuture<T> {
     }
   }
 
-  /** A thread's wait for the answer; a pool of Java's own puts another thread in its place. */
+  /** A managed wait, so that a fork-join pool can compensate for the blocked thread. */
   private final class Wait implements ForkJoinPool.ManagedBlocker {
     private final long timeout;
     private final TimeUnit unit;
@@ -184,7 +185,7 @@ public final class Completion<T> extends CompletableFuture<T> {
     }
   }
 
-  // What its owner may do
+  // Completion by the owner
 
   @Override
   public boolean complete(@Nullable T value) {

@@ -6,9 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The executor a user brought, for handlers and completions. What it refuses, full or shut down,
- * runs once all the same, on another executor: a loss that is not told, or a call that never
- * completes, would be worse than a thread that the user did not choose. Safe for many threads.
+ * Runs tasks on the application's executor, or on a fallback if that rejects them. An unreported
+ * loss or a call that never completes would be worse than an unexpected thread. Thread-safe.
  */
 public final class FallbackExecutor implements Executor {
 
@@ -18,9 +17,6 @@ public final class FallbackExecutor implements Executor {
   private final Executor fallback;
   private final AtomicBoolean refusing = new AtomicBoolean();
 
-  /**
-   * @param fallback runs what the user's executor refuses
-   */
   public FallbackExecutor(Executor primary, Executor fallback) {
     this.primary = primary;
     this.fallback = fallback;
@@ -41,13 +37,13 @@ public final class FallbackExecutor implements Executor {
   private void logRejection(Throwable refusal) {
     if (refusing.compareAndSet(false, true)) {
       LOG.warn(
-          "The callback executor refuses tasks, which run on threads of the node's own until it"
-              + " takes them again: give it room for a task of each call and handler",
+          "The callback executor is rejecting tasks; running them on the node's own threads."
+              + " Size it for one task per pending call and handler",
           refusal);
     }
   }
 
-  /** Some executors take a task and then throw: it must not run twice. */
+  /** Prevents a second run if an executor accepts a task and then throws. */
   private static final class Once implements Runnable {
     private final Runnable task;
     private final AtomicBoolean begun = new AtomicBoolean();

@@ -3,14 +3,14 @@ package io.leasehold.raft.internal.runtime;
 import io.leasehold.concurrent.Threads;
 import java.util.concurrent.CountDownLatch;
 
-/** Keeps the JVM running after its main thread has ended, for as long as it is open. */
+/** A non-daemon thread that keeps the JVM running until this is closed. */
 public final class JvmExitBlocker implements AutoCloseable {
 
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread;
 
   private JvmExitBlocker(String nodeId) {
-    thread = Threads.nonDaemon("lease-node-" + nodeId, this::stay);
+    thread = Threads.nonDaemon("lease-node-" + nodeId, this::awaitClose);
   }
 
   public static JvmExitBlocker start(String nodeId) {
@@ -19,12 +19,12 @@ public final class JvmExitBlocker implements AutoCloseable {
     return started;
   }
 
-  private void stay() {
+  private void awaitClose() {
     while (closed.getCount() > 0) {
       try {
         closed.await();
       } catch (InterruptedException e) {
-        // Only closing ends it.
+        // Only close() ends this thread.
       }
     }
   }
@@ -35,7 +35,7 @@ public final class JvmExitBlocker implements AutoCloseable {
     try {
       thread.join();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // it ends by itself now
+      Thread.currentThread().interrupt(); // the thread ends without being joined
     }
   }
 }

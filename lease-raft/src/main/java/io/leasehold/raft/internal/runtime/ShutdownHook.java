@@ -2,10 +2,7 @@ package io.leasehold.raft.internal.runtime;
 
 import io.leasehold.concurrent.Threads;
 
-/**
- * Closes a provider when the JVM shuts down, and keeps the JVM until it is closed, also by another
- * thread; closing it takes the provider's hook away again.
- */
+/** Runs a provider's close on JVM shutdown. Closing this object removes the hook. */
 public final class ShutdownHook implements AutoCloseable {
 
   private final Thread thread;
@@ -25,7 +22,7 @@ public final class ShutdownHook implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(thread);
     } catch (IllegalStateException e) {
-      // The JVM is shutting down, and it may be this very hook that closes the provider.
+      // The JVM is already shutting down, possibly in this hook.
     }
   }
 }

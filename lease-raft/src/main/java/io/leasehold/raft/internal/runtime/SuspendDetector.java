@@ -14,10 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out that the machine was suspended where the monotonic clock does not count that: the time
- * since boot, which does, then runs ahead of it. A window of one period remains after waking in
- * which a hold may still be believed in; Java 22 and later do not need this. Runs on the timer's
- * thread.
+ * Detects a machine suspend, after which the uptime is ahead of the monotonic clock. A grant may
+ * appear valid for up to one polling period after the resume. Not needed on Java 22 and later. Runs
+ * on the timer thread.
  */
 final class SuspendDetector implements AutoCloseable {
 
@@ -45,8 +44,8 @@ final class SuspendDetector implements AutoCloseable {
   }
 
   /**
-   * @param uptime a file that begins with the seconds since boot, with two decimals
-   * @param onSuspend told what happened
+   * @param uptime a file that starts with the seconds since boot, with two decimals
+   * @param onSuspend receives a description of the suspend
    */
   static SuspendDetector begin(
       Path uptime, Ticker monotonic, Timer timer, Consumer<String> onSuspend) {
@@ -56,30 +55,29 @@ final class SuspendDetector implements AutoCloseable {
       watch.aheadNanos = watch.readUptimeNanos() - beforeNanos;
       watch.schedule();
     } catch (IOException | NumberFormatException e) {
-      LOG.warn("{} cannot be read: a suspend of this machine will not be noticed", uptime, e);
+      LOG.warn("Cannot read {}; machine suspends will not be detected", uptime, e);
     }
     return watch;
   }
 
   private void schedule() {
     if (!closed) {
-      next = timer.schedule(PERIOD, this::look);
+      next = timer.schedule(PERIOD, this::check);
     }
   }
 
-  private void look() {
+  private void check() {
     try {
       long bootNanos = readUptimeNanos();
-      // Read after, so that a pause in between makes the difference smaller and raises no false
-      // alarm.
+      // Read second, so that a pause between the two reads cannot cause a false alarm.
       long nowAheadNanos = bootNanos - monotonic.nanos();
       if (nowAheadNanos - aheadNanos > TOLERANCE_NANOS) {
         long suspendedMillis = (nowAheadNanos - aheadNanos) / 1_000_000;
         LOG.warn(
-            "This machine was suspended for {} ms; all leases of this node are given up",
+            "This machine was suspended for {} ms; all leases of this node are lost",
             suspendedMillis);
         onSuspend.accept("The machine was suspended for " + suspendedMillis + " ms");
-        // Only now: where telling has failed, the next look tells it.
+        // Updated last, so that the next check repeats a failed notification.
         aheadNanos = nowAheadNanos + NANOS_PER_CENTISECOND;
       }
     } catch (IOException | NumberFormatException | ArithmeticException e) {
@@ -89,7 +87,7 @@ final class SuspendDetector implements AutoCloseable {
     }
   }
 
-  /** The file stays open, and one buffer serves: this runs ten times a second for ever. */
+  /** Reuses the open file and buffer, because this runs ten times a second. */
   private long readUptimeNanos() throws IOException {
     FileChannel open = file;
     if (open == null) {
@@ -106,13 +104,13 @@ final class SuspendDetector implements AutoCloseable {
         continue;
       }
       if (character < '0' || character > '9') {
-        throw new NumberFormatException("it begins with no number of seconds");
+        throw new NumberFormatException("the uptime is not a number");
       }
       centiseconds = Math.addExact(Math.multiplyExact(centiseconds, 10L), character - '0');
       digits++;
     }
     if (digits == 0) {
-      throw new NumberFormatException("it is empty");
+      throw new NumberFormatException("the uptime is empty");
     }
     return centiseconds * NANOS_PER_CENTISECOND;
   }
@@ -124,7 +122,7 @@ final class SuspendDetector implements AutoCloseable {
     if (scheduled != null) {
       scheduled.cancel();
     }
-    // On the timer's thread, as everything else that touches the file.
+    // The file is confined to the timer thread.
     timer.schedule(Duration.ZERO, this::closeFile);
   }
 

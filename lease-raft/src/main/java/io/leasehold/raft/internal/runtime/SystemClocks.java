@@ -8,10 +8,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Which clock a holder's deadlines are measured with on this machine. {@code System.nanoTime} goes
- * on through pauses of the process, but on Linux it stands still while the machine is suspended. So
- * the deadline uses the boot time clock where Java can read it (22 and later), and a watch on
- * {@code /proc/uptime} ends all holds after a suspend where it cannot.
+ * Selects the clock for deadlines. {@code System.nanoTime} includes process pauses, but on Linux it
+ * excludes machine suspends. Java 22 and later therefore use the boot time clock; older versions
+ * poll {@code /proc/uptime} and end all grants after a suspend.
  */
 public final class SystemClocks {
 
@@ -24,9 +23,7 @@ public final class SystemClocks {
     return BOOT_TIME.orElse(System::nanoTime);
   }
 
-  /**
-   * Begins to watch for suspends if the ticker does not count them and the system tells of them.
-   */
+  /** Starts a detector if the ticker excludes suspends and the uptime is readable. */
   public static Optional<AutoCloseable> detectSuspends(Timer timer, Consumer<String> onSuspend) {
     if (BOOT_TIME.isPresent() || !Files.isReadable(UPTIME)) {
       return Optional.empty();

@@ -23,10 +23,10 @@ public final class AdminClient {
   }
 
   /**
-   * Asks the store something on behalf of an operator or observer. Any thread.
+   * Sends a command with the request timeout.
    *
-   * @param what for the message when there is no answer
-   * @param hasEffect whether an unanswered question may have changed something
+   * @param what names the request in error messages
+   * @param hasEffect whether the command changes state, which makes a timeout indeterminate
    * @return completes on the strand; fails with a {@link LeaseException}
    */
   public CompletableFuture<CommandResult.Applied> request(

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One question to the store on behalf of an operator or an observer: asked again when the session
- * ends before the answer, and given up after the request timeout. Confined to the strand.
+ * One request of an {@link AdminClient}. It is resent if the session ends first, and fails after
+ * the request timeout. Confined to the strand.
  */
 final class AdminRequest {
 
@@ -26,10 +26,6 @@ final class AdminRequest {
   private @Nullable PendingCommand call;
   private Timer.@Nullable Cancellable timeout;
 
-  /**
-   * @param what for the message when there is no answer
-   * @param hasEffect whether an unanswered question may have changed something
-   */
   AdminRequest(
       ClientRuntime runtime,
       SessionClient session,
@@ -58,7 +54,8 @@ final class AdminRequest {
   private void send() {
     if (session.isOverloaded()) {
       fail(
-          "This node has too many commands waiting for the store; %s was not sent".formatted(what),
+          "This node has too many pending commands to send %s; retry later or raise callsMax"
+              .formatted(what),
           false);
     } else {
       call = session.send(command, this::answered);
@@ -82,19 +79,19 @@ final class AdminRequest {
   }
 
   private void unanswered(String why, boolean mayHaveBeenApplied) {
-    fail("There is no answer to %s: %s".formatted(what, why), mayHaveBeenApplied);
+    fail("No response to %s: %s".formatted(what, why), mayHaveBeenApplied);
   }
 
   private void timedOut() {
     boolean withdrawn = call != null && call.withdraw();
     fail(
-        "No answer to %s within %s: %s"
+        "No response to %s within %s: %s"
             .formatted(
                 what,
                 DurationText.of(config.requestTimeout()),
                 session
                     .notReadyReason()
-                    .orElse("check that a majority of the members runs and can be reached")),
+                    .orElse("check that a majority of the members is running and reachable")),
         !withdrawn);
   }
 

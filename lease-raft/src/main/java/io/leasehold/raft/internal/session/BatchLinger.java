@@ -3,20 +3,17 @@ package io.leasehold.raft.internal.session;
 import io.leasehold.time.Ticker;
 
 /**
- * For how long a batch waits for more calls, though nothing is in flight.
+ * Decides how long a batch waits for more commands while nothing is in flight.
  *
- * <p>Callers that were answered together tend to call again together. Without a wait the first of
- * them would go alone, and all others wait until that one is answered: two log entries for what one
- * can carry. So when several callers have been answered, as many calls are waited for, while they
- * keep coming, and for a moment at most. A lone caller never waits, nor does a call that comes
- * later than that (PostgreSQL's {@code commit_siblings} and {@code commit_delay} are the same
- * idea).
- *
- * <p>Confined to the strand.
+ * <p>Callers that complete together tend to call again together. Without a delay the first would be
+ * sent alone, and the rest would need a second log entry. So after several callers complete, the
+ * next batch waits for as many commands, while they keep arriving and for at most a millisecond. A
+ * single caller never waits. Compare PostgreSQL's {@code commit_siblings} and {@code commit_delay}.
+ * Confined to the strand.
  */
 final class BatchLinger {
 
-  /** A pause between two calls after which no more of them are expected. */
+  /** The gap between commands after which no more are expected. */
   static final long PAUSE_NANOS = 100_000;
 
   private static final long NANOS_MAX = 1_000_000;
@@ -39,10 +36,9 @@ final class BatchLinger {
   }
 
   /**
-   * A batch has landed. Callers have been answered by it, or because a lease was handed over to
-   * them.
+   * Sets the expected batch size from the callers just completed by a response or hand-over.
    *
-   * @param waiting how many calls have come meanwhile
+   * @param waiting the number of commands already in the outbox
    */
   void onReply(int waiting) {
     repliedNanos = ticker.nanos();
@@ -56,12 +52,12 @@ final class BatchLinger {
     return nowNanos - nanos < NANOS_MAX;
   }
 
-  /** Whether so many calls are all that is to be waited for. */
+  /** Whether a batch of this size should be sent now. */
   boolean isComplete(int calls) {
     return calls >= expected || !isLately(repliedNanos, ticker.nanos());
   }
 
-  /** The same, after a pause: when none has come meanwhile, none will. */
+  /** Like {@link #isComplete}, but also true if no command arrived during the pause. */
   boolean isCompleteAfterPause(int calls) {
     boolean more = calls > seen;
     seen = calls;

@@ -16,13 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands this node's batches to the store, one at a time.
+ * Sends one batch at a time and retries it. Every batch is also a renewal.
  *
- * <p>A batch that gets no answer in time is handed over again, to another member, under the same
- * sequence, until some copy is answered: the store applies one of them at most. Only if every copy
- * was certainly rejected does it come back.
- *
- * <p>Confined to the strand.
+ * <p>After a failure or timeout the batch is resent, to another member, until an attempt gets a
+ * response. The sequence number stays the same, so the store applies it at most once. The batch
+ * returns to its owner only if every attempt was definitely rejected. Confined to the strand.
  */
 final class BatchSender {
 
@@ -31,7 +29,7 @@ final class BatchSender {
   private static final long BACKOFF_NANOS_FIRST = 5_000_000L;
   private static final long BACKOFF_NANOS_MAX = 250_000_000L;
 
-  /** For as long as an election takes a node asks often: nobody can go on before it is over. */
+  /** Retries stay frequent for the duration of an election, because all callers are waiting. */
   private static final int FAILURES_OF_AN_ELECTION = 12;
 
   private static final long BACKOFF_NANOS_IN_AN_ELECTION = 40_000_000L;
@@ -55,20 +53,20 @@ final class BatchSender {
     this.meters = meters;
   }
 
-  /** Whose batches they are. Called on the strand. */
+  /** The source of the batches. Called on the strand. */
   interface Owner {
 
-    /** Sends one copy of a batch; see {@link Transport#propose}. */
+    /** Makes one attempt; see {@link Transport#propose}. */
     CompletionStage<BatchReply> propose(Batch batch, int attempt);
 
-    /** Some copy has been answered. */
+    /** An attempt received a response. */
     void onReply(InFlightBatch sent, BatchReply reply);
 
-    /** No copy of it has reached the log, nor will. */
+    /** No attempt has reached the log or ever will. */
     void rejected(InFlightBatch sent);
   }
 
-  /** A batch on its way, in one or more copies. */
+  /** A batch and the state of its attempts. */
   static final class InFlightBatch {
     final Batch batch;
     final List<PendingCommand> calls;
@@ -77,7 +75,7 @@ final class BatchSender {
     private int outstanding;
     private boolean mayBeApplied;
 
-    /** Whether deadlines may count from when it was handed over. */
+    /** Whether deadlines may count from the first send. */
     private boolean renews = true;
 
     private InFlightBatch(Batch batch, List<PendingCommand> calls, long firstSentNanos) {
@@ -96,10 +94,9 @@ final class BatchSender {
   }
 
   /**
-   * Hands a batch over; nothing may be in flight.
+   * Sends a batch; no other may be in flight.
    *
-   * @return when, before the transport sees anything: deadlines count from there, however often the
-   *     batch is handed over
+   * @return the time just before the first attempt, from which deadlines count despite any retries
    */
   long send(Batch batch, List<PendingCommand> calls) {
     InFlightBatch sent = new InFlightBatch(batch, calls, runtime.nowNanos());
@@ -109,7 +106,7 @@ final class BatchSender {
     return sent.firstSentNanos;
   }
 
-  /** Forgets what is in flight, and returns it; whatever is answered to it is ignored. */
+  /** Drops and returns the batch in flight. Its responses are ignored. */
   @Nullable InFlightBatch abandon() {
     InFlightBatch sent = inFlight;
     inFlight = null;
@@ -117,27 +114,27 @@ final class BatchSender {
     return sent;
   }
 
-  /** No deadline counts from when the batch in flight was handed over. */
+  /** Prevents the batch in flight from extending any deadline. */
   void distrustClock() {
     if (inFlight != null) {
       inFlight.renews = false;
     }
   }
 
-  /** How long the next batch should wait; zero unless something has failed since the last reply. */
+  /** Returns the backoff before the next batch; zero if nothing failed since the last response. */
   long pauseNanos() {
     return failures == 0 ? 0 : backoffNanos();
   }
 
-  /** Asks for the longest pause before the next batch. */
+  /** Applies the maximum backoff to the next batch. */
   void slowDown() {
     failures = FAILURES_REFUSED;
   }
 
   /**
-   * Another leader is known: what only waits to be tried again is, now.
+   * Retries immediately, if backing off, because a new leader is known.
    *
-   * @return whether the next batch need not wait any more either
+   * @return whether the next batch may skip its backoff too
    */
   boolean leaderKnown() {
     if (failures >= FAILURES_REFUSED) {
@@ -167,7 +164,7 @@ final class BatchSender {
   private void overdue(InFlightBatch sent) {
     if (inFlight == sent) {
       if (sent.outstanding > 0) {
-        failures++; // another one has been counted when it failed
+        failures++; // a timeout; failed attempts are already counted
         meters.attemptFailed(AttemptFailure.UNANSWERED);
       }
       attempt(sent);
@@ -190,7 +187,7 @@ final class BatchSender {
   }
 
   private void failed(InFlightBatch sent, @Nullable Throwable error) {
-    LOG.debug("An attempt at batch {} failed", sent.batch.origin(), error);
+    LOG.debug("An attempt to send batch {} failed", sent.batch.origin(), error);
     meters.attemptFailed(AttemptFailure.FAILED);
     sent.outstanding--;
     sent.mayBeApplied |= !isCertainlyNotApplied(error);

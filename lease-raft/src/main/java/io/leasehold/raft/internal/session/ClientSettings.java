@@ -5,14 +5,14 @@ import static java.util.Objects.requireNonNull;
 import java.time.Duration;
 
 /**
- * How a node behaves as a holder.
+ * The client's timeouts and limits.
  *
- * @param margin the part of a ttl that a holder gives up early, for clocks of different rates
- * @param requestTimeout how long a call may go unanswered before its caller is told so
- * @param sessionTtl how long the store remembers a session that holds nothing and is silent
+ * @param margin the fraction of a TTL that a holder gives up to allow for clock drift
+ * @param requestTimeout the timeout of an application call
+ * @param sessionTtl how long the store keeps an unrenewed session without leases
  * @param closeTimeout how long a shutdown waits for the store
- * @param callsMax how many commands may wait to be sent before acquires are refused
- * @param batchSize the most commands in a batch, and the most rows in a page read from the replica
+ * @param callsMax the number of unsent commands at which acquires are rejected
+ * @param batchSize the maximum number of commands in a batch and of rows in a page
  */
 public record ClientSettings(
     double margin,
@@ -45,10 +45,7 @@ public record ClientSettings(
     return 2 * batchSize;
   }
 
-  /**
-   * How long a hold may be believed in after a renewal: its ttl less the margin for clocks of
-   * different rates.
-   */
+  /** Returns how long a grant is valid after a renewal: its TTL minus the margin. */
   public long validityNanos(Duration ttl) {
     return (long) (ttl.toNanos() * (1 - margin));
   }

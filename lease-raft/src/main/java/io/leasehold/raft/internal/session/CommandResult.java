@@ -2,19 +2,19 @@ package io.leasehold.raft.internal.session;
 
 import io.leasehold.store.core.Reply;
 
-/** How a call to the store ended. */
+/** The outcome of a {@link PendingCommand}. */
 public sealed interface CommandResult {
 
   /** The store applied the command, at this log index. */
   record Applied(Reply reply, long index) implements CommandResult {}
 
-  /** The store does not know the session any more: whatever the command did ended with it. */
+  /** The session has ended, and with it any effect of the command. */
   record SessionGone() implements CommandResult {}
 
   /**
-   * This node does not ask the store any more.
+   * The client has stopped sending requests.
    *
-   * @param why as the end of a sentence
+   * @param why the cause, appended to error messages
    */
   record Stopped(String why, boolean mayHaveBeenApplied) implements CommandResult {}
 }

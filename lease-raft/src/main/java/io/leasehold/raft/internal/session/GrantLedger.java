@@ -7,8 +7,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The tokens that the store holds for this session, as its replies tell: the second line of defence
- * against holds that one side knows and the other does not. Confined to the strand.
+ * The tokens that the store holds for this session, according to its responses. Comparing digests
+ * detects a grant that only one side knows. Confined to the strand.
  */
 final class GrantLedger {
 

@@ -4,9 +4,9 @@ import io.leasehold.LeaseLimits;
 import io.leasehold.store.core.SessionId;
 
 /**
- * One session of this node, and the moment from which all its holds count their deadlines: when the
- * call of the last acknowledged batch was first handed over (CORRECTNESS.md, P7). The moment is
- * moved on the strand and read anywhere.
+ * An open session and its renewal time: when the last acknowledged batch was first sent
+ * (CORRECTNESS.md, P7). All deadlines count from that time. Written on the strand, read on any
+ * thread.
  */
 public final class LiveSession {
 
@@ -26,10 +26,7 @@ public final class LiveSession {
     return renewedNanos;
   }
 
-  /**
-   * Forgets when it was renewed, as the time since then is not known: until the next renewal no
-   * hold of its is alive.
-   */
+  /** Discards the renewal time, so that no grant is valid until the next renewal. */
   void distrust(long nowNanos) {
     renewedNanos = nowNanos - LeaseLimits.TTL_MAX.toNanos();
   }

@@ -8,12 +8,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What waits to be sent to the store, in the order in which it is to go: what gives back or asks
- * comes before what wants more, so that under pressure leases become free and callers learn of it.
- * Neither order changes within itself, and what has been sent once keeps its place: a {@link
- * Command.Leave} follows the acquire that it undoes, which could not be withdrawn any more.
- *
- * <p>Confined to the strand.
+ * The unsent commands. Releases and reads go before acquires, so that leases are still freed under
+ * load. Each of the two queues is FIFO, and rejected commands return to the front, so a {@link
+ * Command.Leave} always follows the acquire that it undoes. Confined to the strand.
  */
 final class Outbox {
 
@@ -32,19 +29,19 @@ final class Outbox {
     (isLast(call.command()) ? last : first).add(call);
   }
 
-  /** The end of the session comes after all that was to be done in it. */
+  /** Closing the session must follow all its other commands. */
   private static boolean isLast(Command command) {
     return command instanceof Command.Acquire || command instanceof Command.CloseSession;
   }
 
-  /** Takes calls back that were sent together and have certainly not arrived. */
+  /** Requeues the commands of a batch that was definitely rejected. */
   void putBack(List<PendingCommand> calls) {
     for (int i = calls.size() - 1; i >= 0; i--) {
       first.addFirst(calls.get(i));
     }
   }
 
-  /** Removes the next calls, but not those that have been withdrawn. */
+  /** Removes and returns the next commands, dropping withdrawn ones. */
   List<PendingCommand> next(int most) {
     List<PendingCommand> calls = new ArrayList<>(Math.min(most, size()));
     while (calls.size() < most && !isEmpty()) {
@@ -56,7 +53,7 @@ final class Outbox {
     return calls;
   }
 
-  /** Removes all that are there now, or come meanwhile, in their order. */
+  /** Removes all commands in order, including those added meanwhile. */
   void drain(Consumer<PendingCommand> taker) {
     while (!isEmpty()) {
       next(1).forEach(taker);

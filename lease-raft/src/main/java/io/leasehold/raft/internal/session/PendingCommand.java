@@ -3,7 +3,7 @@ package io.leasehold.raft.internal.session;
 import io.leasehold.store.core.Command;
 import java.util.function.Consumer;
 
-/** One command on its way to the store and back. Confined to the strand. */
+/** A command and the callback for its result. Confined to the strand. */
 public final class PendingCommand {
 
   /** A no-op, since no grant has token 0. Reading at its log index is linearizable. */
@@ -27,8 +27,8 @@ public final class PendingCommand {
   }
 
   /**
-   * Takes it back if it certainly has not reached the log; true when that succeeded, and then no
-   * answer comes.
+   * Withdraws the command if it cannot have reached the log. If this returns true, the callback is
+   * never called.
    */
   public boolean withdraw() {
     if (state == State.WAITING) {
@@ -42,7 +42,7 @@ public final class PendingCommand {
     state = State.SENT;
   }
 
-  /** Every copy handed over was rejected before the log. */
+  /** Every attempt was rejected before it reached the log. */
   void rejected() {
     state = State.WAITING;
   }

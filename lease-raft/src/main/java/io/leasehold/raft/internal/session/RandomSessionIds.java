@@ -4,7 +4,7 @@ import io.leasehold.store.core.SessionId;
 import java.util.Random;
 import java.util.function.Supplier;
 
-/** Names sessions at random: two of them are the same as rarely as two 128-bit keys. */
+/** Generates random 128-bit session ids. */
 public final class RandomSessionIds {
 
   private RandomSessionIds() {}

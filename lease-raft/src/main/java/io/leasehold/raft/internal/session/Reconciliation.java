@@ -18,13 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings what this node takes for held into line with each reply of the store, in the one order
- * that is safe: what has ended is told, then what is left is renewed, then what has begun is told.
- * Where both do not agree after that, nothing is renewed until the store has been asked for all
- * that it holds.
+ * Applies each response to the client's grants in the only safe order: report the ended grants,
+ * renew the rest, then report the new ones. If the client's and the store's digests differ, nothing
+ * is renewed until the session's claims have been compared in full.
  *
- * <p>A small session asks with {@link Command.Reconcile}. A large one uses the local replica: the
- * {@link ReplicaJournal} if that is complete, and a paged scan otherwise. Confined to the strand.
+ * <p>A small session compares with {@link Command.Reconcile}. A large one uses the {@link
+ * ReplicaJournal} if that is complete, and a paged scan otherwise. Confined to the strand.
  */
 final class Reconciliation {
 
@@ -42,7 +41,7 @@ final class Reconciliation {
   private @Nullable CompletableFuture<Reply.Held> scan;
   private boolean reconciling;
 
-  /** Whether events were lost that no comparison has made up for yet. */
+  /** Whether events were lost since the last full comparison. */
   private boolean eventsMissing;
 
   Reconciliation(
@@ -72,7 +71,7 @@ final class Reconciliation {
     boolean isClosing();
   }
 
-  /** A session begins, or has gone: nothing is held in it. */
+  /** Resets the state when a session opens or ends. */
   void clear() {
     ledger.clear();
     journal.clear();
@@ -123,20 +122,20 @@ final class Reconciliation {
   void applied(BatchSender.InFlightBatch sent, BatchReply received, LiveSession renewed) {
     BatchReply reply = journal.restore(received);
     eventsMissing |= reply.newsLost();
-    // A renewal that comes late revives nothing.
+    // A late renewal must not revive a grant.
     listener.endOverdue();
     if (heldIn(reply).isPresent()) {
       eventsMissing = false;
-      reconciling = false; // also where an error keeps its answer from being given below
+      reconciling = false; // even if an error prevents the command's callback below
     }
-    // The ledger last: if an error leaves some end untold it does not agree, and nothing is renewed
-    // until a comparison has found that end.
+    // Update the ledger last. If an error leaves an end unreported, the digests differ and nothing
+    // is renewed until a comparison finds it.
     dispatchEnded(reply);
     reply.news().forEach(ledger::note);
     reply.replies().forEach(ledger::note);
     boolean agreed = ledger.agreesWith(reply.heldDigest());
     if (agreed && sent.renews()) {
-      // The store vouches for all that is left, and only for that (CORRECTNESS.md, P8).
+      // The store has confirmed exactly the remaining grants (CORRECTNESS.md, P8).
       listener.renew(renewed, sent.firstSentNanos);
     }
     meters.renewalEnded(
@@ -186,8 +185,7 @@ final class Reconciliation {
       return;
     }
     if (!eventsMissing) {
-      LOG.warn(
-          "This node and the store disagree about what it holds at index {}; comparing", index);
+      LOG.warn("This node's grants differ from the store's at index {}; reconciling", index);
       eventsMissing = true;
     }
     if (isLarge()) {

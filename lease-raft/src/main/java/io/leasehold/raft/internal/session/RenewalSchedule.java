@@ -3,8 +3,8 @@ package io.leasehold.raft.internal.session;
 import java.util.TreeMap;
 
 /**
- * How often this node renews and how long it waits for one answer: set by the shortest interval
- * among the leases it holds or waits for. Confined to the strand.
+ * Derives the renewal interval and the attempt timeout from the shortest interval among the held
+ * and requested leases. Confined to the strand.
  */
 public final class RenewalSchedule {
 
@@ -15,9 +15,7 @@ public final class RenewalSchedule {
   private final long idleIntervalNanos;
   private final TreeMap<Long, Integer> intervals = new TreeMap<>();
 
-  /**
-   * @param idleIntervalNanos how often a session is renewed that holds and awaits nothing
-   */
+  /** Creates a schedule with the interval to use while no lease is held or requested. */
   public RenewalSchedule(long idleIntervalNanos) {
     this.idleIntervalNanos = idleIntervalNanos;
   }
@@ -30,7 +28,7 @@ public final class RenewalSchedule {
     intervals.computeIfPresent(intervalNanos, (interval, n) -> n == 1 ? null : n - 1);
   }
 
-  /** Whether nothing is held or awaited. */
+  /** Whether no lease is held or requested. */
   public boolean isIdle() {
     return intervals.isEmpty();
   }
@@ -42,10 +40,9 @@ public final class RenewalSchedule {
   }
 
   /**
-   * How long one attempt may take before another member is tried. An interval is at most half a ttl
-   * and a deadline lies at four fifths of it, so that a third of the interval leaves room for two
-   * more attempts before any hold is lost. Later attempts get longer, or a slow cluster would be
-   * answered with more load.
+   * Returns the timeout of one attempt. An interval is at most half a TTL and the default deadline
+   * is four fifths, so a third of the interval leaves time for two retries before a lease is lost.
+   * Later attempts wait longer, to avoid adding load to a slow cluster.
    */
   long attemptNanos(int attempt) {
     long third = Math.min(ATTEMPT_NANOS_MAX, Math.max(ATTEMPT_NANOS_MIN, intervalNanos() / 3));

@@ -26,19 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's client to the store: its session, what is to be said in it, and what is answered.
+ * Opens, renews and closes the client's session, and groups its commands into batches.
  *
- * <p>A command that finds nothing in flight goes at once, unless it is likely not to be the only
- * one ({@link BatchLinger}); those that arrive meanwhile go together in the next batch. So there is
- * neither a timer nor a wait when idle, and under load the price of a log entry is shared (the same
- * idea as group commit). Every batch renews the session; when there is nothing else to say and the
- * renewal is due, an empty one does.
+ * <p>One batch is in flight at a time. An idle client sends a command immediately, unless more are
+ * expected ({@link BatchLinger}). Commands that arrive meanwhile share the next batch, as in group
+ * commit. Every batch renews the session; an empty one is sent when a renewal is due.
  *
- * <p>How a batch gets there and back is the {@link BatchSender}'s concern. One that comes back
- * rejected is taken apart, and its commands go into a batch with a sequence of its own. What a
- * reply means for what is held is the {@link Reconciliation}'s.
- *
- * <p>Confined to the strand.
+ * <p>{@link BatchSender} retries a batch, and {@link Reconciliation} applies its response. The
+ * commands of a rejected batch are requeued for a new sequence number. Confined to the strand.
  */
 public final class SessionClient implements BatchSender.Owner, Reconciliation.Sender {
 
@@ -135,7 +130,9 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     return transport.notReadyReason();
   }
 
-  /** Whether nothing may be asked for now, which whoever is about to has to tell its caller. */
+  /**
+   * Whether the outbox is full. If so, counts a rejection, and the caller must fail its request.
+   */
   public boolean isOverloaded() {
     boolean overloaded = outbox.size() >= settings.callsMax();
     if (overloaded) {
@@ -144,12 +141,12 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     return overloaded;
   }
 
-  /** A caller has been answered, and may call again. */
+  /** Notes that a caller has completed and may call again soon. */
   public void callerAnswered() {
     linger.callerAnswered();
   }
 
-  /** Another leader is known, to which what waits for one can go. */
+  /** Ends a backoff because a new leader is known. */
   private void leaderKnown() {
     if (sender.leaderKnown() && state == State.BACKING_OFF) {
       sendNextBatch();
@@ -161,10 +158,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     return session;
   }
 
-  /**
-   * The clock has stood still: how long ago anything was handed over is not known, so no deadline
-   * counts from that.
-   */
+  /** Discards all send times after the clock has stalled, so that no deadline counts from them. */
   public void distrustClock() {
     if (session != null) {
       session.distrust(runtime.nowNanos());
@@ -188,10 +182,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     return call;
   }
 
-  /**
-   * Sends a command as soon as nothing else is in flight. It is answered exactly once, unless it is
-   * withdrawn.
-   */
+  /** Queues a command. It receives exactly one result, unless it is withdrawn. */
   @Override
   public void send(PendingCommand call) {
     if (state == State.STOPPED) {
@@ -204,10 +195,10 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   }
 
   /**
-   * Ends the session, after what waits to be sent; no other one is opened.
+   * Closes the session after the queued commands. No new session is opened.
    *
-   * @param releases one call per held lease, used only if a large session cannot be abandoned
-   * @param onClosed told whether the store has confirmed that nothing is held any more
+   * @param releases one command per held lease, used only if a large session cannot be abandoned
+   * @param onClosed receives whether the store confirmed that nothing is held
    */
   public void closeSession(Iterator<PendingCommand> releases, Consumer<Boolean> onClosed) {
     finalBatches = outbox::next;
@@ -226,9 +217,9 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   }
 
   /**
-   * Answers all calls, and those that come later, and sends nothing any more.
+   * Stops sending, and fails all pending and future commands.
    *
-   * @param why as the end of a sentence
+   * @param why the cause, appended to error messages
    */
   public void stop(String why) {
     state = State.STOPPED;
@@ -252,8 +243,8 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     }
     long pauseNanos = sender.pauseNanos();
     if (pauseNanos > 0) {
-      wakeUpAfter(pauseNanos, this::sendNextBatch);
-      state = State.BACKING_OFF; // and what is sent meanwhile does not put it off
+      scheduleWakeUp(pauseNanos, this::sendNextBatch);
+      state = State.BACKING_OFF; // new commands do not extend the backoff
     } else if (outbox.isEmpty() || linger.isComplete(outbox.size())) {
       sendNextBatch();
     } else if (state != State.LINGERING) {
@@ -262,7 +253,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   }
 
   private void startLinger() {
-    wakeUpAfter(BatchLinger.PAUSE_NANOS, this::onLingerTimeout);
+    scheduleWakeUp(BatchLinger.PAUSE_NANOS, this::onLingerTimeout);
     state = State.LINGERING;
   }
 
@@ -303,7 +294,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     meters.unsent(outbox.size());
     long untilRenewalNanos = schedule.intervalNanos() - (runtime.nowNanos() - lastSentNanos);
     if (calls.isEmpty() && untilRenewalNanos > 0) {
-      wakeUpAfter(untilRenewalNanos, this::sendNextBatch);
+      scheduleWakeUp(untilRenewalNanos, this::sendNextBatch);
       return;
     }
     sendBatch(open.id(), calls.stream().map(PendingCommand::command).toList(), calls);
@@ -338,14 +329,13 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
 
   @Override
   public void onReply(BatchSender.InFlightBatch sent, BatchReply reply) {
-    // What the answers set off goes together in one batch.
     state = State.DISPATCHING;
     try {
       answered(sent, reply);
     } finally {
       activateFrom(State.DISPATCHING);
       linger.onReply(outbox.size());
-      sendWhenReady(); // also after an error: what there is has to be renewed
+      sendWhenReady(); // even after an error, so that renewals continue
     }
   }
 
@@ -368,7 +358,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   }
 
   private void opened(BatchSender.InFlightBatch sent, BatchReply reply) {
-    sequence = reply.index(); // from where the store counts a session's batches
+    sequence = reply.index(); // the store numbers a session's batches from its opening index
     SessionId id = sent.batch.origin().orElseThrow().session();
     LiveSession opened = new LiveSession(id, sent.firstSentNanos);
     if (!sent.renews()) {
@@ -383,14 +373,14 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   private void lost(BatchSender.InFlightBatch sent, BatchReply.Status status) {
     if (status == BatchReply.Status.STALE) {
       LOG.error(
-          "The store has a later batch of this session than this node ever sent; starting a new session");
+          "The store's sequence number for this session is ahead of this node's; starting a new session");
     }
     ended(sent, RenewalOutcome.SESSION_LOST);
     sessionGone();
     sent.calls.forEach(call -> call.answer(new CommandResult.SessionGone()));
   }
 
-  /** The store has ended the session, whoever says so. */
+  /** Handles the end of a session that the event stream reports. */
   private void sessionEnded(SessionId id) {
     LiveSession current = session;
     if (current != null && current.id().equals(id)) {
@@ -424,7 +414,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
             call.answer(new CommandResult.Applied(new Reply.Refused("the batch was refused"), 0)));
   }
 
-  private void wakeUpAfter(long delayNanos, Runnable task) {
+  private void scheduleWakeUp(long delayNanos, Runnable task) {
     cancelWakeUp();
     wakeUp = runtime.wakeAfter(delayNanos, task);
   }

@@ -5,24 +5,24 @@ import io.leasehold.store.core.Reply;
 import java.util.Set;
 
 /**
- * What a session's owner has to know. Called on the strand. What has ended is told before the
- * deadlines of all else move, what has begun after.
+ * Receives a session's events on the strand. Ended grants are reported before a renewal, and new
+ * grants after it.
  */
 public interface SessionListener {
 
-  /** Something of this session's has ended other than by its own command. */
+  /** A grant or queue position has ended other than by this session's command. */
   void ended(Event event);
 
-  /** At this index the store held exactly these: what else there was has ended. */
+  /** The store held exactly these tokens at this index; all other grants up to it have ended. */
   void endedUnless(Set<Long> heldTokens, long index);
 
   /** A lease was handed over to this session. */
   void handedOver(Event.Granted granted, long index);
 
-  /** At this index the store had exactly these holds and places in queues: some may be news. */
+  /** Lists all grants and queue positions at this index, including any not yet reported. */
   void held(Reply.Held held, long index);
 
-  /** The session is gone in the store, and all holds with it. */
+  /** The store has ended the session and all its grants. */
   void sessionLost(LiveSession lost);
 
   /** Returns the number of acquires that have a position in a queue. */
