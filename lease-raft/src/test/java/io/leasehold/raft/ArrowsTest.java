@@ -72,6 +72,8 @@ final class ArrowsTest {
           .definedBy("io.leasehold.raft.internal.runtime")
           .layer("meters")
           .definedBy("io.leasehold.raft.meters")
+          .whereLayer("meters")
+          .mayNotAccessAnyLayer()
           .whereLayer("spring")
           .mayNotBeAccessedByAnyLayer()
           .whereLayer("raft")

@@ -123,12 +123,12 @@ final class HealthCheckTest {
   @Test
   void nodeThatKnowsWhyItDoesNotServeAsksNobody() {
     status = with(Optional.of("n2"), Optional.of("add it elsewhere"), Optional.empty());
-    assertNotServing(result(check.look()), "this node does not serve yet: add it elsewhere");
+    assertNotServing(result(check.look()), "this node is not serving yet: add it elsewhere");
     status = with(Optional.empty(), Optional.empty(), Optional.empty());
     assertNotServing(
         result(check.look()),
-        "no leader is known: n1 waits for a majority of its 3 members; see that they run and can be"
-            + " reached");
+        "no leader is known: n1 is waiting for a majority of its 3 members; check that they are"
+            + " running and reachable");
     status =
         with(
             Optional.empty(),
@@ -147,7 +147,7 @@ final class HealthCheckTest {
   void onlyANodeThatHasEndedForGoodNeedsARestart() {
     status = with(Optional.empty(), Optional.empty(), Optional.of("the disk is full"));
     NodeHealth ended = result(check.look());
-    assertNotServing(ended, "this node does not serve any more: the disk is full");
+    assertNotServing(ended, "this node has stopped serving: the disk is full");
     assertThat(ended.needsRestart()).isTrue();
 
     status = with(Optional.empty(), Optional.empty(), Optional.empty());
@@ -177,7 +177,7 @@ final class HealthCheckTest {
 
     NodeHealth dismissed = result(check.look());
 
-    assertNotServing(dismissed, "this node does not serve any more: it is not a member any more");
+    assertNotServing(dismissed, "this node has stopped serving: it is not a member any more");
     assertThat(dismissed.needsRestart()).isFalse();
   }
 
@@ -191,7 +191,7 @@ final class HealthCheckTest {
 
     assertNotServing(
         result(health),
-        "no majority has answered within 1500 ms: see that most members run and can be reached");
+        "no quorum responded within 1500 ms; check that a majority of the members is running and reachable");
   }
 
   @Test
@@ -220,7 +220,7 @@ final class HealthCheckTest {
     status = with(Optional.empty(), Optional.empty(), Optional.of("the node is closed"));
     questions.get(0).complete("free");
 
-    assertNotServing(result(health), "this node does not serve any more: the node is closed");
+    assertNotServing(result(health), "this node has stopped serving: the node is closed");
   }
 
   @Test

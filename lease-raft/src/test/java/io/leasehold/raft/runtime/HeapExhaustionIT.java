@@ -1,5 +1,7 @@
 package io.leasehold.raft.runtime;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.RaftLeases;
@@ -58,6 +60,7 @@ final class HeapExhaustionIT {
 
         Nodes.await("the node serves or needs a restart")
             .until(() -> Nodes.health(node), health -> health.serves() || health.needsRestart());
+        assertThat(node.status().failure().orElse("")).doesNotContain("disk");
         Nodes.await("the lease is held or its loss is reported")
             .until(() -> lease.checkAlive() || losses.get() > 0);
       }

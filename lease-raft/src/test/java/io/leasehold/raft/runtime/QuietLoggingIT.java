@@ -34,7 +34,7 @@ final class QuietLoggingIT {
       assertThat(of(id, between(output, "DOWN", "BACK"))).hasSizeLessThanOrEqualTo(5);
     }
     assertThat(between(output, "DOWN", "BACK"))
-        .anyMatch(line -> line.matches("WARN .*n3 does not answer.*"));
+        .anyMatch(line -> line.matches("WARN .*n3 does not respond.*"));
     assertThat(between(output, "CLOSE", "END"))
         .isNotEmpty()
         .allMatch(line -> line.startsWith("INFO "));
@@ -61,7 +61,7 @@ final class QuietLoggingIT {
   /** Leaves out the JDK's own warnings and reports of pauses, which a busy machine causes. */
   private static List<String> between(List<String> output, String from, String to) {
     return output.subList(output.indexOf(from) + 1, output.indexOf(to)).stream()
-        .filter(line -> !line.startsWith("WARNING: ") && !line.contains(".members.Awake "))
+        .filter(line -> !line.startsWith("WARNING: ") && !line.contains(".members.PauseDetector "))
         .toList();
   }
 

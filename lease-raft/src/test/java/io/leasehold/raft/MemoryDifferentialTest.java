@@ -1,0 +1,168 @@
+package io.leasehold.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseInspector;
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseStatus;
+import io.leasehold.concurrent.Futures;
+import io.leasehold.memory.InMemoryCluster;
+import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Runs the same random calls on the in-memory provider and on the production client and core, and
+ * compares all results, tokens, losses and listings after each step.
+ */
+final class MemoryDifferentialTest {
+
+  private static final int STEPS = 150;
+  private static final int HANDLES = 12;
+  private static final List<String> NODES = List.of("n1", "n2");
+  private static final Duration TTL = Duration.ofSeconds(3);
+  private static final Duration STEP = Duration.ofMillis(100);
+
+  /** Ends between two steps, so that it never races with a call. */
+  private static final Duration WAIT = Duration.ofMillis(1_550);
+
+  private final VirtualTime time = new VirtualTime();
+  private final ManualStore store = new ManualStore(time);
+  private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
+  private final Backend memory = new Backend();
+  private final Backend raft = new Backend();
+  private long sessions;
+
+  private enum Action {
+    TRY,
+    QUEUE,
+    RELEASE,
+    CANCEL,
+    REVOKE
+  }
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, 40);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void bothImplementationsBehaveAlike(long seed) {
+    for (String node : NODES) {
+      LeaseProvider provider = cluster.node(node);
+      memory.addNode(provider::lease, provider.inspector());
+      HolderSide client =
+          new HolderSide(
+              store,
+              time,
+              time,
+              task -> time.schedule(Duration.ZERO, task),
+              () -> new SessionId(1, ++sessions),
+              HolderSide.Patience.USUAL);
+      raft.addNode(client::lease, client.inspector());
+    }
+    Random random = new Random(seed);
+    for (int step = 0; step < STEPS; step++) {
+      Action action = Action.values()[random.nextInt(Action.values().length)];
+      int handle = random.nextInt(HANDLES);
+      memory.perform(action, handle);
+      raft.perform(action, handle);
+      time.advance(STEP);
+      if (random.nextInt(50) == 0) {
+        partitionUntilAllLeasesExpire();
+      }
+      assertThat(raft.observe())
+          .as("seed %s, step %s: %s on handle %s", seed, step, action, handle)
+          .containsExactlyInAnyOrderElementsOf(memory.observe());
+    }
+  }
+
+  private void partitionUntilAllLeasesExpire() {
+    time.advance(TTL); // ends all waits, whose fate would depend on the phase of the renewals
+    NODES.forEach(cluster::disconnect);
+    store.holdBack();
+    time.advance(TTL.multipliedBy(2));
+    store.expireDue();
+    NODES.forEach(cluster::reconnect);
+    store.goOn();
+    time.advance(TTL);
+  }
+
+  private final class Backend {
+    private final List<Lease> handles = new ArrayList<>();
+    private final List<LeaseInspector> inspectors = new ArrayList<>();
+    private final Map<Integer, CompletableFuture<?>> lastQueued = new HashMap<>();
+    private final List<String> observed = new ArrayList<>();
+
+    void addNode(Function<LeaseSettings, Lease> leases, LeaseInspector inspector) {
+      inspectors.add(inspector);
+      for (int i = 0; i < HANDLES / NODES.size(); i++) {
+        Lease lease =
+            leases.apply(
+                LeaseSettings.of("lease-" + i % 2, "owner-" + handles.size(), TTL)
+                    .withAcquireRetries(1));
+        lease.onLost(lost -> observed.add(lost.owner() + " lost: " + lost.reason()));
+        handles.add(lease);
+      }
+    }
+
+    void perform(Action action, int handle) {
+      Lease lease = handles.get(handle);
+      CompletionStage<?> call =
+          switch (action) {
+            case TRY -> lease.acquire();
+            case QUEUE -> lease.acquire(WAIT);
+            case RELEASE -> lease.release();
+            case CANCEL ->
+                CompletableFuture.completedFuture(
+                    lastQueued.containsKey(handle) && lastQueued.get(handle).cancel(false));
+            case REVOKE ->
+                inspectors
+                    .get(0)
+                    .revoke(lease.settings().name(), lease.fencingToken().orElse(1), "test");
+          };
+      if (action == Action.QUEUE) {
+        lastQueued.put(handle, call.toCompletableFuture());
+      }
+      call.whenComplete(
+          (value, failure) ->
+              observed.add(
+                  "%s on %s: %s"
+                      .formatted(
+                          action,
+                          handle,
+                          failure == null ? value : Futures.unwrap(failure).getClass())));
+    }
+
+    /** Returns the current state and the outcomes since the last call. */
+    List<String> observe() {
+      CompletableFuture<List<LeaseStatus>> listing = inspectors.get(1).list().toCompletableFuture();
+      time.runDue();
+      assertThat(listing).isCompleted();
+      for (LeaseStatus row : listing.join()) {
+        observed.add(
+            "%s: %s, token %s, %s waiting"
+                .formatted(row.name(), row.owner(), row.fencingToken(), row.waiters()));
+      }
+      handles.forEach(
+          lease -> observed.add(lease.settings().owner() + ": " + lease.fencingToken()));
+      List<String> result = List.copyOf(observed);
+      observed.clear();
+      return result;
+    }
+  }
+}
