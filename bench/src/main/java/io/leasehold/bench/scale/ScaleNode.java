@@ -1,5 +1,6 @@
 package io.leasehold.bench.scale;
 
+import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leasehold.Lease;
@@ -68,8 +69,8 @@ final class ScaleNode {
 
   private Object run(String[] words) {
     return switch (words[0]) {
-      case "find" -> join(leases.inspector().find(words[1])).isPresent();
-      case "lead" -> join(leases.transferLeadership(id));
+      case "find" -> outcome(leases.inspector().find(words[1]).thenApply(Optional::isPresent));
+      case "lead" -> outcome(leases.transferLeadership(id));
       case "hold" -> hold(Integer.parseInt(words[1]), Duration.parse(words[2]));
       case "load" -> startLoad(Duration.parse(words[1]));
       case "stop" -> stopLoad();
@@ -145,6 +146,11 @@ final class ScaleNode {
   private String digest(long index) {
     TableDigest digest = join(leases.digestAt(index));
     return digest.index() + " " + digest.sha256();
+  }
+
+  /** For requests that the caller repeats, since a restarted node fails them until it catches up. */
+  private static String outcome(CompletionStage<Boolean> stage) {
+    return join(stage.handle((value, failure) -> failure == null ? value.toString() : "failed"));
   }
 
   private static <T> T join(CompletionStage<T> stage) {

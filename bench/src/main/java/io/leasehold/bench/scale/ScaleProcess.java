@@ -59,7 +59,7 @@ final class ScaleProcess implements AutoCloseable {
   }
 
   void awaitQuorum() {
-    expect("find nothing", "false");
+    await("find nothing", "false");
   }
 
   void lead() {
