@@ -110,7 +110,7 @@
 
     <!-- The default build runs every *Test and no *IT, with these exceptions. The profile "long" runs the rest. -->
     <long.unit.tests>*SimulationTest,PlantedFaultsTest</long.unit.tests>
-    <quick.integration.tests>OldFolderIT,StoreNodeIT,SingleNodeIT</quick.integration.tests>
+    <quick.integration.tests>OldFolderIT,StoreNodeIT,SingleNodeIT,PublicOptionsIT</quick.integration.tests>
     <surefire.included>*Test</surefire.included>
     <surefire.excluded>${long.unit.tests}</surefire.excluded>
     <failsafe.included>${quick.integration.tests}</failsafe.included>
@@ -463,16 +463,19 @@
             <parameter>
               <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
               <excludes>
-                <!-- The packages that the release declared internal. -->
+                <!-- Packages that have been internal since their first release. -->
+                <exclude>io.leasehold.raft.internal</exclude>
                 <exclude>io.leasehold.raft.meters</exclude>
                 <exclude>io.leasehold.shaded</exclude>
                 <exclude>io.leasehold.store.codec</exclude>
+                <exclude>io.leasehold.store.disk</exclude>
                 <exclude>io.leasehold.store.folder</exclude>
                 <exclude>io.leasehold.store.guard</exclude>
                 <exclude>io.leasehold.store.members</exclude>
                 <exclude>io.leasehold.store.meters</exclude>
                 <exclude>io.leasehold.store.ratis</exclude>
                 <exclude>io.leasehold.store.rocks</exclude>
+                <exclude>io.leasehold.store.workaround</exclude>
               </excludes>
               <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
               <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>

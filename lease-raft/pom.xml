@@ -156,7 +156,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <excludePackageNames>io.leasehold.raft.meters</excludePackageNames>
+          <excludePackageNames>io.leasehold.raft.meters:io.leasehold.raft.internal:io.leasehold.raft.internal.*</excludePackageNames>
         </configuration>
       </plugin>
       <plugin>

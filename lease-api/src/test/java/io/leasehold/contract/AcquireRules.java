@@ -54,7 +54,7 @@ public interface AcquireRules {
     assertThat(leases.stream().filter(Lease::checkAlive)).hasSize(1);
   }
 
-  /** CASES.md, 122: a failed acquire leaves no trace. */
+  /** cases.md, 122: a failed acquire leaves no trace. */
   @Test
   @DisplayName("R3 a lease that another node holds is refused, and the attempt leaves no trace")
   default void heldLeaseIsRefused() {
@@ -74,7 +74,7 @@ public interface AcquireRules {
     assertThat(scene.find(N3).orElseThrow().waiters()).isZero();
   }
 
-  /** CASES.md, 101. */
+  /** cases.md, 101. */
   @Test
   @DisplayName("R4 different owners on one node exclude each other")
   default void ownersOnOneNodeExcludeEachOther() {
@@ -92,7 +92,7 @@ public interface AcquireRules {
     assertThat(a.checkAlive()).isFalse();
   }
 
-  /** CASES.md, 97: ownership is by session, never by name alone. */
+  /** cases.md, 97: ownership is by session, never by name alone. */
   @Test
   @DisplayName("R5 the same owner on two nodes is two holders")
   default void sameOwnerOnTwoNodesExcludesItself() {
@@ -172,7 +172,7 @@ public interface AcquireRules {
     assertThat(scene.await("the second attempt", second)).isTrue();
   }
 
-  /** CASES.md, 101. */
+  /** cases.md, 101. */
   @Test
   @DisplayName("R10 concurrent acquires of one hold share one attempt")
   default void concurrentAcquiresShareOneAttempt() {
@@ -190,7 +190,7 @@ public interface AcquireRules {
     assertThat(scene.acquired(after)).as("one release frees it").isTrue();
   }
 
-  /** CASES.md, 101. */
+  /** cases.md, 101. */
   @Test
   @DisplayName("R11 two handles of one provider with the same name and owner are one hold")
   default void twoHandlesAreOneHold() {
@@ -208,7 +208,7 @@ public interface AcquireRules {
     assertThat(scene.acquired(scene.lease(N2))).isTrue();
   }
 
-  /** CASES.md, 100. */
+  /** cases.md, 100. */
   @Test
   @DisplayName("R12 a hold is not tied to the thread that acquired it")
   default void holdIsNotTiedToAThread() {

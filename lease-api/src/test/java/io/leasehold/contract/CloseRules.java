@@ -24,7 +24,7 @@ public interface CloseRules {
 
   Scene scene();
 
-  /** CASES.md, 11: exactly one of released and lost. */
+  /** cases.md, 11: exactly one of released and lost. */
   @Test
   @DisplayName("R64 closing a provider frees all its leases at once, and is not a loss")
   default void closeFreesAllLeases() {
@@ -47,7 +47,7 @@ public interface CloseRules {
     losses.forEach(Losses::assertNone);
   }
 
-  /** CASES.md, 77: work is drained before its lease is free, not after. */
+  /** cases.md, 77: work is drained before its lease is free, not after. */
   @Test
   @DisplayName("R95 closing a provider stops the work under its leases first, while they are held")
   default void closeStopsWorkFirst() {
@@ -127,7 +127,7 @@ public interface CloseRules {
     assertThat(scene.acquired(scene.lease(N1))).isTrue();
   }
 
-  /** CASES.md, 61, 23. */
+  /** cases.md, 61, 23. */
   @Test
   @DisplayName("R67 closing ends the acquires under way, and leaves no place in a queue behind")
   default void closeEndsAcquiresUnderWay() {
@@ -147,7 +147,7 @@ public interface CloseRules {
     losses.assertNone();
   }
 
-  /** CASES.md, 65: bounded, and the handlers learn that the hold was not given back. */
+  /** cases.md, 65: bounded, and the handlers learn that the hold was not given back. */
   @Test
   @DisplayName(
       "R68 closing a node that is cut off ends its holds as lost; they run out in the store")
@@ -169,7 +169,7 @@ public interface CloseRules {
     losses.assertOnce(lease, token, LeaseLost.Reason.CLOSED, LeaseLost.Reason.UNREACHABLE);
   }
 
-  /** CASES.md, 79: an orderly restart costs no ttl. */
+  /** cases.md, 79: an orderly restart costs no ttl. */
   @Test
   @DisplayName("R69 a node that was closed starts again, and the same owner need not wait")
   default void restartedOwnerNeedNotWait() {

@@ -17,7 +17,7 @@ public interface ContenderFaultRules {
 
   Scene scene();
 
-  /** CASES.md, 13, 57, 121. */
+  /** cases.md, 13, 57, 121. */
   @Test
   @DisplayName("R57 an acquire by a node that is cut off fails, and leaves nothing behind")
   default void cutOffAcquireFails() {
@@ -38,7 +38,7 @@ public interface ContenderFaultRules {
     losses.assertNone();
   }
 
-  /** CASES.md, 1, 58, 64. */
+  /** cases.md, 1, 58, 64. */
   @Test
   @DisplayName("R59 a waiter that was cut off for its ttl is skipped, and not told that it holds")
   default void cutOffWaiterIsSkipped() {
@@ -62,7 +62,7 @@ public interface ContenderFaultRules {
         scene.ttls(0.5), "the next one holds", () -> next.checkAlive() && !cutOff.checkAlive());
   }
 
-  /** CASES.md, 68: a dead waiter does not block the queue for ever. */
+  /** cases.md, 68: a dead waiter does not block the queue for ever. */
   @Test
   @DisplayName("R60 the queue goes on past a waiter that has crashed")
   default void crashedWaiterIsSkipped() {
@@ -80,7 +80,7 @@ public interface ContenderFaultRules {
     assertThat(next.checkAlive()).isTrue();
   }
 
-  /** CASES.md, 1, 2. */
+  /** cases.md, 1, 2. */
   @Test
   @DisplayName("R61 a waiter that was paused for its ttl is skipped, and not told that it holds")
   default void pausedWaiterIsSkipped() {
@@ -123,7 +123,7 @@ public interface ContenderFaultRules {
     scene.always(scene.ttls(1.2), "it is held", waiter::checkAlive);
   }
 
-  /** CASES.md, 2, 62. */
+  /** cases.md, 2, 62. */
   @Test
   @DisplayName("R63 a grant that comes after the deadline it would give is none, and is given back")
   default void lateGrantIsNone() {

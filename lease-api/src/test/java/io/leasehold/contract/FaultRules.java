@@ -44,7 +44,7 @@ public interface FaultRules {
   }
 
   /**
-   * CASES.md, 4, 5, 7, 8, 17, 19, 20. If both are alive, see from when the holder's deadline
+   * cases.md, 4, 5, 7, 8, 17, 19, 20. If both are alive, see from when the holder's deadline
    * counts.
    */
   @Test
@@ -119,7 +119,7 @@ public interface FaultRules {
     assertThat(contender.checkAlive()).isTrue();
   }
 
-  /** CASES.md, 44, 49: one lost renewal is repeated in time. */
+  /** cases.md, 44, 49: one lost renewal is repeated in time. */
   @Test
   @DisplayName("R52 a short disconnection loses nothing")
   default void shortDisconnectionLosesNothing() {
@@ -154,7 +154,7 @@ public interface FaultRules {
     losses.assertNone();
   }
 
-  /** CASES.md, 5, 20. */
+  /** cases.md, 5, 20. */
   @Test
   @DisplayName("R54 what was lost does not come back by itself, though nobody else wanted it")
   default void lostHoldDoesNotComeBack() {
@@ -176,7 +176,7 @@ public interface FaultRules {
   }
 
   /**
-   * CASES.md, 47: the session is renewed on behalf of the other lease, and must not keep this one.
+   * cases.md, 47: the session is renewed on behalf of the other lease, and must not keep this one.
    */
   @Test
   @DisplayName("R92 a node gives back what it has lost, though its session lives on")
@@ -202,7 +202,7 @@ public interface FaultRules {
     scene.release(kept);
   }
 
-  /** CASES.md, 7, 8, 17: within the ttl, not when TCP gives up. */
+  /** cases.md, 7, 8, 17: within the ttl, not when TCP gives up. */
   @Test
   @DisplayName("R55 a holder that is cut off is told so within the ttl, while it is cut off")
   default void cutOffHolderIsToldInTime() {
@@ -223,7 +223,7 @@ public interface FaultRules {
     losses.assertOnce(lease, token, LeaseLost.Reason.UNREACHABLE);
   }
 
-  /** CASES.md, 86. */
+  /** cases.md, 86. */
   @Test
   @DisplayName("R56 a short lease runs out in time beside a long one of the same node")
   default void shortLeaseRunsOutBesideALongOne() {
@@ -246,7 +246,7 @@ public interface FaultRules {
     assertThat(scene.acquired(contender)).as("the long one").isFalse();
   }
 
-  /** CASES.md, 73, 74. */
+  /** cases.md, 73, 74. */
   @Test
   @DisplayName(
       "R58 a release by a node that is cut off takes effect locally, and later in the store")

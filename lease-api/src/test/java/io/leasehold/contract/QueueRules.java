@@ -122,7 +122,7 @@ public interface QueueRules {
     assertThat(scene.acquired(waiter)).as("the handle is as good as new").isTrue();
   }
 
-  /** CASES.md, 41, 57: whichever comes first, the grant or the cancellation. */
+  /** cases.md, 41, 57: whichever comes first, the grant or the cancellation. */
   @Test
   @DisplayName("R40 a lease that is granted to a cancelled acquire is given back")
   default void cancelledGrantIsGivenBack() {
@@ -141,7 +141,7 @@ public interface QueueRules {
     }
   }
 
-  /** CASES.md, 59: a second acquire confirms what the first has left, and may be left as well. */
+  /** cases.md, 59: a second acquire confirms what the first has left, and may be left as well. */
   @Test
   @DisplayName("R96 a grant is given back once all who asked for it have left, and not before")
   default void grantIsGivenBackOnceAllHaveLeft() {
@@ -220,7 +220,7 @@ public interface QueueRules {
     assertThat(holder.checkAlive()).isFalse();
   }
 
-  /** CASES.md, 67, 109: what was given up leaves nothing behind. */
+  /** cases.md, 67, 109: what was given up leaves nothing behind. */
   @Test
   @DisplayName("R44 waits that were given up leave nothing in the store")
   default void givenUpWaitsLeaveNothing() {

@@ -154,7 +154,7 @@ final class PekkoClusterIT {
     assertThat(leases.node("n1").lease(same).fencingToken()).hasValue(second.fencingToken());
   }
 
-  /** CASES.md, 79. */
+  /** cases.md, 79. */
   @Test
   void singletonIsHandedOverLongBeforeItsLeaseWouldRunOut() {
     PekkoNode first = join("n1", "");
@@ -206,7 +206,7 @@ final class PekkoClusterIT {
             });
   }
 
-  /** CASES.md, 79. */
+  /** cases.md, 79. */
   @Test
   void shardMovesLongBeforeItsLeaseWouldRunOut() {
     PekkoNode first = join("n1", "");

@@ -41,7 +41,7 @@ final class SystemLeasesTest {
         .toList();
   }
 
-  /** CASES.md, 79. */
+  /** cases.md, 79. */
   @Test
   void coordinatedShutdownWaitsForTheReleasesUnderWay() throws InterruptedException {
     PekkoNode node = PekkoNode.start(cluster.node("n1"), "");

@@ -144,7 +144,7 @@ final class SingletonTest {
     assertThat(stoppedFirst).isTrue();
   }
 
-  /** CASES.md, 25 and 26. */
+  /** cases.md, 25 and 26. */
   @Test
   void taskThatFailsReleasesTheLease() {
     Singleton singleton = start("n1", job1);
@@ -307,7 +307,7 @@ final class SingletonTest {
         .withMessageContaining("cooldown");
   }
 
-  /** CASES.md, 77. */
+  /** cases.md, 77. */
   @Test
   void shutdownWaitsForTheTaskAndThenReleases() {
     Singleton singleton = start("n1", job1);

@@ -279,7 +279,7 @@ final class LeaseLockRegistryTest {
         .isThrownBy(() -> registry.renewLock("printer"));
   }
 
-  /** CASES.md, 41. */
+  /** cases.md, 41. */
   @Test
   void interruptUndoesWhatIsGrantedAfterIt() throws Exception {
     cluster.disconnect("n1");
@@ -295,7 +295,7 @@ final class LeaseLockRegistryTest {
     assertThat(registry.table.locals).isEmpty();
   }
 
-  /** CASES.md, 41. */
+  /** cases.md, 41. */
   @Test
   void interruptLeavesTheQueue() throws Exception {
     lock.lock();

@@ -26,7 +26,7 @@ final class AcquireTest {
 
   private final Stage stage = new Stage();
 
-  /** CORRECTNESS.md, P7. */
+  /** correctness.md, P7. */
   @Test
   void deadlineCountsFromTheFirstHandOverHoweverOftenItIsSent() {
     Lease lease = stage.lease("a");
@@ -42,7 +42,7 @@ final class AcquireTest {
     assertThat(lease.remaining()).isEqualTo(LIFE.minusSeconds(1));
   }
 
-  /** CASES.md, 2. */
+  /** cases.md, 2. */
   @Test
   void answerAtTheDeadlineItWouldGiveIsNoGrant() {
     Lease lease = stage.lease("a");
@@ -72,7 +72,7 @@ final class AcquireTest {
     assertThat(lease.checkAlive()).isFalse();
   }
 
-  /** CASES.md, 111: independent of what the engine remembers. */
+  /** cases.md, 111: independent of what the engine remembers. */
   @Test
   void copiesOfABatchThatAreAppliedLaterChangeNothing() {
     Lease lease = stage.lease("a");
@@ -97,7 +97,7 @@ final class AcquireTest {
     stage.assertNothingLost();
   }
 
-  /** CASES.md, 122. */
+  /** cases.md, 122. */
   @Test
   void refusalLeavesNoTrace() {
     Lease lease = stage.lease("a");
@@ -113,7 +113,7 @@ final class AcquireTest {
     stage.assertNothingLost();
   }
 
-  /** CASES.md, 16: only what the store has applied for this very call counts. */
+  /** cases.md, 16: only what the store has applied for this very call counts. */
   @Test
   void retryThatAnotherContenderForestallsIsRefused() {
     Lease lease = stage.holder.lease(Stage.settings("a").withAcquireRetries(2));
@@ -146,7 +146,7 @@ final class AcquireTest {
     assertThat(stage.result(acquired)).isTrue();
   }
 
-  /** CASES.md, 57: the undo after the grant. */
+  /** cases.md, 57: the undo after the grant. */
   @Test
   void grantThatComesAfterTheCallTimedOutIsUndone() {
     Lease lease = stage.lease("a");
@@ -165,7 +165,7 @@ final class AcquireTest {
     stage.assertNothingLost();
   }
 
-  /** CASES.md, 57: the undo before the grant: what never left is taken back. */
+  /** cases.md, 57: the undo before the grant: what never left is taken back. */
   @Test
   void callThatTimesOutBeforeItIsSentHasCertainlyNoEffect() {
     stage.store.holdBack();
@@ -185,7 +185,7 @@ final class AcquireTest {
     assertThat(stage.holderInStore()).isEmpty();
   }
 
-  /** CASES.md, 101. */
+  /** cases.md, 101. */
   @Test
   void callsOnHandlesOfOneHoldShareOneAttempt() {
     Lease one = stage.lease("a");
@@ -200,7 +200,7 @@ final class AcquireTest {
     assertThat(other.fencingToken()).isEqualTo(one.fencingToken());
   }
 
-  /** CASES.md, 37, 29: a completion is no part of what completes it. */
+  /** cases.md, 37, 29: a completion is no part of what completes it. */
   @Test
   void stagesCompleteOnTheCallbackExecutor() {
     Lease lease = stage.lease("a");
@@ -257,7 +257,7 @@ final class AcquireTest {
     assertThat(failure).hasMessageContaining("limit");
   }
 
-  /** CASES.md, 13, 53: a renewal of what is gone is a definite no. */
+  /** cases.md, 13, 53: a renewal of what is gone is a definite no. */
   @Test
   void confirmingWhatTheStoreHasEndedIsALossAndANewGrant() {
     Lease lease = stage.held();
@@ -286,7 +286,7 @@ final class AcquireTest {
     assertThat(stage.waitersInStore()).isZero();
   }
 
-  /** CASES.md, 59: the second confirms what the first was granted, before either was told. */
+  /** cases.md, 59: the second confirms what the first was granted, before either was told. */
   @Test
   void grantThatAllHaveLeftIsGivenBack() {
     Lease lease = stage.lease("a");

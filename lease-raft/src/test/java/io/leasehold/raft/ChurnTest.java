@@ -25,7 +25,7 @@ final class ChurnTest {
 
   private final Stage stage = new Stage();
 
-  /** CASES.md, 67, 109. */
+  /** cases.md, 67, 109. */
   @Test
   void acquiringAndReleasingManyNamesLeavesNothing() {
     LeaseSettings settings = Stage.settings("a");
@@ -43,7 +43,7 @@ final class ChurnTest {
     assertNothingIsLeft();
   }
 
-  /** CASES.md, 67: also of those that were refused or have timed out. */
+  /** cases.md, 67: also of those that were refused or have timed out. */
   @Test
   void refusedAcquiresLeaveNothing() {
     stage.otherAcquires();
@@ -68,7 +68,7 @@ final class ChurnTest {
   }
 
   /**
-   * CASES.md, 38: no order of calls, answers and failures leaves a lease that nobody believes in.
+   * cases.md, 38: no order of calls, answers and failures leaves a lease that nobody believes in.
    */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
@@ -108,7 +108,7 @@ final class ChurnTest {
   }
 
   /**
-   * CASES.md, 59: who was told of a grant has it, and one that nobody was told of is given back.
+   * cases.md, 59: who was told of a grant has it, and one that nobody was told of is given back.
    */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
@@ -182,7 +182,7 @@ final class ChurnTest {
     }
   }
 
-  /** CASES.md, 40: a renewal names no lease, so it cannot bring one back. */
+  /** cases.md, 40: a renewal names no lease, so it cannot bring one back. */
   @Test
   void renewalsCarryNoLease() {
     stage.held();

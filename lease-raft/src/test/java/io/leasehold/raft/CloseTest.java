@@ -62,7 +62,7 @@ final class CloseTest {
     assertThat(stage.result(closed)).isTrue();
   }
 
-  /** CASES.md, 65. */
+  /** cases.md, 65. */
   @Test
   void closeWithoutAQuorumIsBoundedAndItsHoldsAreLost() {
     Lease lease = stage.held();
@@ -81,7 +81,7 @@ final class CloseTest {
     assertThat(stage.store.seen()).as("nothing is sent any more").hasSize(sent);
   }
 
-  /** CASES.md, 61. */
+  /** cases.md, 61. */
   @Test
   void acquireInFlightFailsAndLeavesNothingHeld() {
     Lease lease = stage.lease("a");
@@ -196,7 +196,7 @@ final class CloseTest {
     assertThat(lease.checkAlive()).isFalse();
   }
 
-  /** CASES.md, 11: exactly one of released and lost. */
+  /** cases.md, 11: exactly one of released and lost. */
   @Test
   void closeOfAHoldThatIsRevokedMeanwhileIsTheEndOfIt() {
     Lease lease = stage.held();

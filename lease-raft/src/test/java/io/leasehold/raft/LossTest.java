@@ -26,7 +26,7 @@ final class LossTest {
 
   private final Stage stage = new Stage();
 
-  /** CASES.md, 104, 14. */
+  /** cases.md, 104, 14. */
   @Test
   void revocationIsToldAtOnceAndConfirmed() {
     Lease lease = stage.held();
@@ -39,7 +39,7 @@ final class LossTest {
     assertThat(stage.holderInStore()).as("confirmed, so free").isEmpty();
   }
 
-  /** CASES.md, 35: whatever ends a hold gives its reason. */
+  /** cases.md, 35: whatever ends a hold gives its reason. */
   @Test
   void takeoverByANewerSessionOfTheSameOwnerIsToldAsSuch() {
     Lease lease = stage.held();
@@ -83,7 +83,7 @@ final class LossTest {
     stage.assertLost(LeaseLost.Reason.EXPIRED);
   }
 
-  /** CASES.md, 62: late news of an older hold. */
+  /** cases.md, 62: late news of an older hold. */
   @Test
   void newsOfAnOlderHoldLeavesTheNewerOneAlone() {
     Lease lease = stage.held();
@@ -123,7 +123,7 @@ final class LossTest {
     stage.assertNothingLost();
   }
 
-  /** CASES.md, 23. */
+  /** cases.md, 23. */
   @Test
   void whatWasNeverHeldIsNeverLost() {
     Lease lease = stage.lease("a");
@@ -137,7 +137,7 @@ final class LossTest {
     stage.assertNothingLost();
   }
 
-  /** CASES.md, 32. */
+  /** cases.md, 32. */
   @Test
   void handlerThatIsRegisteredAfterTheLossHearsOfTheNextOneOnly() {
     Lease lease = stage.held();
@@ -155,7 +155,7 @@ final class LossTest {
     assertThat(stage.losses).hasSize(2);
   }
 
-  /** CASES.md, 34. */
+  /** cases.md, 34. */
   @Test
   void handlersMayUnsubscribeThemselvesAndOthersAndAddMore() {
     Lease lease = stage.held();
@@ -197,7 +197,7 @@ final class LossTest {
     assertThat(losses).hasSize(1);
   }
 
-  /** CASES.md, 28. */
+  /** cases.md, 28. */
   @Test
   void handlerMayRelease() {
     Lease lease = stage.held();
@@ -212,7 +212,7 @@ final class LossTest {
     assertThat(stage.holderInStore()).isEmpty();
   }
 
-  /** CASES.md, 46. */
+  /** cases.md, 46. */
   @Test
   void handlerMayAcquireAgain() {
     Lease lease = stage.held();
@@ -236,7 +236,7 @@ final class LossTest {
     stage.assertLost(LeaseLost.Reason.REVOKED);
   }
 
-  /** CORRECTNESS.md, P10: a suspend may stop the clock that deadlines are read from. */
+  /** correctness.md, P10: a suspend may stop the clock that deadlines are read from. */
   @Test
   void clockThatCannotBeTrustedEndsAllHolds() {
     Lease lease = stage.held();

@@ -113,7 +113,7 @@ final class QueueTest {
     assertThat(stage.result(second)).isTrue();
   }
 
-  /** CASES.md, 2, for a hand-over. */
+  /** cases.md, 2, for a hand-over. */
   @Test
   void handOverThatIsHeardOfAfterItsDeadlineIsGivenBack() {
     stage.otherAcquires();
@@ -133,7 +133,7 @@ final class QueueTest {
   }
 
   /**
-   * CASES.md, 1, 58, 64: a waiter that was silent for its ttl is granted nothing and learns of it.
+   * cases.md, 1, 58, 64: a waiter that was silent for its ttl is granted nothing and learns of it.
    */
   @Test
   void waiterThatWasSilentForItsTtlIsSkippedAndTold() {
@@ -169,7 +169,7 @@ final class QueueTest {
     assertThat(stage.waitersInStore()).isZero();
   }
 
-  /** CASES.md, 57: the grant may have been made when the wait is over. */
+  /** cases.md, 57: the grant may have been made when the wait is over. */
   @Test
   void handOverThatCrossesTheLeavingIsUndone() {
     stage.otherAcquires();
@@ -189,7 +189,7 @@ final class QueueTest {
     stage.assertNothingLost();
   }
 
-  /** CASES.md, 57, 59. */
+  /** cases.md, 57, 59. */
   @Test
   void cancellingLeavesTheQueue() {
     stage.otherAcquires();

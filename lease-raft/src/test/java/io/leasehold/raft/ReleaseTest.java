@@ -23,7 +23,7 @@ final class ReleaseTest {
 
   private final Stage stage = new Stage();
 
-  /** CORRECTNESS.md, P9. */
+  /** correctness.md, P9. */
   @Test
   void holdIsOverBeforeAnythingIsSent() {
     Lease lease = stage.held();
@@ -63,7 +63,7 @@ final class ReleaseTest {
     assertThat(stage.holderInStore()).isEmpty();
   }
 
-  /** CASES.md, 70. */
+  /** cases.md, 70. */
   @Test
   void releaseOfWhatIsNotHeldDoesNothing() {
     Lease lease = stage.lease("a");
@@ -77,7 +77,7 @@ final class ReleaseTest {
     stage.assertNothingLost();
   }
 
-  /** CASES.md, 11: whoever comes back from a pause and releases has lost it before. */
+  /** cases.md, 11: whoever comes back from a pause and releases has lost it before. */
   @Test
   void releaseAfterTheDeadlineIsTheLossThatNobodyHadNoticed() {
     Lease lease = stage.held();
@@ -92,7 +92,7 @@ final class ReleaseTest {
     stage.assertLost(LeaseLost.Reason.UNREACHABLE);
   }
 
-  /** CASES.md, 73, 74. */
+  /** cases.md, 73, 74. */
   @Test
   void releaseWithoutAnAnswerIsUnknownAndGoesOn() {
     Lease lease = stage.held();
@@ -109,7 +109,7 @@ final class ReleaseTest {
     stage.assertNothingLost();
   }
 
-  /** CASES.md, 73: at the latest the ttl ends it. */
+  /** cases.md, 73: at the latest the ttl ends it. */
   @Test
   void leaseWhoseReleaseGetsNowhereIsFreeAfterItsTtl() {
     Lease lease = stage.held();
@@ -127,7 +127,7 @@ final class ReleaseTest {
     stage.assertNothingLost();
   }
 
-  /** CASES.md, 76. */
+  /** cases.md, 76. */
   @Test
   void secondReleaseLeavesTheNextHolderAlone() {
     Lease lease = stage.held();
@@ -153,7 +153,7 @@ final class ReleaseTest {
     stage.result(second);
   }
 
-  /** CASES.md, 103; CORRECTNESS.md, P6: an old release never frees a later grant. */
+  /** cases.md, 103; correctness.md, P6: an old release never frees a later grant. */
   @Test
   void releaseThatIsLateLeavesTheNextHoldAlone() {
     Lease lease = stage.held();
@@ -175,7 +175,7 @@ final class ReleaseTest {
     assertThat(stage.holderInStore()).hasValue("a");
   }
 
-  /** CASES.md, 80. */
+  /** cases.md, 80. */
   @Test
   void releaseDuringAnAcquireUndoesItsGrant() {
     Lease lease = stage.lease("a");
@@ -210,7 +210,7 @@ final class ReleaseTest {
     assertThat(lease.fencingToken()).hasValue(stage.tokenInStore());
   }
 
-  /** CASES.md, 80: calls on one hold take effect in their order. */
+  /** cases.md, 80: calls on one hold take effect in their order. */
   @Test
   void releaseUndoesAlsoTheAcquiresThatWaitForAnEarlierOneToEnd() {
     Lease lease = stage.lease("a");
@@ -335,7 +335,7 @@ final class ReleaseTest {
     assertThat(stage.holderInStore()).isEmpty();
   }
 
-  /** CASES.md, 38, in small: the random loop is in {@link ChurnTest}. */
+  /** cases.md, 38, in small: the random loop is in {@link ChurnTest}. */
   @Test
   void releasedLeaseIsNotRenewed() {
     Lease lease = stage.held();

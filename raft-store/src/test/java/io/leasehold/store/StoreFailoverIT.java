@@ -57,7 +57,7 @@ final class StoreFailoverIT {
 
   @Test
   void allComeBackWithEverythingAndRepeatTheLastReply() throws Exception {
-    // Snapshots so often that the restart begins from one (CASES.md, 111).
+    // Snapshots so often that the restart begins from one (cases.md, 111).
     try (StoreCluster cluster =
         StoreCluster.start(root, config -> config.withSnapshotLogBytes(4_096))) {
       Client client = new Client(1);

@@ -1,6 +1,5 @@
 package io.leasehold.bench.scale;
 
-import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leasehold.Lease;
@@ -17,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -148,7 +148,9 @@ final class ScaleNode {
     return digest.index() + " " + digest.sha256();
   }
 
-  /** For requests that the caller repeats, since a restarted node fails them until it catches up. */
+  /**
+   * For requests that the caller repeats, since a restarted node fails them until it catches up.
+   */
   private static String outcome(CompletionStage<Boolean> stage) {
     return join(stage.handle((value, failure) -> failure == null ? value.toString() : "failed"));
   }

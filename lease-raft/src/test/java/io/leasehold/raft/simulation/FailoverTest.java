@@ -37,7 +37,7 @@ final class FailoverTest {
     cluster.close();
   }
 
-  /** CASES.md, 82: leaders that change faster than the ttl still expire the lease of the dead. */
+  /** cases.md, 82: leaders that change faster than the ttl still expire the lease of the dead. */
   @Test
   void leadersThatChangeTwiceInATtlProlongALeaseByABoundedTimeEach() {
     cluster.elect(BYSTANDER);
@@ -64,7 +64,7 @@ final class FailoverTest {
         .isLessThanOrEqualTo(ttl.plus(interval.multipliedBy(changes)).plus(ttl.dividedBy(10)));
   }
 
-  /** CASES.md, 118: time without a quorum prolongs a lease by that time and not by a ttl more. */
+  /** cases.md, 118: time without a quorum prolongs a lease by that time and not by a ttl more. */
   @Test
   void quorumLostForTwoTtlsProlongsTheLeaseOfTheDeadByThoseAtMost() {
     cluster.elect(CONTENDER);
@@ -83,7 +83,7 @@ final class FailoverTest {
     assertThat(since(start)).isLessThanOrEqualTo(ttl.multipliedBy(3).plus(ttl.dividedBy(3)));
   }
 
-  /** CASES.md, 83: what is left is told as a time between nothing and the ttl, whoever leads. */
+  /** cases.md, 83: what is left is told as a time between nothing and the ttl, whoever leads. */
   @Test
   void whatIsLeftIsToldTheSameWayWhileLeadersChange() {
     held(HOLDER, "job");
@@ -107,7 +107,7 @@ final class FailoverTest {
         .allSatisfy(remaining -> assertThat(remaining).isBetween(Duration.ZERO, ttl));
   }
 
-  /** CASES.md, 55, 110: a crowd of leases is kept by the same renewals, and dies in few entries. */
+  /** cases.md, 55, 110: a crowd of leases is kept by the same renewals, and dies in few entries. */
   @Test
   void nodeWithTenThousandLeasesDiesInFewEntriesAndHurtsNobody() {
     int crowd = 10_000;

@@ -42,7 +42,7 @@ record Plan(
     Duration storm) {
 
   /**
-   * How far a clock's rate may be off: a margin of a fifth covers this much (CORRECTNESS.md,
+   * How far a clock's rate may be off: a margin of a fifth covers this much (correctness.md,
    * theorem 1).
    */
   static final double DRIFT_MAX = 0.111;

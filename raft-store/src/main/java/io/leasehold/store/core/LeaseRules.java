@@ -109,7 +109,7 @@ final class LeaseRules {
     if (lease.holder().equals(requester.holder())) {
       if (lease.acquisitionId() < requester.acquisitionId()) {
         // A client that still considered the grant valid would have sent Confirm. A new grant needs
-        // a new token (CORRECTNESS.md, P6).
+        // a new token (correctness.md, P6).
         grants.end(lease, released(lease), false);
       }
     } else if (grants.isAbandoned(lease)) {

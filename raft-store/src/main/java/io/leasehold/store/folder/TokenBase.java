@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * Derives a cluster's first fencing token from the second of its first grant, so that a replacement
- * cluster issues greater tokens (CORRECTNESS.md, P6). No cluster reaches 2^20 grants per second.
+ * cluster issues greater tokens (correctness.md, P6). No cluster reaches 2^20 grants per second.
  */
 public final class TokenBase {
 

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  *
  * <p>In each term, the clock starts from the table's lease time once all earlier entries are
  * applied, and adds only local monotonic time. Time without a leader does not count, and clocks are
- * never compared (CORRECTNESS.md, P1 and lemma 1). Readings of an earlier term are discarded,
+ * never compared (correctness.md, P1 and lemma 1). Readings of an earlier term are discarded,
  * because they may exceed those of intervening leaders.
  *
  * <p>Each reading advances by at most {@link #STEP_MAX}, so a leader that resumes after a stall

@@ -91,7 +91,7 @@ final class GrantTable {
   }
 
   /**
-   * Ends overdue grants, then moves the deadlines (CORRECTNESS.md, P8). A grant that becomes
+   * Ends overdue grants, then moves the deadlines (correctness.md, P8). A grant that becomes
    * overdue between the two steps ends too, because another thread may have seen it invalid.
    */
   void renew(LiveSession session, long firstSentNanos) {

@@ -5,7 +5,7 @@ import io.leasehold.store.core.SessionId;
 
 /**
  * An open session and its renewal time: when the last acknowledged batch was first sent
- * (CORRECTNESS.md, P7). All deadlines count from that time. Written on the strand, read on any
+ * (correctness.md, P7). All deadlines count from that time. Written on the strand, read on any
  * thread.
  */
 public final class LiveSession {

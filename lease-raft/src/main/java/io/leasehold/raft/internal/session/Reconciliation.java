@@ -135,7 +135,7 @@ final class Reconciliation {
     reply.replies().forEach(ledger::note);
     boolean agreed = ledger.agreesWith(reply.heldDigest());
     if (agreed && sent.renews()) {
-      // The store has confirmed exactly the remaining grants (CORRECTNESS.md, P8).
+      // The store has confirmed exactly the remaining grants (correctness.md, P8).
       listener.renew(renewed, sent.firstSentNanos);
     }
     meters.renewalEnded(

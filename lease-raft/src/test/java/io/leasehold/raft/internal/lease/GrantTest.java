@@ -43,7 +43,7 @@ final class GrantTest {
     assertThat(grant.isAliveAt(after(1_699))).isTrue();
   }
 
-  /** CORRECTNESS.md, S6: also when the renewal is already on its way to the field. */
+  /** correctness.md, S6: also when the renewal is already on its way to the field. */
   @Test
   void holdThatWasSeenOverNeverLivesAgain() {
     assertThat(grant.isAliveAt(after(LIFE))).isFalse();
