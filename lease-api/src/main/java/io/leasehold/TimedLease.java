@@ -9,9 +9,10 @@ import java.util.concurrent.CompletionStage;
  * exclude each other.
  *
  * <p>A duration counts from the moment the store applies the request, so the lease does not expire
- * before that much time has passed since the call. Durations have the {@linkplain LeaseLimits
- * limits of a TTL}. There is no fencing token and no loss notification; use {@link Lease} for
- * those.
+ * before that much time has passed since the call, as measured by the store's clock. No margin is
+ * deducted for clock drift: if that clock runs 1% fast, the lease ends about 1% early. Durations
+ * have the {@linkplain LeaseLimits limits of a TTL}. There is no fencing token and no loss
+ * notification; use {@link Lease} for those.
  *
  * <p>Thread-safe; calls take effect in order. Stages fail with {@link LeaseUnavailableException} if
  * the request had no effect, and with {@link LeaseIndeterminateException} if it may have one.
@@ -29,7 +30,8 @@ public interface TimedLease {
   /**
    * Atomically moves the expiry, earlier or later, to the given time from now.
    *
-   * @return false if this handle no longer holds the lease
+   * @return false if this handle no longer holds the lease, or if the lease was revoked before this
+   *     call; a revoked lease keeps its expiry
    * @throws IllegalArgumentException if the duration is outside the limits
    */
   CompletionStage<Boolean> expireAfter(Duration duration);

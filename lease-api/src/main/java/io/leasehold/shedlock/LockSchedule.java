@@ -51,6 +51,8 @@ final class LockSchedule {
   private enum State {
     NEW,
     RUNNING,
+    /** Not held, or revoked. The task may still run, so only its unlock releases the lease. */
+    LOST,
     UNLOCKED,
     ENDED
   }
@@ -96,6 +98,10 @@ final class LockSchedule {
   CompletionStage<Boolean> unlock() {
     return onStrand(
         () -> {
+          if (state == State.LOST) {
+            end();
+            return lastRequest.exceptionally(this::unlockFailed);
+          }
           if (state != State.RUNNING) {
             return completedFuture(false);
           }
@@ -131,7 +137,7 @@ final class LockSchedule {
   }
 
   private CompletionStage<Boolean> update() {
-    if (state == State.ENDED) {
+    if (state == State.ENDED || state == State.LOST) {
       return completedFuture(false);
     }
     if (!remaining().isZero()) {
@@ -175,6 +181,9 @@ final class LockSchedule {
                     onFailure.run();
                   } else if (held) {
                     updateAfter(untilUpdate.minusNanos(ticker.nanos() - sentNanos));
+                  } else if (state == State.RUNNING) {
+                    state = State.LOST;
+                    finished.complete(null);
                   } else {
                     end();
                   }

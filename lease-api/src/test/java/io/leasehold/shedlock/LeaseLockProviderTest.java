@@ -114,6 +114,20 @@ final class LeaseLockProviderTest {
   }
 
   @Test
+  void revokedLockIsNotReleasedWhileItsTaskRuns() {
+    SimpleLock lock = lock(locks, AT_MOST, Duration.ZERO);
+    long token = stored().orElseThrow().fencingToken();
+    assertThat(cluster.node("observer").inspector().revoke("report", token, "maintenance"))
+        .isCompletedWithValue(true);
+
+    time.advance(TTL.minus(NANO));
+    assertThat(stored()).isPresent();
+
+    lock.unlock();
+    assertThat(stored()).isEmpty();
+  }
+
+  @Test
   void ownerIsSeenByOperators() {
     SimpleLock unused = lock(locks, AT_MOST, Duration.ZERO);
 

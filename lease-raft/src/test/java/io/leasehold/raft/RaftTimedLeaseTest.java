@@ -64,6 +64,29 @@ final class RaftTimedLeaseTest {
     assertExpiresAfter(ofSeconds(seconds));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {5, 10, 20})
+  void revokedLeaseKeepsItsExpiry(int seconds) {
+    acquire(ofSeconds(10));
+    stage.advance(ofSeconds(1));
+    stage.otherRevokes();
+
+    assertThat(stage.result(lease.expireAfter(ofSeconds(seconds)))).isFalse();
+
+    assertExpiresAfter(ofSeconds(9));
+  }
+
+  @Test
+  void revokedLeaseCanStillBeReleased() {
+    acquire(ofSeconds(10));
+    stage.otherRevokes();
+    assertThat(stage.result(lease.expireAfter(HOUR))).isFalse();
+
+    stage.result(lease.release());
+
+    assertThat(stage.holderInStore()).isEmpty();
+  }
+
   @Test
   void expiredLeaseIsNotRevived() {
     acquire(ofSeconds(1));

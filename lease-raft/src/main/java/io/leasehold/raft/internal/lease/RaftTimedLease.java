@@ -2,6 +2,7 @@ package io.leasehold.raft.internal.lease;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseLimits;
 import io.leasehold.TimedLease;
 import io.leasehold.raft.internal.lease.TimedCalls.PendingCall;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A grant's TTL cannot change, so a new duration needs a new grant. A newer session reclaims the
  * lease, which is atomic and bypasses the queue. Acquiring again in the same session would hand the
- * lease to the first waiter.
+ * lease to the first waiter. Reclaiming would also undo a revocation, so a read checks for one
+ * first.
  *
  * <p>Operations run one at a time, each until the store responds, even if its caller has timed out.
  * The next operation therefore always knows which session holds the lease. Thread-safe; the state
@@ -32,6 +34,7 @@ final class RaftTimedLease implements TimedLease {
 
   private final TimedCalls calls;
   private final ClientRuntime runtime;
+  private final LeaseInspector inspector;
   private final String name;
   private final String owner;
   private CompletionStage<Boolean> lastOperation = completedFuture(true);
@@ -39,9 +42,15 @@ final class RaftTimedLease implements TimedLease {
 
   private record TimedGrant(TimedSession session, long token, Duration ttl) {}
 
-  RaftTimedLease(TimedCalls calls, ClientRuntime runtime, String name, String owner) {
+  RaftTimedLease(
+      TimedCalls calls,
+      ClientRuntime runtime,
+      LeaseInspector inspector,
+      String name,
+      String owner) {
     this.calls = calls;
     this.runtime = runtime;
+    this.inspector = inspector;
     this.name = name;
     this.owner = owner;
   }
@@ -122,7 +131,12 @@ final class RaftTimedLease implements TimedLease {
       return completedFuture(false);
     }
     if (!held.ttl().equals(ttl)) {
-      return inNewSession(call, session -> moveTo(session, held, ttl, call));
+      return isInForce(held)
+          .thenCompose(
+              inForce ->
+                  inForce
+                      ? inNewSession(call, session -> moveTo(session, held, ttl, call))
+                      : completedFuture(false));
     }
     call.mayTakeEffect();
     long sentNanos = runtime.nowNanos();
@@ -132,7 +146,20 @@ final class RaftTimedLease implements TimedLease {
             replies ->
                 replies.contains(new Reply.Confirmed())
                     ? confirmed(ttl, sentNanos, call)
-                    : dropGrant());
+                    : completedFuture(false));
+  }
+
+  /** Reads instead of confirming, which would renew the grant for its old duration. */
+  private CompletionStage<Boolean> isInForce(TimedGrant held) {
+    // The last step returns to the strand, also after a failure.
+    return inspector
+        .find(name)
+        .thenApply(
+            found ->
+                found
+                    .filter(lease -> lease.fencingToken() == held.token() && !lease.revoked())
+                    .isPresent())
+        .whenCompleteAsync((inForce, failure) -> {}, runtime::run);
   }
 
   private CompletionStage<Boolean> moveTo(
