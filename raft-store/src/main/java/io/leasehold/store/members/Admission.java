@@ -3,6 +3,7 @@ package io.leasehold.store.members;
 import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.guard.PlaintextCheck;
 import io.leasehold.store.workaround.HostResolverProvider;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroup;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +45,7 @@ public final class Admission {
     this.timer = timer;
   }
 
-  /** Completes once the node reports the expected identity and Raft group. */
+  /** Completes once the node reports the expected identity and Raft group, and can read the log. */
   CompletableFuture<PeerInfo> of(Member member) {
     if (member.id().equals(config.nodeId())) {
       return CompletableFuture.completedFuture(membership.peerInfo());
@@ -56,7 +58,29 @@ public final class Admission {
     MemberLink link = connect.apply(member);
     CompletableFuture<PeerInfo> info = peerInfo(link, 1);
     // Asynchronous, because closing blocks.
-    return info.whenCompleteAsync((done, failure) -> link.close());
+    return info.whenCompleteAsync((done, failure) -> link.close())
+        .thenCompose(answer -> requireFormat(answer, membership::requiredFormat));
+  }
+
+  /** An older node would join, and then stop at the first entry that it cannot read. */
+  static CompletableFuture<PeerInfo> requireFormat(
+      PeerInfo node, Supplier<CompletableFuture<Integer>> required) {
+    if (node.entryFormat() >= EntryCodec.FORMAT) {
+      return CompletableFuture.completedFuture(node);
+    }
+    return required
+        .get()
+        .thenApply(
+            format -> {
+              if (node.entryFormat() < format) {
+                throw new ProposeException(
+                    "%s runs an older version that reads log format %s, and this cluster may have written format %s: upgrade that node, then add it"
+                        .formatted(PeerIdentity.nameOf(node.peer()), node.entryFormat(), format),
+                    true,
+                    null);
+              }
+              return node;
+            });
   }
 
   /** Retries, because the node may still be starting or discovering the cluster. */

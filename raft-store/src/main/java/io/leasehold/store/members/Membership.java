@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
@@ -34,9 +33,6 @@ public final class Membership implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
-  /** The format assumed for a member that has not reported one. */
-  private static final int FIRST_FORMAT = 1;
-
   private static final Duration ASK_PAUSE = Duration.ofSeconds(5);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
 
@@ -48,7 +44,7 @@ public final class Membership implements AutoCloseable {
   private final Ticker ticker;
   private final PeerDiscovery search;
   private final MemberWatch watch;
-  private final Map<String, Integer> formats = new ConcurrentHashMap<>();
+  private final EntryFormats formats;
   private String toldMembers = "";
   private volatile long askedNanos;
   private volatile boolean wasLeader;
@@ -107,6 +103,7 @@ public final class Membership implements AutoCloseable {
     this.listener = listener;
     this.ticker = ticker;
     this.askedNanos = ticker.nanos();
+    this.formats = new EntryFormats(() -> roster.others().stream().map(roster::peer).toList());
     this.watch = new MemberWatch(pauses, ticker, roster::peer);
     this.search = new PeerDiscovery(config, folder.identity().peer(), roster, timer);
   }
@@ -222,9 +219,12 @@ public final class Membership implements AutoCloseable {
    * newer entry would stop the older members.
    */
   public int sharedFormat() {
-    return roster.others().stream()
-        .mapToInt(member -> formats.getOrDefault(member, FIRST_FORMAT))
-        .reduce(EntryCodec.FORMAT, Math::min);
+    return formats.shared();
+  }
+
+  /** Polls the members, then completes with the entry format that a new member must read. */
+  CompletableFuture<Integer> requiredFormat() {
+    return ask().thenApply(polled -> formats.possiblyUsed());
   }
 
   /**
@@ -245,14 +245,9 @@ public final class Membership implements AutoCloseable {
 
   /** A new leader needs the formats before the next regular round, which also reports failures. */
   private void askFormats() {
-    roster
-        .links()
-        .forEach(
-            (member, link) -> {
-              var unused =
-                  link.fetchInfo(ANSWER_LIMIT)
-                      .thenAccept(answer -> formats.put(member, answer.entryFormat()));
-            });
+    for (MemberLink link : roster.links().values()) {
+      var unused = link.fetchInfo(ANSWER_LIMIT).thenAccept(formats::record);
+    }
   }
 
   /**
@@ -262,7 +257,7 @@ public final class Membership implements AutoCloseable {
    */
   public CompletableFuture<Void> ask() {
     askedNanos = ticker.nanos();
-    formats.keySet().retainAll(roster.others());
+    formats.forgetNonMembers();
     watch.asked(roster.others());
     return CompletableFuture.allOf(
         roster.links().entrySet().stream()
@@ -284,7 +279,7 @@ public final class Membership implements AutoCloseable {
   }
 
   private void hear(String member, PeerInfo answer) {
-    formats.put(member, answer.entryFormat());
+    formats.record(answer);
     watch.answered(member, answer, folder.identity().groupId());
     boolean isOurs =
         answer.group().map(RaftGroup::getGroupId).equals(Optional.of(folder.identity().groupId()));

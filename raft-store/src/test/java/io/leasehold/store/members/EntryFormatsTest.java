@@ -1,0 +1,71 @@
+package io.leasehold.store.members;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.leasehold.store.ProposeException;
+import java.util.List;
+import java.util.Optional;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.junit.jupiter.api.Test;
+
+/** Admission of a node by its entry format, on an upgraded member whose peers are n2 and n3. */
+final class EntryFormatsTest {
+
+  private static final PeerInfo OLD = node("n4", 1);
+
+  private final EntryFormats formats =
+      new EntryFormats(() -> List.of(RaftPeerId.valueOf("n2"), RaftPeerId.valueOf("n3")));
+
+  private static PeerInfo node(String peer, int format) {
+    return new PeerInfo(RaftPeerId.valueOf(peer), format, false, -1, Optional.empty());
+  }
+
+  private PeerInfo admit(PeerInfo node) {
+    return Admission.requireFormat(node, () -> completedFuture(formats.possiblyUsed())).join();
+  }
+
+  private void assertOnlyAnUpgradedNodeIsAdmitted() {
+    assertThatThrownBy(() -> admit(OLD))
+        .cause()
+        .isInstanceOf(ProposeException.class)
+        .hasMessageContainingAll("n4", "reads log format 1", "written format 2", "upgrade");
+    assertThat(admit(node("n4", 2))).isEqualTo(node("n4", 2));
+  }
+
+  @Test
+  void upgradedClusterRejectsAnOlderNode() {
+    formats.record(node("n2", 2));
+    formats.record(node("n3", 2));
+
+    assertOnlyAnUpgradedNodeIsAdmitted();
+    assertThat(formats.shared()).isEqualTo(2);
+  }
+
+  @Test
+  void mixedClusterReplacesASilentMemberWithAnOlderNode() {
+    formats.record(node("n2", 1));
+
+    assertThat(admit(OLD)).isEqualTo(OLD);
+  }
+
+  @Test
+  void lastOlderMemberIsReplacedWithAnOlderNode() {
+    formats.record(node("n2", 2));
+    formats.record(node("n3", 1));
+    formats.forgetNonMembers();
+
+    assertThat(admit(OLD)).isEqualTo(OLD);
+    assertThat(formats.shared()).isEqualTo(1);
+  }
+
+  @Test
+  void neitherASilentMemberNorItsReplacementMakesAClusterMixed() {
+    formats.record(node("n2", 2));
+    formats.record(OLD);
+
+    assertOnlyAnUpgradedNodeIsAdmitted();
+    assertThat(formats.shared()).isEqualTo(1);
+  }
+}
