@@ -18,7 +18,10 @@ import org.apache.ratis.util.LifeCycle;
  */
 public final class RatisThreads {
 
-  /** A role change briefly leaves no role thread. Counting checks makes JVM pauses harmless. */
+  /**
+   * Threads are briefly missing while Ratis replaces them. Counting checks makes JVM pauses
+   * harmless.
+   */
   private static final int MISSES_MAX = 6;
 
   /** A starting server reports that it runs before it has started all of its threads. */
@@ -53,8 +56,7 @@ public final class RatisThreads {
 
   private Optional<String> missing() {
     RaftGroupMemberId member = local.division().getMemberId();
-    List<String> running =
-        of(member).stream().filter(thread -> !hasLeftLogLoop(thread)).map(Thread::getName).toList();
+    List<String> running = running(member);
     for (String name : PERMANENT) {
       if (count(running, name) == 0) {
         return Optional.of(member + name);
@@ -63,13 +65,35 @@ public final class RatisThreads {
     DivisionInfo info = local.division().getInfo();
     // A node that waits to be added is still STARTING, and has no role thread.
     if (info.getLifeCycleState() == LifeCycle.State.RUNNING
-        && OF_ROLES.stream().allMatch(name -> count(running, name) == 0)) {
+        && !hasRoleThread(running)
+        && !hasRoleThreadAfterRoleChange(member)) {
       return Optional.of("for the role " + info.getCurrentRole());
     }
     long[] followers = info.isLeaderReady() ? info.getFollowerMatchIndices() : null;
     return followers != null && count(running, "-LogAppenderDaemon") < followers.length
         ? Optional.of("LogAppenderDaemon")
         : Optional.empty();
+  }
+
+  /**
+   * A role change holds the server's lock from ending one thread to starting the next. It logs and
+   * calls watchers in between, which can block for any length of time.
+   */
+  private boolean hasRoleThreadAfterRoleChange(RaftGroupMemberId member) {
+    synchronized (RatisInternals.lock(local.division())) {
+      return hasRoleThread(running(member));
+    }
+  }
+
+  private static boolean hasRoleThread(List<String> running) {
+    return OF_ROLES.stream().anyMatch(name -> count(running, name) > 0);
+  }
+
+  private static List<String> running(RaftGroupMemberId member) {
+    return of(member).stream()
+        .filter(thread -> !hasLeftLogLoop(thread))
+        .map(Thread::getName)
+        .toList();
   }
 
   private static long count(List<String> names, String part) {
