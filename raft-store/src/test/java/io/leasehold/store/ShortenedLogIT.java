@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.disk.IndexRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -105,6 +106,8 @@ final class ShortenedLogIT {
         long acknowledged = client.call(node).index();
         assertThat(flushedIndex(data.root())).isGreaterThanOrEqualTo(acknowledged);
       }
+      assertThat(IndexRecord.read(data.root().resolve("node.flushed"), 1))
+          .isEqualTo(node.status().term());
     }
   }
 

@@ -30,7 +30,6 @@ import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
-import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.jspecify.annotations.Nullable;
 
@@ -338,7 +337,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /** Returns the callbacks through which Ratis reports log syncs and truncations. */
-  public StateMachine.DataApi logEvents() {
+  public FlushedIndexFile logEvents() {
     return opened(flushed);
   }
 

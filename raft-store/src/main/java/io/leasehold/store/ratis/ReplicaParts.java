@@ -130,6 +130,7 @@ final class ReplicaParts {
     this.roster = new Roster(config, self, folder.identity()::addressOf, connect);
     opened.push(roster::close);
     this.local = new LocalServer(roster::peer);
+    folder.logEvents().useTerm(local::term);
     this.ratisThreads = new RatisThreads(local);
     this.pauses = new PauseDetector(config.nodeId(), ticker);
     this.membership =

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.LongSupplier;
 import org.apache.ratis.statemachine.StateMachine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The index rises after each log sync and before the acknowledgement. That write is not synced:
  * it survives a process crash, and a power failure leaves an older, still valid index. The index is
- * lowered durably before a leader truncates the log. Thread-safe.
+ * lowered durably before a leader truncates the log. The member's term follows the index in the
+ * file. Thread-safe.
  */
 public final class FlushedIndexFile implements StateMachine.DataApi, AutoCloseable {
 
@@ -34,6 +36,7 @@ public final class FlushedIndexFile implements StateMachine.DataApi, AutoCloseab
   /** Not a FileChannel, which an interrupt would close. */
   private final RandomAccessFile file;
 
+  private volatile LongSupplier currentTerm = () -> 0;
   private long index;
   private int pendingTruncations;
 
@@ -41,6 +44,11 @@ public final class FlushedIndexFile implements StateMachine.DataApi, AutoCloseab
     this.root = root;
     this.index = IndexRecord.read(root.resolve(FILE));
     this.file = new RandomAccessFile(root.resolve(FILE).toFile(), "rw");
+  }
+
+  /** Sets the source of the member's term, which must not block. */
+  public void useTerm(LongSupplier term) {
+    currentTerm = term;
   }
 
   /**
@@ -54,12 +62,23 @@ public final class FlushedIndexFile implements StateMachine.DataApi, AutoCloseab
     }
     NavigableMap<Long, Path> snapshots = SnapshotNames.inGroup(group);
     long last = LogTail.contiguousEnd(group, snapshots.isEmpty() ? -1 : snapshots.lastKey());
-    if (last < index) {
+    if (last < index && !isSuperseded(group, last)) {
       throw new StoreStartException(
           "the Raft log in %s is damaged: it had entry %s, but entry %s is missing or corrupt: %s"
               .formatted(root, index, last + 1, Remedies.LOST_STATE),
           null);
     }
+  }
+
+  /**
+   * Whether a leader truncated the log during a downgrade to a version that does not update this
+   * file. Only a truncation can put an entry of a later term before the recorded index.
+   */
+  private boolean isSuperseded(Path group, long last) throws IOException {
+    long recordedTerm = IndexRecord.read(root.resolve(FILE), 1);
+    return recordedTerm > 0
+        && LogTail.lastIndex(group).orElse(-1) == last
+        && LogTail.lastTerm(group) > recordedTerm;
   }
 
   @Override
@@ -96,7 +115,7 @@ public final class FlushedIndexFile implements StateMachine.DataApi, AutoCloseab
 
   private void write(long newIndex) throws IOException {
     file.seek(0);
-    file.write(IndexRecord.encode(newIndex));
+    file.write(IndexRecord.encode(newIndex, currentTerm.getAsLong()));
     index = newIndex;
   }
 

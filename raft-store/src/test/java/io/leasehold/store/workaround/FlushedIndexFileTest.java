@@ -1,11 +1,16 @@
 package io.leasehold.store.workaround;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.store.disk.IndexRecord;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Future;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +40,37 @@ final class FlushedIndexFileTest {
       truncation.get();
       file.flush(6).get();
       assertThat(recorded()).isEqualTo(6);
+    }
+  }
+
+  @Test
+  void shorterLogIsAcceptedOnlyIfALaterLeaderTruncatedIt() throws Exception {
+    try (FlushedIndexFile file = new FlushedIndexFile(root)) {
+      file.useTerm(() -> 3);
+      file.flush(9).get();
+    }
+
+    try (FlushedIndexFile file = new FlushedIndexFile(root)) {
+      writeSegment("log_0-2", 0, 3, 3, 4);
+      file.requireCompleteLog(root);
+
+      writeSegment("log_0-2", 0, 3, 3, 3);
+      assertThatThrownBy(() -> file.requireCompleteLog(root)).hasMessageContaining("entry 3 is");
+
+      writeSegment("log_inprogress_10", 10, 4);
+      assertThatThrownBy(() -> file.requireCompleteLog(root)).hasMessageContaining("entry 3 is");
+    }
+  }
+
+  private void writeSegment(String name, long first, long... terms) throws IOException {
+    Path segment = Files.createDirectories(root.resolve("current")).resolve(name);
+    Files.writeString(VoteFile.in(root), "term=4");
+    try (var out =
+        new SegmentedRaftLogOutputStream(
+            segment.toFile(), false, 4096, 4096, ByteBuffer.allocateDirect(4096))) {
+      for (int i = 0; i < terms.length; i++) {
+        out.write(LogEntryProto.newBuilder().setTerm(terms[i]).setIndex(first + i).build());
+      }
     }
   }
 
