@@ -132,7 +132,7 @@ public final class BackupFile {
       try (RestoreTarget target = new RestoreTarget(config)) {
         archive.unpack(target.table());
         long lastToken = Math.max(manifest.tokenFloor(), renew(target.table(), manifest.at()));
-        target.commit(manifest.name(), TokenBase.above(lastToken, age, wallClock));
+        target.commit(manifest.name(), lastToken, age, wallClock);
       }
       return new BackupContents(manifest.cluster(), manifest.at().getIndex(), manifest.savedAt());
     } catch (TableException | IOException e) {

@@ -13,6 +13,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,7 @@ public final class NodeIdentity {
   private static final String LISTED = "listed";
   private static final String BACKUP = "backup";
   private static final String TOKEN_FLOOR = "tokenFloor";
+  private static final String RESTORED_AT = "restoredAtSeconds";
 
   private final Path root;
   private final StoreConfig config;
@@ -82,10 +84,11 @@ public final class NodeIdentity {
    *
    * @param backup the backup's name; empty for a fresh cluster
    * @param tokenFloor the value that fencing tokens must exceed; 0 for a fresh cluster
+   * @param restoredAtSeconds the epoch second of the restore or recovery; 0 if unknown
    */
-  public record Origin(String backup, long tokenFloor) {
+  public record Origin(String backup, long tokenFloor, long restoredAtSeconds) {
 
-    static final Origin NOTHING = new Origin("", 0);
+    static final Origin NOTHING = new Origin("", 0, 0);
   }
 
   private RaftPeerId newPeer(String backup) {
@@ -277,9 +280,11 @@ public final class NodeIdentity {
   /**
    * The part of an identity that recovery needs.
    *
+   * @param since a fixed time in the node's past: its restore if recorded, or else the last write
+   *     of this file
    * @param group Ratis' directory; empty if the node has not entered a group
    */
-  record Summary(String cluster, long tokenFloor, Optional<Path> group) {}
+  record Summary(String cluster, long tokenFloor, Instant since, Optional<Path> group) {}
 
   /** Reads the identity of any node without changing it. */
   static Summary summary(Path root) throws IOException {
@@ -295,6 +300,9 @@ public final class NodeIdentity {
       return new Summary(
           cluster,
           origin.tokenFloor(),
+          origin.restoredAtSeconds() > 0
+              ? Instant.ofEpochSecond(origin.restoredAtSeconds())
+              : Files.getLastModifiedTime(root.resolve(FILE)).toInstant(),
           group.map(id -> Layout.raft(root).resolve(id.getUuid().toString())));
     } catch (IllegalArgumentException e) {
       throw new IOException(
@@ -384,7 +392,11 @@ public final class NodeIdentity {
     if (!backup.matches("[0-9a-f-]{0,100}") || !floor.matches("[0-9]{1,16}")) {
       throw new IllegalArgumentException("invalid backup name or token floor");
     }
-    return new Origin(backup, Long.parseLong(floor));
+    String restoredAt = identity.getProperty(RESTORED_AT, "0");
+    if (!restoredAt.matches("[0-9]{1,16}")) {
+      throw new IllegalArgumentException("invalid restore time");
+    }
+    return new Origin(backup, Long.parseLong(floor), Long.parseLong(restoredAt));
   }
 
   /** Reads the legacy format. */
@@ -473,6 +485,7 @@ public final class NodeIdentity {
             LISTED + "=" + Member.textOf(config.members()),
             BACKUP + "=" + origin.backup(),
             TOKEN_FLOOR + "=" + origin.tokenFloor(),
+            RESTORED_AT + "=" + origin.restoredAtSeconds(),
             "joined=" + joined,
             ""));
   }

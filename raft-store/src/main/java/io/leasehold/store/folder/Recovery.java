@@ -23,7 +23,7 @@ public final class Recovery {
   /** See {@link io.leasehold.store.StoreNode#recover}. */
   public static RecoveryReport run(Path source, StoreConfig config, Clock wallClock) {
     try (Survivor survivor = Survivor.open(source)) {
-      if (survivor.cluster().equals(config.cluster())) {
+      if (survivor.identity().cluster().equals(config.cluster())) {
         throw new IOException(
             "members of cluster %s may still be running; give the new cluster another name"
                 .formatted(config.cluster()));
@@ -61,10 +61,12 @@ public final class Recovery {
                 .formatted(survivor.warnings().isEmpty() ? "" : " " + survivor.warnings()));
       }
       table.renewAll();
-      long lastToken = Math.max(survivor.tokenFloor(), table.state().lastToken());
-      target.commit(originName(table), TokenBase.above(lastToken, Duration.ZERO, wallClock));
+      NodeIdentity.Summary old = survivor.identity();
+      long lastToken = Math.max(old.tokenFloor(), table.state().lastToken());
+      Duration age = Duration.between(old.since(), wallClock.instant());
+      target.commit(originName(table), lastToken, age, wallClock);
       return new RecoveryReport(
-          survivor.cluster(),
+          old.cluster(),
           table.appliedIndex(),
           table.state().leases(),
           replay.longestTtl(),

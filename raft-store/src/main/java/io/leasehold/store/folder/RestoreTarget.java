@@ -4,6 +4,8 @@ import io.leasehold.store.StoreConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
 
 /** The empty data directory that a restore or recovery fills. Rolls back unless committed. */
 final class RestoreTarget implements AutoCloseable {
@@ -19,12 +21,17 @@ final class RestoreTarget implements AutoCloseable {
     return folder.table();
   }
 
-  /** Writes the identity file, without which no node starts on this directory. */
-  void commit(String originName, long tokenFloor) throws IOException {
+  /**
+   * Writes the identity file, without which no node starts on this directory. See {@link
+   * TokenBase#above} for the token floor.
+   */
+  void commit(String originName, long lastToken, Duration age, Clock wallClock) throws IOException {
+    long tokenFloor = TokenBase.above(lastToken, age, wallClock);
     if (tokenFloor < 0 || tokenFloor > NodeIdentity.TOKEN_FLOOR_MAX) {
       throw new IOException("fencing token " + tokenFloor + " is out of range");
     }
-    folder.begin(new NodeIdentity.Origin(originName, tokenFloor));
+    folder.begin(
+        new NodeIdentity.Origin(originName, tokenFloor, wallClock.instant().getEpochSecond()));
     committed = true;
   }
 

@@ -68,12 +68,8 @@ final class Survivor implements AutoCloseable {
     return new IOException("the source is in use; stop its node first");
   }
 
-  String cluster() {
-    return identity.cluster();
-  }
-
-  long tokenFloor() {
-    return identity.tokenFloor();
+  NodeIdentity.Summary identity() {
+    return identity;
   }
 
   List<String> warnings() {

@@ -26,7 +26,8 @@ public final class TokenBase {
    * time covers data that is older than it seems, such as that of a long partitioned member.
    *
    * @param lastToken the greatest token known of that cluster
-   * @param age the time known to have passed since that token was read
+   * @param age the time since a fixed point in that data's past. A restored cluster's tokens are
+   *     ahead of the clock, so only the age lifts a second replacement above the first
    */
   static long above(long lastToken, Duration age, Clock wallClock) {
     return Math.max(lastToken + after(age.toSeconds()), at(wallClock)) + after(MARGIN.toSeconds());

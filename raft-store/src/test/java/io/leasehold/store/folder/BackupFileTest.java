@@ -15,6 +15,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backup, its tokens above all, without a server. */
 final class BackupFileTest {
@@ -109,6 +112,27 @@ final class BackupFileTest {
     file.restore(config("n1"), yearLater);
 
     assertThat(floorOf("n1")).isGreaterThan(TokenBase.at(yearLater));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void secondRecoveryOfARestoredClusterIsAboveTheTokensOfTheFirst(boolean restoreTimeIsRecorded)
+      throws IOException {
+    Path file = root.resolve("leases.zip");
+    write(file);
+    Path survivor = root.resolve("survivor");
+    new BackupFile(file)
+        .restore(StoreConfig.of("restored", "n1", Member.parseAll("n1=h:1"), survivor), at(BACKUP));
+    if (!restoreTimeIsRecorded) {
+      Path identity = survivor.resolve(NodeIdentity.FILE);
+      Files.writeString(identity, Files.readString(identity).replaceFirst("restoredAt.*\n", ""));
+      Files.setLastModifiedTime(identity, FileTime.from(BACKUP));
+    }
+
+    Recovery.run(survivor, config("n1"), at(BACKUP.plusSeconds(60)));
+    Recovery.run(survivor, config("n2"), at(BACKUP.plusSeconds(160)));
+
+    assertThat(floorOf("n2") - floorOf("n1")).isEqualTo(100L << 20);
   }
 
   @Test
