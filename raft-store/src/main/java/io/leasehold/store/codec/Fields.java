@@ -13,14 +13,12 @@ final class Fields {
 
   private Fields() {}
 
-  /** Rejects a message that lacks a required field. */
   static void require(boolean present, String field) {
     if (!present) {
       throw new MalformedFieldException(field + " is missing");
     }
   }
 
-  /** Rejects a message with unknown fields. */
   static void requireKnown(MessageOrBuilder message) {
     if (message.getUnknownFields().getSerializedSize() > 0) {
       throw new MalformedFieldException(

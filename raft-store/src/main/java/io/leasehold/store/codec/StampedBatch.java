@@ -13,7 +13,6 @@ public record StampedBatch(Stamp stamp, Batch batch) {
     requireNonNull(batch, "batch");
   }
 
-  /** Returns the entry's metadata for the state machine. */
   public Entry entryAt(long term, long index) {
     return new Entry(index, term, stamp.nanos(), stamp.term(), stamp.tokenFloor());
   }

@@ -21,7 +21,6 @@ public final class Layout {
     return root.resolve("raft");
   }
 
-  /** Returns the directory of the lease table. */
   public static Path table(Path root) {
     return root.resolve("table");
   }

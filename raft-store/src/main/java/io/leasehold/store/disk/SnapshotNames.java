@@ -52,7 +52,6 @@ public final class SnapshotNames {
     return found;
   }
 
-  /** Lists the snapshots of a Raft group by index. */
   public static NavigableMap<Long, Path> inGroup(Path group) throws IOException {
     NavigableMap<Long, Path> found = new TreeMap<>();
     Path dir = group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);

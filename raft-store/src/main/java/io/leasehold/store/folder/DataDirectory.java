@@ -31,6 +31,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
+import org.apache.ratis.util.function.CheckedConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,14 +80,11 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Opens an empty directory for a restore, which {@link #begin} completes. */
   static DataDirectory openEmpty(StoreConfig config) {
-    return open(config, DataDirectory::requireEmpty);
+    return open(config, folder -> folder.requireEmpty("is not empty, as a restore requires"));
   }
 
-  private interface Opening {
-    void of(DataDirectory folder) throws IOException;
-  }
-
-  private static DataDirectory open(StoreConfig config, Opening opening) {
+  private static DataDirectory open(
+      StoreConfig config, CheckedConsumer<DataDirectory, IOException> opening) {
     Path root = Layout.root(config);
     DataDirectory folder = new DataDirectory(root, config);
     try {
@@ -101,7 +99,7 @@ public final class DataDirectory implements AutoCloseable {
           e);
     }
     try {
-      opening.of(folder);
+      opening.accept(folder);
       return folder;
     } catch (IOException e) {
       folder.close();
@@ -133,7 +131,6 @@ public final class DataDirectory implements AutoCloseable {
     return Layout.raft(root);
   }
 
-  /** Returns the directory of the lease table. */
   public Path table() {
     return Layout.table(root);
   }
@@ -200,7 +197,7 @@ public final class DataDirectory implements AutoCloseable {
       identity = NodeIdentity.read(root, config);
     } else {
       requireEmpty("is not empty and does not belong to a node");
-      identity = NodeIdentity.create(root, config);
+      identity = NodeIdentity.create(root, config, NodeIdentity.Origin.NOTHING);
     }
     applied = AppliedIndexFile.open(root, config.nodeId());
     flushed = new FlushedIndexFile(root);
@@ -219,10 +216,6 @@ public final class DataDirectory implements AutoCloseable {
     requireRaftState();
   }
 
-  private void requireEmpty() throws IOException {
-    requireEmpty("is not empty, as a restore requires");
-  }
-
   private void requireEmpty(String problem) throws IOException {
     for (Path entry : contents()) {
       if (!entry.endsWith(NodeIdentity.FILE + ".new")) {
@@ -236,7 +229,7 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Writes the identity of a member whose cluster will bootstrap from the restored table. */
   void begin(NodeIdentity.Origin origin) throws IOException {
-    identity = NodeIdentity.restored(root, config, origin);
+    identity = NodeIdentity.create(root, config, origin);
   }
 
   /**

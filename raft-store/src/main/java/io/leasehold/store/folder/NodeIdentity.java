@@ -95,13 +95,8 @@ public final class NodeIdentity {
     return PeerIdentity.create(config, backup, UUID.randomUUID()).peer();
   }
 
-  /** Writes a new identity into an empty directory. */
-  static NodeIdentity create(Path root, StoreConfig config) throws IOException {
-    return restored(root, config, Origin.NOTHING);
-  }
-
-  /** Writes a new identity into a directory with a restored table. */
-  static NodeIdentity restored(Path root, StoreConfig config, Origin origin) throws IOException {
+  /** Writes a new identity into a directory that is empty or has only a restored table. */
+  static NodeIdentity create(Path root, StoreConfig config, Origin origin) throws IOException {
     NodeIdentity identity = new NodeIdentity(root, config);
     identity.begin(origin);
     return identity;
@@ -134,7 +129,6 @@ public final class NodeIdentity {
     return identity;
   }
 
-  /** Returns this node's Raft peer id. */
   public synchronized RaftPeerId peer() {
     return peer;
   }

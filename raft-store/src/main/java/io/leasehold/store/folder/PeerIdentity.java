@@ -43,7 +43,6 @@ public record PeerIdentity(String name, String cluster, String beginning, String
         String.format(Locale.ROOT, "%016x", random.getLeastSignificantBits()).substring(4));
   }
 
-  /** Parses a peer id. */
   public static PeerIdentity of(RaftPeerId peer) {
     String text = peer.toString();
     Matcher matcher = FORM.matcher(text);
@@ -56,7 +55,6 @@ public record PeerIdentity(String name, String cluster, String beginning, String
         : new PeerIdentity(text, "", "", "");
   }
 
-  /** Returns the member name in a peer id. */
   public static String nameOf(RaftPeerId peer) {
     return of(peer).name();
   }

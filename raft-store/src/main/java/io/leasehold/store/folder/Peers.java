@@ -19,7 +19,7 @@ public final class Peers {
 
   private Peers() {}
 
-  static RaftPeer peer(RaftPeerId id, String address, RaftPeerRole role) {
+  public static RaftPeer peer(RaftPeerId id, String address, RaftPeerRole role) {
     return RaftPeer.newBuilder().setId(id).setAddress(address).setStartupRole(role).build();
   }
 

@@ -27,7 +27,6 @@ final class SnapshotCheck {
     }
   }
 
-  /** Whether a table ends at this entry. */
   static boolean isOf(TermIndex at, RowCodec.Applied applied) {
     return at.getIndex() == applied.index() && at.getTerm() == applied.term();
   }

@@ -13,6 +13,7 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ public final class SnapshotTaker implements AutoCloseable {
   private final SnapshotFiles files;
   private final SnapshotSchedule schedule;
   private final Log log;
-  private final Failure failure;
+  private final BiConsumer<String, Throwable> fatal;
   private final Timer timer;
   private final Object lock = new Object();
 
@@ -64,21 +65,19 @@ public final class SnapshotTaker implements AutoCloseable {
       SnapshotFiles files,
       SnapshotSchedule schedule,
       Log log,
-      Failure failure,
+      BiConsumer<String, Throwable> fatal,
       Timer timer) {
     this.nodeId = nodeId;
     this.table = table;
     this.files = files;
     this.schedule = schedule;
     this.log = log;
-    this.failure = failure;
+    this.fatal = fatal;
     this.timer = timer;
   }
 
-  /** This member's Raft log. */
   public interface Log {
 
-    /** Returns the last entry of the log that is on disk. */
     long flushedIndex();
 
     /** Returns the last entry that all responsive followers have. */
@@ -86,11 +85,6 @@ public final class SnapshotTaker implements AutoCloseable {
 
     /** Purges whole segments up to an index. */
     void purge(long index);
-  }
-
-  /** Receives fatal errors. */
-  public interface Failure {
-    void failed(String what, Throwable cause);
   }
 
   /** Takes a snapshot if one is due or the latest is damaged. */
@@ -174,7 +168,7 @@ public final class SnapshotTaker implements AutoCloseable {
         refuse(taken, "no snapshot can be taken now", e);
       } else {
         // Otherwise the log would keep growing on a failing disk.
-        failure.failed("this member cannot take a snapshot", e);
+        fatal.accept("this member cannot take a snapshot", e);
         refuse(
             taken,
             "this member cannot take a snapshot and is stopping; see its health for the cause and remedy",

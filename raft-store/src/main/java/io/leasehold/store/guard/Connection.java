@@ -50,7 +50,6 @@ final class Connection {
     }
   }
 
-  /** Returns the remote address. */
   @Nullable SocketAddress from() {
     return from;
   }

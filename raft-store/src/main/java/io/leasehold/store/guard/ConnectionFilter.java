@@ -64,7 +64,6 @@ public final class ConnectionFilter {
     this.memory = new OutOfMemoryLog(node, ticker);
   }
 
-  /** Installs the filter on a server. */
   public NettyServerBuilder applyTo(NettyServerBuilder builder) {
     InternalProtocolNegotiator.ProtocolNegotiator negotiator =
         tls.map(context -> negotiator(InternalProtocolNegotiators.serverTls(context), true))

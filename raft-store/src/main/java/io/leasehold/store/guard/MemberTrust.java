@@ -34,7 +34,6 @@ final class MemberTrust extends X509ExtendedTrustManager {
     this.authorities = authorities;
   }
 
-  /** Replaces the trusted CAs. */
   void trust(X509TrustManager newAuthorities) {
     authorities = newAuthorities;
   }

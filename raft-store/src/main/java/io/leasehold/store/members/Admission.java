@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.ratis.protocol.RaftGroup;
 import org.jspecify.annotations.Nullable;
 
 /** Checks whether a node can be added to the cluster. Thread-safe. */
@@ -29,7 +28,7 @@ public final class Admission {
   private final StoreConfig config;
   private final Membership membership;
   private final Function<Member, MemberLink> connect;
-  private final Timer timer;
+  private final Delay pause;
 
   /**
    * @param connect creates a link to a node that is not yet a member
@@ -42,7 +41,7 @@ public final class Admission {
     this.config = config;
     this.membership = membership;
     this.connect = connect;
-    this.timer = timer;
+    this.pause = new Delay(timer, PAUSE);
   }
 
   /** Completes once the node reports the expected identity and Raft group, and can read the log. */
@@ -53,7 +52,7 @@ public final class Admission {
     Optional<String> problem =
         HostResolverProvider.problem(member).or(() -> PlaintextCheck.of(config, member));
     if (problem.isPresent()) {
-      return CompletableFuture.failedFuture(new ProposeException(problem.get(), true, null));
+      return reject(problem.get());
     }
     MemberLink link = connect.apply(member);
     CompletableFuture<PeerInfo> info = peerInfo(link, 1);
@@ -86,41 +85,25 @@ public final class Admission {
   /** Retries, because the node may still be starting or discovering the cluster. */
   private CompletableFuture<PeerInfo> peerInfo(MemberLink link, int times) {
     return link.fetchInfo(ANSWER_LIMIT)
-        .handle((answer, failure) -> judge(link.member(), answer))
-        .thenCompose(
-            judgement -> {
-              if (judgement.suits().isPresent()) {
-                return CompletableFuture.completedFuture(judgement.suits().get());
-              } else if (judgement.isFinal() || times == ASKED_AT_MOST) {
-                return CompletableFuture.failedFuture(
-                    new ProposeException(judgement.problem(), true, null));
-              }
-              return later().thenCompose(unused -> peerInfo(link, times + 1));
-            });
+        .exceptionally(unanswered -> null)
+        .thenCompose(answer -> check(link, answer, times));
   }
 
-  /**
-   * The result of one check.
-   *
-   * @param suits the node's info if it is eligible
-   * @param problem otherwise, the cause and remedy
-   * @param isFinal whether retrying is pointless
-   */
-  private record Judgement(Optional<PeerInfo> suits, String problem, boolean isFinal) {
-
-    static Judgement passing(String problem) {
-      return new Judgement(Optional.empty(), problem, false);
-    }
-
-    static Judgement lasting(String problem) {
-      return new Judgement(Optional.empty(), problem, true);
-    }
+  private CompletableFuture<PeerInfo> retry(MemberLink link, int times, String problem) {
+    return times == ASKED_AT_MOST ? reject(problem) : pause.then(() -> peerInfo(link, times + 1));
   }
 
-  private Judgement judge(Member member, @Nullable PeerInfo answer) {
+  private static CompletableFuture<PeerInfo> reject(String problem) {
+    return CompletableFuture.failedFuture(new ProposeException(problem, true, null));
+  }
+
+  private CompletableFuture<PeerInfo> check(MemberLink link, @Nullable PeerInfo answer, int times) {
+    Member member = link.member();
     String id = member.id();
     if (answer == null) {
-      return Judgement.passing(
+      return retry(
+          link,
+          times,
           "%s does not respond at %s: start it there with a new data directory and the member list, or correct the address"
               .formatted(id, member.address()));
     }
@@ -129,33 +112,26 @@ public final class Admission {
     PeerIdentity other = PeerIdentity.of(answer.peer());
     if (!other.isNear(own) || !other.name().equals(id)) {
       String who = other.isNear(own) ? other.name() : "in another cluster";
-      return Judgement.lasting(
+      return reject(
           "the node at %s is %s, not %s: correct the address".formatted(member.address(), who, id));
     }
     if (answer.group().isEmpty()) {
-      return Judgement.passing(
+      return retry(
+          link,
+          times,
           "%s has not found this cluster: start it with the names and addresses of the other members"
               .formatted(id));
     }
-    if (!answer
-        .group()
-        .map(RaftGroup::getGroupId)
-        .equals(self.group().map(RaftGroup::getGroupId))) {
-      return Judgement.lasting(
+    if (!answer.groupId().equals(self.groupId())) {
+      return reject(
           "the data directory of %s belongs to another cluster with the same name: correct the address, or start %s with a new data directory"
               .formatted(id, id));
     }
     if (answer.isFormerMemberFor(self)) {
-      return Judgement.lasting(
+      return reject(
           "%s was removed from this cluster, and its data directory predates the removal: start %s with a new data directory, then add it"
               .formatted(id, id));
     }
-    return new Judgement(Optional.of(answer), "", true);
-  }
-
-  private CompletableFuture<Void> later() {
-    CompletableFuture<Void> later = new CompletableFuture<>();
-    var unused = timer.schedule(PAUSE, () -> later.complete(null));
-    return later;
+    return CompletableFuture.completedFuture(answer);
   }
 }

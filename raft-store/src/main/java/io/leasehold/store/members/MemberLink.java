@@ -218,7 +218,6 @@ public final class MemberLink implements AutoCloseable {
     }
   }
 
-  /** Requests the member's info, with a timeout. */
   CompletableFuture<PeerInfo> fetchInfo(Duration limit) {
     return channel()
         .map(current -> PeerInfoService.ask(current, limit))

@@ -12,7 +12,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
-import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
@@ -68,17 +67,11 @@ final class MemberWatch {
     members.forEach(member -> heard.putIfAbsent(member, nothing));
   }
 
-  /**
-   * Records a response.
-   *
-   * @param group this node's group
-   */
-  void answered(String member, PeerInfo answer, RaftGroupId group) {
+  void answered(String member, PeerInfo answer, RaftGroupId ownGroup) {
     heard.replace(
-        member, new Heard(ticker.nanos(), wrong(member, answer, group), Optional.empty()));
+        member, new Heard(ticker.nanos(), wrong(member, answer, ownGroup), Optional.empty()));
   }
 
-  /** Records a failed request. */
   void unanswered(String member, Throwable failure) {
     Optional<String> obstacle = obstacle(failure);
     heard.computeIfPresent(member, (id, last) -> last.with(obstacle));
@@ -101,7 +94,7 @@ final class MemberWatch {
   }
 
   private Optional<String> wrong(String member, PeerInfo answer, RaftGroupId group) {
-    Optional<RaftGroupId> its = answer.group().map(RaftGroup::getGroupId);
+    Optional<RaftGroupId> its = answer.groupId();
     if (its.isPresent() && !its.get().equals(group)) {
       return Optional.of(
           "belongs to another cluster: start it with this cluster's data directory and members");
@@ -122,16 +115,14 @@ final class MemberWatch {
    */
   Map<String, String> warnings(Optional<LeaderView> lead, long lastIndex) {
     Map<String, String> warnings = new TreeMap<>();
-    lead.filter(known -> known.lasts().compareTo(SETTLING) >= 0)
-        .ifPresent(
-            known ->
-                known.followers().stream()
-                    .filter(follower -> heard.containsKey(follower.id()))
-                    .filter(follower -> lastIndex - follower.matchIndex() > ENTRIES_BEHIND_MAX)
-                    .forEach(
-                        follower ->
-                            warnings.put(
-                                follower.id(), behind(lastIndex - follower.matchIndex()))));
+    if (lead.isPresent() && lead.get().lasts().compareTo(SETTLING) >= 0) {
+      for (var follower : lead.get().followers()) {
+        long lag = lastIndex - follower.matchIndex();
+        if (heard.containsKey(follower.id()) && lag > ENTRIES_BEHIND_MAX) {
+          warnings.put(follower.id(), behind(lag));
+        }
+      }
+    }
     heard.forEach(
         (member, last) -> {
           Duration silence = pauses.timeSince(last.nanos());
@@ -151,7 +142,6 @@ final class MemberWatch {
             obstacle.orElse("check that it is running and reachable"));
   }
 
-  /** Describes replication lag. */
   static String behind(long entries) {
     return "is %s log entries behind: if the lag does not shrink, check its disk and network"
         .formatted(entries);

@@ -8,6 +8,7 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.Peers;
+import io.leasehold.store.workaround.ServerView;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.io.IOException;
@@ -51,19 +52,10 @@ public final class Membership implements AutoCloseable {
   private volatile boolean closed;
 
   /** The local Raft server. */
-  public interface Server {
-
-    /** Whether the server has started with a group, as a member or not. */
-    boolean isBound();
-
-    /** Returns Ratis' server for the group, once bound. */
-    RaftServer.Division division();
+  public interface Server extends ServerView {
 
     /** Whether this node is a member and remains one after any pending change. */
     boolean isToStay();
-
-    /** Returns the known leader, which may be this node. */
-    Optional<String> leader();
 
     /** Empty unless this node is the leader. */
     Optional<LeaderView> lead();
@@ -72,7 +64,6 @@ public final class Membership implements AutoCloseable {
     long lastIndex();
   }
 
-  /** Receives membership events. */
   public interface Listener {
 
     void membersChanged();
@@ -114,7 +105,6 @@ public final class Membership implements AutoCloseable {
         : peerInfo(-1, Optional.empty());
   }
 
-  /** Returns the service that publishes this node's info. */
   public ServerServiceDefinition peerInfoService() {
     return PeerInfoService.service(this::peerInfo);
   }
@@ -153,7 +143,6 @@ public final class Membership implements AutoCloseable {
     }
   }
 
-  /** Enters the discovered group. */
   private final class GroupEntry implements PeerDiscovery.Found {
 
     private final RaftServer server;
@@ -281,8 +270,7 @@ public final class Membership implements AutoCloseable {
   private void hear(String member, PeerInfo answer) {
     formats.record(answer);
     watch.answered(member, answer, folder.identity().groupId());
-    boolean isOurs =
-        answer.group().map(RaftGroup::getGroupId).equals(Optional.of(folder.identity().groupId()));
+    boolean isOurs = answer.groupId().equals(Optional.of(folder.identity().groupId()));
     if (isOurs
         && roster.isMember()
         && answer.knowsWithout(folder.identity().peer(), members().getLogEntryIndex())) {

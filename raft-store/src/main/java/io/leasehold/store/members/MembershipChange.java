@@ -4,6 +4,7 @@ import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.folder.Peers;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -55,7 +55,7 @@ public final class MembershipChange {
   private final Leading leading;
   private final Admission admission;
   private final Ticker ticker;
-  private final Timer timer;
+  private final Delay pause;
 
   public MembershipChange(
       Membership membership,
@@ -71,7 +71,7 @@ public final class MembershipChange {
     this.leading = leading;
     this.admission = admission;
     this.ticker = ticker;
-    this.timer = timer;
+    this.pause = new Delay(timer, PAUSE);
   }
 
   /** The leadership operations that a change needs. */
@@ -93,11 +93,10 @@ public final class MembershipChange {
             info -> {
               boolean votes = !info.listener();
               RaftPeer peer =
-                  RaftPeer.newBuilder()
-                      .setId(info.peer())
-                      .setAddress(member.address())
-                      .setStartupRole(votes ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER)
-                      .build();
+                  Peers.peer(
+                      info.peer(),
+                      member.address(),
+                      votes ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER);
               if (Members.of(local.division().getRaftConf()).has(peer.getId(), !votes)) {
                 throw refused(
                     "%s %s: to change its role, remove it, start it with a new data directory, and add it again"
@@ -170,38 +169,24 @@ public final class MembershipChange {
     return new ProposeException(why, true, null);
   }
 
-  private CompletableFuture<Void> later() {
-    CompletableFuture<Void> later = new CompletableFuture<>();
-    var unused = timer.schedule(PAUSE, () -> later.complete(null));
-    return later;
-  }
-
   /** Without a quorum of the new members, the change would block the cluster indefinitely. */
   private CompletableFuture<Void> requireMajority(List<String> voters) {
-    AtomicInteger answered = new AtomicInteger();
-    List<CompletableFuture<Void>> asked =
-        voters.stream()
-            .map(
-                voter ->
-                    CompletableFuture.completedFuture(voter)
-                        .thenCompose(leading::requireAnswer)
-                        .handle(
-                            (unused, failure) -> {
-                              if (failure == null) {
-                                answered.incrementAndGet();
-                              }
-                              return (Void) null;
-                            }))
-            .toList();
-    return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-        .thenRun(
-            () -> {
-              if (answered.get() <= voters.size() / 2) {
-                throw refused(
-                    "only %s of the remaining members %s are reachable, which is not a majority: start or replace the others first"
-                        .formatted(answered.get(), voters));
-              }
-            });
+    CompletableFuture<Integer> answers = CompletableFuture.completedFuture(0);
+    for (String voter : voters) {
+      CompletableFuture<Integer> answer =
+          CompletableFuture.completedFuture(voter)
+              .thenCompose(leading::requireAnswer)
+              .handle((unused, failure) -> failure == null ? 1 : 0);
+      answers = answers.thenCombine(answer, Integer::sum);
+    }
+    return answers.thenAccept(
+        answered -> {
+          if (answered <= voters.size() / 2) {
+            throw refused(
+                "only %s of the remaining members %s are reachable, which is not a majority: start or replace the others first"
+                    .formatted(answered, voters));
+          }
+        });
   }
 
   /** Transfers leadership first, since removing the leader would cost an election timeout. */
@@ -216,15 +201,7 @@ public final class MembershipChange {
   }
 
   /** A requested change and its completion condition. */
-  static final class Change {
-
-    private final Predicate<Members> goal;
-    private final UnaryOperator<Members> to;
-
-    private Change(Predicate<Members> goal, UnaryOperator<Members> to) {
-      this.goal = goal;
-      this.to = to;
-    }
+  record Change(Predicate<Members> goal, UnaryOperator<Members> to) {
 
     /** Replaces any member of the same name. */
     static Change adding(RaftPeer peer, boolean votes) {
@@ -259,7 +236,7 @@ public final class MembershipChange {
     }
     return ticker.nanos() - untilNanos >= 0
         ? CompletableFuture.completedFuture(null)
-        : later().thenCompose(unused -> seen(change, untilNanos));
+        : pause.then(() -> seen(change, untilNanos));
   }
 
   /**
@@ -293,7 +270,7 @@ public final class MembershipChange {
               if (!isPassing(cause) || ticker.nanos() - untilNanos >= 0) {
                 return CompletableFuture.failedFuture(notChanged(cause, mayStill));
               }
-              return later().thenCompose(unused -> change(change, untilNanos, mayStill));
+              return pause.then(() -> change(change, untilNanos, mayStill));
             });
   }
 

@@ -2,6 +2,7 @@ package io.leasehold.store.members;
 
 import java.util.Optional;
 import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
@@ -14,6 +15,10 @@ import org.apache.ratis.protocol.RaftPeerId;
  */
 record PeerInfo(
     RaftPeerId peer, int entryFormat, boolean listener, long changedAt, Optional<RaftGroup> group) {
+
+  Optional<RaftGroupId> groupId() {
+    return group.map(RaftGroup::getGroupId);
+  }
 
   /** Whether this node has a membership newer than {@code after} that excludes a peer. */
   boolean knowsWithout(RaftPeerId other, long after) {

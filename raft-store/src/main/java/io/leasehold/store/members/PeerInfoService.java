@@ -47,12 +47,6 @@ final class PeerInfoService {
 
   private PeerInfoService() {}
 
-  /** The question. */
-  static MethodDescriptor<?, ?> method() {
-    return INTRODUCE;
-  }
-
-  /** Marshals protobuf messages. */
   private record Bytes<M extends Message>(Parser<M> parser)
       implements MethodDescriptor.Marshaller<M> {
 
@@ -71,7 +65,6 @@ final class PeerInfoService {
     }
   }
 
-  /** Returns the server side. */
   static ServerServiceDefinition service(Supplier<PeerInfo> self) {
     return ServerServiceDefinition.builder(SERVICE)
         .addMethod(
@@ -106,7 +99,6 @@ final class PeerInfoService {
     return proto.build();
   }
 
-  /** Requests a peer's info, with a timeout. */
   static CompletableFuture<PeerInfo> ask(Channel channel, Duration limit) {
     CompletableFuture<PeerInfo> info = new CompletableFuture<>();
     ClientCalls.asyncUnaryCall(

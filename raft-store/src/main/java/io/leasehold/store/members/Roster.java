@@ -136,7 +136,6 @@ public final class Roster implements AutoCloseable {
     unused.forEach(MemberLink::close);
   }
 
-  /** Whether this node is in the group. */
   boolean isMember() {
     Content now = content;
     Entry own = now.entries().get(config.nodeId());
@@ -176,7 +175,6 @@ public final class Roster implements AutoCloseable {
     return content.links();
   }
 
-  /** Returns a member's Raft peer id. */
   public RaftPeerId peer(String name) {
     Entry entry = content.entries().get(name);
     if (name.equals(config.nodeId())) {

@@ -46,7 +46,6 @@ final class CorruptionStepDown {
     /** Empty unless this node is the leader. */
     Optional<LeaderView> lead();
 
-    /** Transfers leadership. */
     CompletableFuture<Boolean> transfer(String to, Duration limit);
 
     /** Asks another member to campaign, even during a membership change. */

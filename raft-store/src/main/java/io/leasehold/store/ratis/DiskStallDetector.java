@@ -50,13 +50,11 @@ final class DiskStallDetector {
     /** Returns the last log index, flushed or not; -1 if the log is empty. */
     long lastIndex();
 
-    /** Returns the last entry of the log that is on disk. */
     long flushedIndex();
 
     /** Empty unless this node is the leader. */
     Optional<LeaderView> lead();
 
-    /** Transfers leadership. */
     CompletableFuture<Boolean> transfer(String to, Duration limit);
   }
 

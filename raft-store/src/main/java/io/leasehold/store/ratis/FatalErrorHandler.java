@@ -39,7 +39,6 @@ final class FatalErrorHandler {
     return dismissed;
   }
 
-  /** Reports a fatal failure of the described operation. */
   void fail(String what, Throwable cause) {
     abort(folder.explain(what, cause), cause);
   }

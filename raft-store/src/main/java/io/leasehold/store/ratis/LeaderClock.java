@@ -46,7 +46,6 @@ final class LeaderClock {
     this.ticker = ticker;
   }
 
-  /** Whether this node leads, and in which term. */
   interface Leadership {
 
     /** Returns the current term, which never decreases. */
@@ -110,7 +109,6 @@ final class LeaderClock {
     readAtNanos = nanos;
   }
 
-  /** Thrown when this node is not a ready leader. */
   static final class NotLeadingException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

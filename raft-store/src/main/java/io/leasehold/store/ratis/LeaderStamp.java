@@ -18,38 +18,19 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 /**
  * Validates a batch on the leader and stamps it with the lease time, term and token floor before it
  * is appended. Thread-safe.
+ *
+ * @param wallClock determines the first fencing token of a new cluster
+ * @param sharedFormat the newest entry format that all members read
+ * @param lastToken the last token granted by an applied entry, or 0
  */
-final class LeaderStamp {
-
-  private final DataDirectory folder;
-  private final BatchCodec batches;
-  private final EntryCodec entries;
-  private final LeaderClock clock;
-  private final Clock wallClock;
-  private final IntSupplier sharedFormat;
-  private final LongSupplier lastToken;
-
-  /**
-   * @param wallClock determines the first fencing token of a new cluster
-   * @param sharedFormat the newest entry format that all members read
-   * @param lastToken the last token granted by an applied entry, or 0
-   */
-  LeaderStamp(
-      DataDirectory folder,
-      BatchCodec batches,
-      EntryCodec entries,
-      LeaderClock clock,
-      Clock wallClock,
-      IntSupplier sharedFormat,
-      LongSupplier lastToken) {
-    this.folder = folder;
-    this.batches = batches;
-    this.entries = entries;
-    this.clock = clock;
-    this.wallClock = wallClock;
-    this.sharedFormat = sharedFormat;
-    this.lastToken = lastToken;
-  }
+record LeaderStamp(
+    DataDirectory folder,
+    BatchCodec batches,
+    EntryCodec entries,
+    LeaderClock clock,
+    Clock wallClock,
+    IntSupplier sharedFormat,
+    LongSupplier lastToken) {
 
   /** A log entry in encoded and decoded form. */
   record Draft(ByteString bytes, StampedBatch batch) {}
@@ -64,7 +45,7 @@ final class LeaderStamp {
   Draft on(Message proposal) {
     ByteString bytes = proposal.getContent();
     StampedBatch stamped = new StampedBatch(stamp(), batch(proposal, bytes));
-    int format = sharedFormat(stamped.batch());
+    int format = requireSharedFormat(stamped.batch());
     ByteString header =
         UnsafeByteOperations.unsafeWrap(entries.header(stamped.stamp(), format, bytes.size()));
     return new Draft(header.concat(bytes), stamped);
@@ -86,7 +67,7 @@ final class LeaderStamp {
     return batch;
   }
 
-  private int sharedFormat(Batch batch) {
+  private int requireSharedFormat(Batch batch) {
     int format = batches.format(batch);
     if (format > sharedFormat.getAsInt()) {
       throw new RefusedBatchException(

@@ -119,7 +119,6 @@ final class LeaseStateMachine extends BaseStateMachine {
     return clock;
   }
 
-  /** Returns the state after the last applied entry. */
   StoreState appliedState() {
     return applied;
   }

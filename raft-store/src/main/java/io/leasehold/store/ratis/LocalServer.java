@@ -8,7 +8,6 @@ import io.leasehold.store.members.Membership;
 import io.leasehold.store.members.Watchdog;
 import io.leasehold.store.workaround.AtomicAppends;
 import io.leasehold.store.workaround.RatisInternals;
-import io.leasehold.store.workaround.ServerView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -48,7 +47,6 @@ final class LocalServer
         DiskStallDetector.Server,
         Membership.Server,
         Watchdog.Server,
-        ServerView,
         RaftClientAsynchronousProtocol {
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalServer.class);

@@ -53,7 +53,6 @@ final class NodeTimer implements Timer, Executor, AutoCloseable {
     }
   }
 
-  /** Repeats a task with a fixed delay. */
   void repeat(Duration pause, Runnable task) {
     // Not a periodic task of the executor, which silently drops one that it fails to requeue.
     var unused =

@@ -4,6 +4,7 @@ import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.members.Delay;
 import io.leasehold.store.members.MembershipChange;
 import io.leasehold.store.members.Roster;
 import io.leasehold.time.Ticker;
@@ -25,6 +26,7 @@ final class Operations implements MembershipChange.Leading {
   private final Proposer proposer;
   private final Ticker ticker;
   private final Timer timer;
+  private final Delay pause;
 
   Operations(
       StoreConfig config,
@@ -39,6 +41,7 @@ final class Operations implements MembershipChange.Leading {
     this.proposer = proposer;
     this.ticker = ticker;
     this.timer = timer;
+    this.pause = new Delay(timer, PAUSE);
   }
 
   /** See {@link io.leasehold.store.LeaseStore#transferLeadership}. */
@@ -91,11 +94,12 @@ final class Operations implements MembershipChange.Leading {
   private CompletableFuture<Void> reach(String member, long untilNanos) {
     return proposer
         .reach(member)
+        .thenAccept(anyReply -> {})
         .exceptionallyCompose(
             failure ->
                 ticker.nanos() - untilNanos >= 0
                     ? CompletableFuture.failedFuture(failure)
-                    : later().thenCompose(unused -> reach(member, untilNanos)));
+                    : pause.then(() -> reach(member, untilNanos)));
   }
 
   /** Retries, because a new leader may be unready or still unknown to this node. */
@@ -116,7 +120,7 @@ final class Operations implements MembershipChange.Leading {
         done ->
             done
                 ? CompletableFuture.completedFuture(true)
-                : later().thenCompose(unused -> transfer(to, untilNanos)));
+                : pause.then(() -> transfer(to, untilNanos)));
   }
 
   private CompletableFuture<Boolean> ask(String leader, String to, Duration limit) {
@@ -124,11 +128,5 @@ final class Operations implements MembershipChange.Leading {
         .link(leader)
         .map(link -> link.askToTransfer(local.toTransfer(roster.peer(leader), to, limit)))
         .orElseGet(() -> local.transfer(to, limit));
-  }
-
-  private CompletableFuture<Void> later() {
-    CompletableFuture<Void> later = new CompletableFuture<>();
-    var unused = timer.schedule(PAUSE, () -> later.complete(null));
-    return later;
   }
 }

@@ -164,15 +164,12 @@ final class Proposer {
   }
 
   /** Completes on any response from a member. Has no timeout. */
-  CompletableFuture<Void> reach(String member) {
+  CompletableFuture<RaftClientReply> reach(String member) {
     return link(member)
         .send(request(member, Message.EMPTY, true))
-        .handle(
-            (answer, failure) -> {
-              if (failure != null) {
-                throw unanswered(member, failure);
-              }
-              return null;
+        .exceptionally(
+            failure -> {
+              throw unanswered(member, failure);
             });
   }
 
@@ -186,17 +183,12 @@ final class Proposer {
 
   /** Succeeds only if the member is a ready leader. Has no side effects. */
   private CompletableFuture<Void> ask(String member) {
-    return link(member)
-        .send(request(member, Message.EMPTY, true))
-        .handle(
-            (answer, failure) -> {
-              if (failure != null) {
-                throw unanswered(member, failure);
-              }
+    return reach(member)
+        .thenAccept(
+            answer -> {
               if (!answer.isSuccess()) {
                 throw refusal(answer, false);
               }
-              return null;
             });
   }
 

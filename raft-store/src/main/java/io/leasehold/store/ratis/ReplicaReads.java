@@ -48,15 +48,9 @@ final class ReplicaReads {
    */
   CompletableFuture<TableDigest> digestAt(long index) {
     return reached(index)
-        .thenApply(done -> reading(table))
+        .thenApply(done -> open())
         .thenApplyAsync(
-            view ->
-                reading(
-                    () -> {
-                      try (view) {
-                        return view.digest();
-                      }
-                    }),
+            view -> readAndClose(view, TableReader::digest),
             digest -> Threads.named("leasehold-" + config.nodeId() + "-digest", digest).start());
   }
 
@@ -89,12 +83,24 @@ final class ReplicaReads {
             null));
   }
 
-  private static <T> T reading(Supplier<T> question) {
+  private TableReader open() {
     try {
-      return question.get();
+      return table.get();
     } catch (TableException e) {
-      throw new ProposeException("the table cannot be read now: " + e.getMessage(), true, e);
+      throw unreadable(e);
     }
+  }
+
+  private static <T> T readAndClose(TableReader view, Function<TableReader, T> question) {
+    try (view) {
+      return question.apply(view);
+    } catch (TableException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private static ProposeException unreadable(TableException e) {
+    return new ProposeException("the table cannot be read now: " + e.getMessage(), true, e);
   }
 
   /** Opens a new view for each call. */
@@ -117,21 +123,11 @@ final class ReplicaReads {
 
     @Override
     public ClaimPage claims(SessionId session, Optional<Claim> after, int limit) {
-      return reading(
-          () -> {
-            try (TableReader view = table.get()) {
-              return view.claims(session, after, limit);
-            }
-          });
+      return readAndClose(open(), view -> view.claims(session, after, limit));
     }
 
     private Moment read(Function<TableReader, List<LeaseReading>> question) {
-      return reading(
-          () -> {
-            try (TableReader view = table.get()) {
-              return new Moment(view.appliedIndex(), question.apply(view));
-            }
-          });
+      return readAndClose(open(), view -> new Moment(view.appliedIndex(), question.apply(view)));
     }
   }
 }

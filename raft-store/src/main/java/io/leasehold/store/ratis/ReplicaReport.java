@@ -16,47 +16,19 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** Assembles a replica's status and metrics from local state. Thread-safe. */
-final class ReplicaReport {
-
-  private final StoreConfig config;
-  private final LocalServer local;
-  private final LeaseStateMachine stateMachine;
-  private final Roster roster;
-  private final Membership membership;
-  private final DiskStallDetector diskStalls;
-  private final Optional<MemberTls> tls;
-  private final SnapshotSchedule snapshotSchedule;
-  private final SnapshotTaker snapshots;
-  private final DiskMeasure diskMeasure;
-  private final Supervisor supervisor;
-  private final BooleanSupplier closed;
-
-  ReplicaReport(
-      StoreConfig config,
-      LocalServer local,
-      LeaseStateMachine stateMachine,
-      Roster roster,
-      Membership membership,
-      DiskStallDetector diskStalls,
-      Optional<MemberTls> tls,
-      SnapshotSchedule snapshotSchedule,
-      SnapshotTaker snapshots,
-      DiskMeasure diskMeasure,
-      Supervisor supervisor,
-      BooleanSupplier closed) {
-    this.config = config;
-    this.local = local;
-    this.stateMachine = stateMachine;
-    this.roster = roster;
-    this.membership = membership;
-    this.diskStalls = diskStalls;
-    this.tls = tls;
-    this.snapshotSchedule = snapshotSchedule;
-    this.snapshots = snapshots;
-    this.diskMeasure = diskMeasure;
-    this.supervisor = supervisor;
-    this.closed = closed;
-  }
+record ReplicaReport(
+    StoreConfig config,
+    LocalServer local,
+    LeaseStateMachine stateMachine,
+    Roster roster,
+    Membership membership,
+    DiskStallDetector diskStalls,
+    Optional<MemberTls> tls,
+    SnapshotSchedule snapshotSchedule,
+    SnapshotTaker snapshots,
+    DiskMeasure diskMeasure,
+    Supervisor supervisor,
+    BooleanSupplier closed) {
 
   /** Returns the known leader; always empty once the replica has stopped. */
   Optional<String> leader() {

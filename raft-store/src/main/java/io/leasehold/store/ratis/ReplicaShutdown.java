@@ -34,12 +34,9 @@ final class ReplicaShutdown {
   }
 
   void stopAborted(String why, Throwable cause) {
-    parts.stateMachine.fatalErrors().abort(why, cause);
-    parts
-        .stateMachine
-        .fatalErrors()
-        .reason()
-        .ifPresent(this::stop); // an earlier attempt may have failed
+    FatalErrorHandler errors = parts.stateMachine.fatalErrors();
+    errors.abort(why, cause);
+    errors.reason().ifPresent(this::stop); // an earlier attempt may have failed
   }
 
   /**

@@ -18,36 +18,29 @@ final class WatchHub {
 
   private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
 
-  private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
+  private final List<Registration> watchers = new CopyOnWriteArrayList<>();
   private volatile Optional<String> stopped = Optional.empty();
 
+  /** Compared by identity, so that duplicate subscriptions can be closed independently. */
+  private final class Registration implements Subscription {
+
+    private final Watcher watcher;
+
+    Registration(Watcher watcher) {
+      this.watcher = watcher;
+    }
+
+    @Override
+    public void close() {
+      watchers.remove(this);
+    }
+  }
+
   Subscription add(Watcher watcher) {
-    // Wrap the watcher so that duplicate subscriptions can be closed independently.
-    Watcher own =
-        new Watcher() {
-          @Override
-          public void applied(long index, List<Event> events) {
-            watcher.applied(index, events);
-          }
-
-          @Override
-          public void replaced(long index) {
-            watcher.replaced(index);
-          }
-
-          @Override
-          public void leaderChanged(Optional<String> leader) {
-            watcher.leaderChanged(leader);
-          }
-
-          @Override
-          public void stopped(String why) {
-            watcher.stopped(why);
-          }
-        };
-    watchers.add(own);
-    stopped.ifPresent(own::stopped);
-    return () -> watchers.remove(own);
+    Registration registration = new Registration(watcher);
+    watchers.add(registration);
+    stopped.ifPresent(watcher::stopped);
+    return registration;
   }
 
   void applied(long index, List<Event> events) {
@@ -72,9 +65,9 @@ final class WatchHub {
 
   /** A failing watcher must not affect the replica or other watchers. */
   private void tell(Consumer<Watcher> news) {
-    for (Watcher watcher : watchers) {
+    for (Registration each : watchers) {
       try {
-        news.accept(watcher);
+        news.accept(each.watcher);
       } catch (RuntimeException | Error e) {
         LOG.error("A watcher threw an exception and may have missed events", e);
       }

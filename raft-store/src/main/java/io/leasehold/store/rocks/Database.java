@@ -63,37 +63,32 @@ final class Database implements AutoCloseable {
     } catch (IOException e) {
       throw new TableException("cannot create the table directory " + folder, e);
     }
-    requireManifest(folder, true);
+    return open(folder, false);
+  }
+
+  private static Database open(Path folder, boolean isCopy) {
+    requireManifest(folder, !isCopy);
     ManifestCheck.run(folder);
     NativeLibrary.load(folder);
     NativePath path = NativePath.of(folder);
     RocksOptions options = new RocksOptions();
     try {
-      RocksDB db = RocksDB.open(options.options(), path.name());
-      return new Database(folder, path, options, db, false);
+      RocksDB db =
+          isCopy
+              ? RocksDB.openReadOnly(options.options(), path.name())
+              : RocksDB.open(options.options(), path.name());
+      return new Database(folder, path, options, db, isCopy);
     } catch (RocksDBException e) {
       options.close();
       path.close();
-      throw new TableException("cannot open the table in " + folder + ": " + e.getMessage(), e);
+      String what = isCopy ? "the copy of the table" : "the table";
+      throw new TableException("cannot open " + what + " in " + folder + ": " + e.getMessage(), e);
     }
   }
 
   /** Opens a {@link #checkpoint} read-only. */
   static Database openCopy(Path folder) {
-    requireManifest(folder, false);
-    ManifestCheck.run(folder);
-    NativeLibrary.load(folder);
-    NativePath path = NativePath.of(folder);
-    RocksOptions options = new RocksOptions();
-    try {
-      RocksDB db = RocksDB.openReadOnly(options.options(), path.name());
-      return new Database(folder, path, options, db, true);
-    } catch (RocksDBException e) {
-      options.close();
-      path.close();
-      throw new TableException(
-          "cannot open the copy of the table in " + folder + ": " + e.getMessage(), e);
-    }
+    return open(folder, true);
   }
 
   /** Checks for {@code CURRENT} and its manifest, to report their loss as corruption. */
@@ -234,7 +229,6 @@ final class Database implements AutoCloseable {
     }
   }
 
-  /** Fails if the database is closed. */
   void requireOpen() {
     boolean unused = using(() -> true);
   }
@@ -372,7 +366,6 @@ final class Database implements AutoCloseable {
     boolean visit(byte[] key, byte[] value);
   }
 
-  /** Fills a batch. */
   interface BatchWriter {
     void fill(WriteBatch batch) throws RocksDBException;
   }

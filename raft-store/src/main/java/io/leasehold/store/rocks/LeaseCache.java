@@ -39,13 +39,11 @@ final class LeaseCache {
     return known;
   }
 
-  /** Whether the lease is cached as free. */
   boolean isKnownFree(String name) {
     Optional<HeldLease> known = leases.get(name);
     return known != null && known.isEmpty();
   }
 
-  /** Updates the cache with an entry's changes. */
   void written(List<Change> changes) {
     for (Change change : changes) {
       if (change instanceof Change.PutLease put) {

@@ -35,7 +35,6 @@ public final class TableException extends RuntimeException {
     return corrupt || (status != null && status.getCode() == Status.Code.Corruption);
   }
 
-  /** Whether RocksDB found the disk full. */
   public boolean isOutOfSpace() {
     Status status = status();
     return status != null && status.getSubCode() == Status.SubCode.NoSpace;

@@ -48,12 +48,10 @@ public final class TableReader implements ExpiryView, AutoCloseable {
     }
   }
 
-  /** Returns the term of the last entry in this view. */
   public long appliedTerm() {
     return applied.term();
   }
 
-  /** Returns the index of the last entry in this view. */
   public long appliedIndex() {
     return applied.index();
   }
@@ -105,7 +103,6 @@ public final class TableReader implements ExpiryView, AutoCloseable {
     return new LeaseReading(lease, Math.max(0, remainingNanos));
   }
 
-  /** Returns a digest of all rows. */
   public TableDigest digest() {
     MessageDigest sha256 = sha256();
     rows.all(

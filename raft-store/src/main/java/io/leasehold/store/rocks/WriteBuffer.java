@@ -159,7 +159,6 @@ final class WriteBuffer {
     }
   }
 
-  /** Adds all buffered changes to a batch. */
   void fill(WriteBatch batch) throws RocksDBException {
     if (state != null) {
       batch.put(KeyLayout.STATE, ROWS.encode(state));
@@ -185,7 +184,6 @@ final class WriteBuffer {
     }
   }
 
-  /** Empties the buffer after it has been written. */
   void clear() {
     state = null;
     leases.clear();

@@ -77,7 +77,6 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
     /** Processes a request; completes when it is flushed or has failed. */
     CompletableFuture<?> append(AppendEntriesRequestProto request);
 
-    /** The last entry of the log that is on disk. */
     long flushedIndex();
   }
 

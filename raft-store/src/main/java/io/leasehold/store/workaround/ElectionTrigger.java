@@ -70,7 +70,6 @@ public final class ElectionTrigger implements LeaderWatch.Server {
   }
 
   private void requestCampaign(RaftServerProtocol asked, RaftPeerId leader, RaftPeerId candidate) {
-
     TermIndex last = server.lastEntry();
     if (last == null) {
       return;

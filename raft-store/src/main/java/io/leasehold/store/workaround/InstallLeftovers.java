@@ -29,38 +29,32 @@ public final class InstallLeftovers {
   /**
    * Restores the snapshot directory after a crash between the renames, and deletes incomplete
    * downloads. Call it before the directory is used.
-   *
-   * @param dir the snapshot directory
    */
-  public static void repair(Path dir) throws IOException {
-    Path group = dir.resolveSibling(".");
+  public static void repair(Path snapshots) throws IOException {
+    Path group = snapshots.resolveSibling(".");
     if (!Files.isDirectory(group)) {
       return;
     }
     List<Path> replaced = new ArrayList<>();
     try (DirectoryStream<Path> found =
-        Files.newDirectoryStream(group, dir.getFileName() + REPLACED + "*")) {
+        Files.newDirectoryStream(group, snapshots.getFileName() + REPLACED + "*")) {
       found.forEach(replaced::add);
     }
-    if (!Files.exists(dir) && !replaced.isEmpty()) {
+    if (!Files.exists(snapshots) && !replaced.isEmpty()) {
       Path last = Collections.max(replaced); // names end with a timestamp
-      Files.move(last, dir, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(last, snapshots, StandardCopyOption.ATOMIC_MOVE);
       DurableFiles.force(group);
       replaced.remove(last);
     }
     for (Path old : replaced) {
       DurableFiles.deleteTree(old);
     }
-    DurableFiles.deleteTree(dir.resolveSibling(INCOMING));
+    DurableFiles.deleteTree(snapshots.resolveSibling(INCOMING));
   }
 
-  /**
-   * Deletes incomplete downloads, except recent ones that may still finish.
-   *
-   * @param dir the snapshot directory
-   */
-  public static void deleteStale(Path dir) throws IOException {
-    Path incoming = dir.resolveSibling(INCOMING);
+  /** Deletes incomplete downloads, except recent ones that may still finish. */
+  public static void deleteStale(Path snapshots) throws IOException {
+    Path incoming = snapshots.resolveSibling(INCOMING);
     if (!Files.isDirectory(incoming)) {
       return;
     }

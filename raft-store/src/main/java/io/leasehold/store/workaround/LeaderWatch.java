@@ -90,7 +90,6 @@ public final class LeaderWatch {
     void campaign(String goneLeader);
   }
 
-  /** The connections to other members. */
   public interface Network {
 
     /** Connects, and runs a task once, on any thread, as soon as the connection breaks. */
@@ -102,7 +101,6 @@ public final class LeaderWatch {
     CompletableFuture<Boolean> refuses(Member member);
   }
 
-  /** Watches the new leader, if any. */
   public void leaderChanged(Optional<String> leader) {
     watched = leader;
     looking++;

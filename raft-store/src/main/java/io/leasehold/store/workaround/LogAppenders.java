@@ -44,7 +44,6 @@ public final class LogAppenders {
     this.unreadable = unreadable;
   }
 
-  /** Configures a server to use these appenders. */
   public void addTo(RaftProperties properties, Parameters parameters) {
     RaftConfigKeys.Rpc.setType(properties, new Rpc());
     parameters.put(KEY, this, LogAppenders.class);

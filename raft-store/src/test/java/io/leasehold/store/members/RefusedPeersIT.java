@@ -19,6 +19,7 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.store.guard.RefusalLog;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -648,7 +649,7 @@ final class RefusedPeersIT {
     try (Stacks stacks = Stacks.listen()) {
       for (String method :
           List.of(
-              PeerInfoService.method().getFullMethodName(),
+              CallerGuard.PEER_INFO_METHOD,
               RaftServerProtocolServiceGrpc.getRequestVoteMethod().getFullMethodName(),
               RaftServerProtocolServiceGrpc.getAppendEntriesMethod().getFullMethodName(),
               RaftClientProtocolServiceGrpc.getUnorderedMethod().getFullMethodName())) {
