@@ -8,9 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -83,29 +80,12 @@ public final class BeforeClose {
    * interrupt is preserved and does not shorten the wait.
    */
   public void run() {
-    CompletableFuture<Void> stopped = begin();
-    long deadlineNanos = System.nanoTime() + limit().toNanos();
-    boolean interrupted = false;
-    boolean over = false;
-    while (!over) {
-      try {
-        stopped.get(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
-        over = true;
-      } catch (InterruptedException e) {
-        interrupted = true;
-      } catch (TimeoutException e) {
-        over = true;
-        LOGGER.log(
-            System.Logger.Level.WARNING,
-            "Work under a lease has not stopped within "
-                + limit()
-                + "; the provider is closed, and its leases are left to expire");
-      } catch (ExecutionException e) {
-        throw new AssertionError("unexpected failure of a stop action", e);
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
+    if (!Futures.awaitUninterruptibly(begin(), limit())) {
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          "Work under a lease has not stopped within "
+              + limit()
+              + "; the provider is closed, and its leases are left to expire");
     }
   }
 

@@ -1,7 +1,6 @@
 package io.leasehold.holder;
 
 import io.leasehold.Internal;
-import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.Lease;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseLost;
@@ -41,11 +40,7 @@ public final class HoldHandle implements Lease {
 
   @Override
   public CompletionStage<Boolean> acquire(Duration maxWait) {
-    LeaseLimits.faultInMaxWait(maxWait)
-        .ifPresent(
-            fault -> {
-              throw new InvalidLeaseArgumentException("maxWait", fault);
-            });
+    Arguments.check("maxWait", LeaseLimits.faultInMaxWait(maxWait));
     return hold.acquire(settings, maxWait);
   }
 
@@ -71,9 +66,7 @@ public final class HoldHandle implements Lease {
 
   @Override
   public Subscription onLost(Consumer<LeaseLost> handler) {
-    if (handler == null) {
-      throw new InvalidLeaseArgumentException("handler", "must not be null");
-    }
+    Arguments.checkNotNull("handler", handler);
     return hold.onLost(handler);
   }
 

@@ -21,21 +21,17 @@ public interface SharedHold {
   /** As {@link io.leasehold.Lease#acquire(Duration)}, with the settings of the handle. */
   CompletionStage<Boolean> acquire(LeaseSettings settings, Duration maxWait);
 
-  /** As {@link io.leasehold.Lease#release()}. */
   CompletionStage<Void> release();
 
   /** As {@link io.leasehold.Lease#checkAlive()}. */
   boolean isAlive();
 
-  /** As {@link io.leasehold.Lease#remaining()}. */
   Duration remaining();
 
   /** As {@link io.leasehold.Lease#fencingToken()}. */
   OptionalLong token();
 
-  /** As {@link io.leasehold.Lease#onLost}. */
   Subscription onLost(Consumer<LeaseLost> handler);
 
-  /** As {@link io.leasehold.Lease#expireOnClose()}. */
   default void expireOnClose() {}
 }

@@ -8,15 +8,12 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.concurrent.BeforeClose;
+import io.leasehold.concurrent.Futures;
 import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
@@ -79,9 +76,7 @@ public final class StoreLeases implements LeaseProvider {
    */
   @Override
   public Lease lease(LeaseSettings settings) {
-    if (settings == null) {
-      throw new InvalidLeaseArgumentException("settings", "must not be null");
-    }
+    Arguments.checkNotNull("settings", settings);
     if (settings.reclaim()) {
       throw new InvalidLeaseArgumentException(
           "reclaim", "must be false: this store cannot determine which process is newer");
@@ -119,26 +114,8 @@ public final class StoreLeases implements LeaseProvider {
   public void close() {
     beforeClose.run();
     boolean workStopped = beforeClose.hasStopped();
-    await(client.call(() -> client.close(workStopped)));
+    Futures.awaitUninterruptibly(client.call(() -> client.close(workStopped)), closeLimit);
     client.run(client::abandon);
     closeThreads.run();
-  }
-
-  private void await(CompletableFuture<Void> allReleased) {
-    long endNanos = System.nanoTime() + closeLimit.toNanos();
-    boolean interrupted = false;
-    while (true) {
-      try {
-        Void unusedNothing = allReleased.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-        break;
-      } catch (InterruptedException early) {
-        interrupted = true;
-      } catch (TimeoutException | ExecutionException over) {
-        break;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

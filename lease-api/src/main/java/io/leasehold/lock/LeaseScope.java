@@ -57,7 +57,6 @@ public final class LeaseScope implements AutoCloseable {
     Lease lease =
         leases.lease(
             LeaseSettings.of(name, "scope-" + UUID.randomUUID(), ttl).withAcquireRetries(1));
-    lease.expireOnClose();
     LeaseLock lock = new LeaseLock(lease);
     if (!lock.tryLock(NANOSECONDS.convert(maxWait), NANOSECONDS)) {
       throw new TimeoutException(

@@ -1,6 +1,5 @@
 package io.leasehold.memory;
 
-import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.Lease;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
@@ -9,6 +8,7 @@ import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
 import io.leasehold.concurrent.BeforeClose;
+import io.leasehold.holder.Arguments;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -53,9 +53,7 @@ public final class InMemoryLeases implements LeaseProvider {
 
   @Override
   public Lease lease(LeaseSettings settings) {
-    if (settings == null) {
-      throw new InvalidLeaseArgumentException("settings", "must not be null");
-    }
+    Arguments.checkNotNull("settings", settings);
     beforeClose.allow(settings.ttl());
     return client.store().call(() -> newHandle(settings));
   }

@@ -1,6 +1,5 @@
 package io.leasehold.memory;
 
-import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseIndeterminateException;
@@ -9,6 +8,7 @@ import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseStatus;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
+import io.leasehold.holder.Arguments;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -71,20 +71,14 @@ final class MemoryInspector implements LeaseInspector {
   private CompletionStage<Boolean> revoke(
       String name, long expectedToken, String reason, boolean unsafe) {
     requireName(name);
-    LeaseLimits.faultInReason(reason)
-        .ifPresent(
-            fault -> {
-              throw new InvalidLeaseArgumentException("reason", fault);
-            });
+    Arguments.check("reason", LeaseLimits.faultInReason(reason));
     return ask(
         () -> client.store().rules().revoke(name, expectedToken, reason, unsafe),
         () -> new LeaseIndeterminateException(TIMED_OUT));
   }
 
   private Subscription watch(Optional<String> name, Consumer<LeaseEvent> observer) {
-    if (observer == null) {
-      throw new InvalidLeaseArgumentException("observer", "must not be null");
-    }
+    Arguments.checkNotNull("observer", observer);
     Watch watch = new Watch(client, name, observer);
     client.store().run(() -> client.add(watch));
     return watch;
@@ -124,10 +118,6 @@ final class MemoryInspector implements LeaseInspector {
   }
 
   private static void requireName(String name) {
-    LeaseLimits.faultInName(name)
-        .ifPresent(
-            fault -> {
-              throw new InvalidLeaseArgumentException("name", fault);
-            });
+    Arguments.check("name", LeaseLimits.faultInName(name));
   }
 }

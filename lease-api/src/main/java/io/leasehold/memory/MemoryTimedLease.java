@@ -1,10 +1,10 @@
 package io.leasehold.memory;
 
-import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.TimedLease;
+import io.leasehold.holder.Arguments;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,8 +26,8 @@ final class MemoryTimedLease implements TimedLease {
   private @Nullable Session session;
 
   MemoryTimedLease(LeaseClient client, String name, String owner) {
-    check("name", LeaseLimits.faultInName(name));
-    check("owner", LeaseLimits.faultInOwner(owner));
+    Arguments.check("name", LeaseLimits.faultInName(name));
+    Arguments.check("owner", LeaseLimits.faultInOwner(owner));
     this.client = client;
     this.name = name;
     this.owner = owner;
@@ -35,7 +35,7 @@ final class MemoryTimedLease implements TimedLease {
 
   @Override
   public CompletionStage<Boolean> acquire(Duration duration) {
-    check("duration", LeaseLimits.faultInTtl(duration));
+    Arguments.check("duration", LeaseLimits.faultInTtl(duration));
     return send(
         () -> {
           Session opened = rules().open(client);
@@ -52,7 +52,7 @@ final class MemoryTimedLease implements TimedLease {
 
   @Override
   public CompletionStage<Boolean> expireAfter(Duration duration) {
-    check("duration", LeaseLimits.faultInTtl(duration));
+    Arguments.check("duration", LeaseLimits.faultInTtl(duration));
     return send(
         () -> {
           Optional<StoredLease> held =
@@ -115,11 +115,5 @@ final class MemoryTimedLease implements TimedLease {
                       onNoResponse);
             });
     return result;
-  }
-
-  private static void check(String field, Optional<String> fault) {
-    if (fault.isPresent()) {
-      throw new InvalidLeaseArgumentException(field, fault.get());
-    }
   }
 }

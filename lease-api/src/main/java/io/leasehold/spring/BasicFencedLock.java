@@ -30,7 +30,7 @@ public final class BasicFencedLock implements Lock {
 
   @Override
   public void lock() {
-    boolean unusedTaken = Blocking.uninterruptibly(() -> table.lock(settings, FOREVER));
+    boolean unusedTaken = lockUninterruptibly(FOREVER);
   }
 
   @Override
@@ -40,12 +40,30 @@ public final class BasicFencedLock implements Lock {
 
   @Override
   public boolean tryLock() {
-    return Blocking.uninterruptibly(() -> table.lock(settings, 0));
+    return lockUninterruptibly(0);
   }
 
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
     return table.lock(settings, unit.toNanos(time));
+  }
+
+  /** Retries after each interrupt, and restores the interrupt status at the end. */
+  private boolean lockUninterruptibly(long waitNanos) {
+    boolean interrupted = false;
+    try {
+      while (true) {
+        try {
+          return table.lock(settings, waitNanos);
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   @Override

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -117,7 +119,7 @@ final class LocalLock {
   /** Asks the store whether the lease is still held. */
   void confirm() {
     Grant held = current();
-    if (held.isAlive() && askAgain(held.lease()) && !held.isAlive()) {
+    if (held.isAlive() && await(held.lease().acquire(), "be confirmed") && !held.isAlive()) {
       // The lease was lost, and the confirmation obtained a new, unwanted grant.
       var unusedReleased = held.lease().release();
     }
@@ -126,16 +128,12 @@ final class LocalLock {
     }
   }
 
-  private boolean askAgain(Lease lease) {
-    CompletableFuture<Boolean> asked = lease.acquire().toCompletableFuture();
-    return Blocking.uninterruptibly(
-        () -> {
-          try {
-            return asked.get();
-          } catch (ExecutionException e) {
-            throw new DataAccessResourceFailureException(failed("be confirmed", e), e.getCause());
-          }
-        });
+  private <T> T await(CompletionStage<T> response, String what) {
+    try {
+      return response.toCompletableFuture().join();
+    } catch (CompletionException e) {
+      throw new DataAccessResourceFailureException(failed(what, e), e.getCause());
+    }
   }
 
   /** Decrements the hold count and releases the lease at zero. The caller must hold the mutex. */
@@ -155,17 +153,7 @@ final class LocalLock {
       throw new ConcurrentModificationException(
           "Lock '" + name + "' was lost before it was unlocked; another holder may have had it");
     }
-    CompletableFuture<Void> released = held.lease().release().toCompletableFuture();
-    boolean unusedDone =
-        Blocking.uninterruptibly(
-            () -> {
-              try {
-                return released.get() == null;
-              } catch (ExecutionException e) {
-                throw new DataAccessResourceFailureException(
-                    failed("be released", e), e.getCause());
-              }
-            });
+    await(held.lease().release(), "be released");
   }
 
   private Grant current() {
@@ -176,7 +164,7 @@ final class LocalLock {
     return current;
   }
 
-  private String failed(String what, ExecutionException failure) {
+  private String failed(String what, Exception failure) {
     Throwable cause = failure.getCause();
     return "Lock '%s' could not %s: %s"
         .formatted(name, what, cause == null ? failure : cause.getMessage());

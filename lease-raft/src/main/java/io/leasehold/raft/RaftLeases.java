@@ -13,8 +13,8 @@ import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
 import io.leasehold.concurrent.BeforeClose;
-import io.leasehold.concurrent.Futures;
 import io.leasehold.concurrent.Threads;
+import io.leasehold.holder.Arguments;
 import io.leasehold.raft.internal.lease.LeaseClient;
 import io.leasehold.raft.internal.runtime.CallbackExecutor;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
@@ -46,7 +46,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -173,9 +172,7 @@ public final class RaftLeases implements LeaseProvider {
 
   @Override
   public Lease lease(LeaseSettings settings) {
-    if (settings == null) {
-      throw new InvalidLeaseArgumentException("settings", "must not be null");
-    }
+    Arguments.checkNotNull("settings", settings);
     if (runtime.isClosing()) {
       throw new IllegalStateException("This provider is closed; start a new one");
     }
@@ -322,17 +319,10 @@ public final class RaftLeases implements LeaseProvider {
   }
 
   private <T> CompletionStage<T> onCallbacks(CompletionStage<T> source) {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    var unused =
-        source.whenComplete(
-            (value, failure) ->
-                runtime.complete(
-                    result, value, failure == null ? null : toLeaseException(failure)));
-    return result;
+    return runtime.relay(source, RaftLeases::toLeaseException);
   }
 
-  private static LeaseException toLeaseException(Throwable failure) {
-    Throwable cause = Futures.unwrap(failure);
+  private static LeaseException toLeaseException(Throwable cause) {
     return cause instanceof ProposeException refusal && refusal.certainlyNotApplied()
         ? new LeaseUnavailableException(
             "The store rejected the request: " + cause.getMessage(), cause)

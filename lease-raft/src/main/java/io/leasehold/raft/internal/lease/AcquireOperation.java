@@ -6,12 +6,9 @@ import io.leasehold.LeaseException;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.session.CommandResult;
 import io.leasehold.raft.internal.session.LiveSession;
 import io.leasehold.raft.internal.session.PendingCommand;
-import io.leasehold.raft.internal.session.SessionClient;
-import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.raft.meters.ClientMetrics.Limit;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
@@ -33,12 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AcquireOperation implements QueuedAcquire.Outcome {
 
-  private final ClientRuntime runtime;
-  private final SessionClient session;
-  private final ClientSettings config;
-  private final Releaser releaser;
-  private final AcquireCounters counters;
-  private final ClientMetrics meters;
+  private final ClientContext client;
   private final Owner holder;
   private final LeaseSettings settings;
   private final AcquireCallers callers;
@@ -65,27 +57,17 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
   private Timer.@Nullable Cancellable deadline;
   private Timer.@Nullable Cancellable nextTry;
 
-  AcquireOperation(
-      ClientRuntime runtime,
-      SessionClient session,
-      ClientSettings config,
-      Releaser releaser,
-      AcquireCounters counters,
-      ClientMetrics meters,
-      Owner holder,
-      LeaseSettings settings) {
-    this.runtime = runtime;
-    this.session = session;
-    this.config = config;
-    this.releaser = releaser;
-    this.counters = counters;
-    this.meters = meters;
+  AcquireOperation(ClientContext client, Owner holder, LeaseSettings settings) {
+    this.client = client;
     this.holder = holder;
     this.settings = settings;
-    this.callers = new AcquireCallers(runtime);
+    this.callers = new AcquireCallers(client.runtime());
     this.failures =
         new AcquireFailures(
-            holder.name(), holder.owner(), config.requestTimeout(), session::notReadyReason);
+            holder.name(),
+            holder.owner(),
+            client.config().requestTimeout(),
+            client.session()::notReadyReason);
     this.triesLeft = settings.acquireRetries();
   }
 
@@ -114,10 +96,10 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
 
   void begin(AcquireCaller caller) {
     callers.add(caller);
-    session.schedule().add(settings.renewalInterval().toNanos());
-    deadline = runtime.after(config.requestTimeout(), this::timedOut);
+    client.session().schedule().add(settings.renewalInterval().toNanos());
+    deadline = client.afterRequestTimeout(this::timedOut);
     Grant held = holder.grant();
-    if (held != null && held.isAliveAt(runtime.nowNanos())) {
+    if (held != null && held.isAliveAt(client.nowNanos())) {
       confirm(held);
     } else {
       sendRequest();
@@ -150,7 +132,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
   private void confirm(Grant held) {
     state = State.CONFIRMING;
     request =
-        session.send(
+        client.send(
             new Command.Confirm(holder.name(), held.token()),
             answer -> {
               if (state == State.CONFIRMING) {
@@ -162,7 +144,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
   private void confirmed(Grant held, CommandResult answer) {
     if (answer instanceof CommandResult.Stopped stopped) {
       fail(failures.stopped(stopped.why(), false));
-    } else if (isConfirmed(answer) && (held.isAliveAt(runtime.nowNanos()) || !releases.isEmpty())) {
+    } else if (isConfirmed(answer) && (held.isAliveAt(client.nowNanos()) || !releases.isEmpty())) {
       callers.deliver(held); // a release may have started since
       end(Optional.empty());
     } else {
@@ -180,7 +162,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
   }
 
   private void sendRequest() {
-    if (session.isOverloaded()) {
+    if (client.session().isOverloaded()) {
       fail(failures.overloaded());
       return;
     }
@@ -188,14 +170,14 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     cancelNextTry();
     endQueued();
     if (deadline == null) {
-      deadline = runtime.after(config.requestTimeout(), this::timedOut);
+      deadline = client.afterRequestTimeout(this::timedOut);
     }
-    acquisitionId = counters.nextId();
+    acquisitionId = client.counters().nextId();
     long id = acquisitionId;
     requesters = callers.copy();
-    boolean waits = callers.anyWaitsAt(runtime.nowNanos());
+    boolean waits = callers.anyWaitsAt(client.nowNanos());
     request =
-        session.send(
+        client.send(
             new Command.Acquire(
                 holder.name(),
                 holder.owner(),
@@ -228,7 +210,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     } else if (reply instanceof Reply.HeldByOther) {
       heldByOther();
     } else if (reply instanceof Reply.Refused refused) {
-      meters.limitReached(Limit.STORE);
+      client.meters().limitReached(Limit.STORE);
       fail(failures.refused(refused.reason()));
     } else {
       throw new IllegalStateException("unexpected reply to an acquire: " + reply);
@@ -239,13 +221,13 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     triesLeft--;
     if (!releases.isEmpty()) {
       refuseRequesters();
-    } else if (callers.anyWaitsAt(runtime.nowNanos())) {
+    } else if (callers.anyWaitsAt(client.nowNanos())) {
       sendRequest();
     } else if (triesLeft <= 0) {
       refuseRequesters();
     } else {
       state = State.PAUSING;
-      nextTry = runtime.after(settings.acquireRetryDelay(), this::sendRequest);
+      nextTry = client.runtime().after(settings.acquireRetryDelay(), this::sendRequest);
     }
   }
 
@@ -268,17 +250,9 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     cancelDeadline();
     QueuedAcquire position =
         new QueuedAcquire(
-            runtime,
-            session,
-            config,
-            holder.name(),
-            settings.ttl(),
-            acquisitionId,
-            callers,
-            failures,
-            this);
+            client, holder.name(), settings.ttl(), acquisitionId, callers, failures, this);
     queued = position;
-    counters.enqueued();
+    client.counters().enqueued();
     EarlyGrant early = earlyGrant;
     if (early != null && early.acquisitionId() == acquisitionId) {
       granted(early.token(), early.index());
@@ -307,11 +281,11 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
   }
 
   private void granted(long token, long index) {
-    LiveSession current = session.current();
+    LiveSession current = client.session().current();
     if (current == null) {
       return; // the grant ended with its session, whose loss is reported separately
     }
-    if (endedEarly.contains(token) || releaser.isReleasing(token)) {
+    if (endedEarly.contains(token) || client.releaser().isReleasing(token)) {
       sendRequest(); // the end of this grant was reported before the grant
       return;
     }
@@ -321,15 +295,15 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
             current,
             token,
             index,
-            config.validityNanos(settings.ttl()),
+            client.config().validityNanos(settings.ttl()),
             settings.renewalInterval().toNanos());
-    if (!grant.isAliveAt(runtime.nowNanos())) {
-      releaser.releaseInBackground(holder.name(), token);
+    if (!grant.isAliveAt(client.nowNanos())) {
+      client.releaser().releaseInBackground(holder.name(), token);
       fail(failures.grantedTooLate());
       return;
     }
     if (queued != null) {
-      meters.handedOver(holder.name());
+      client.meters().handedOver(holder.name());
     }
     if (releases.isEmpty() && !callers.isEmpty()) {
       holder.accept(grant);
@@ -428,7 +402,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
       return true;
     }
     if (state == State.REQUESTING || state == State.QUEUED) {
-      session.send(new Command.Leave(holder.name(), acquisitionId), answer -> {});
+      client.send(new Command.Leave(holder.name(), acquisitionId), answer -> {});
       return false;
     }
     return true;
@@ -461,7 +435,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     cancelDeadline();
     cancelNextTry();
     endQueued();
-    session.schedule().remove(settings.renewalInterval().toNanos());
+    client.session().schedule().remove(settings.renewalInterval().toNanos());
     holder.operationEnded(this, () -> releases.forEach(release -> release.accept(failure)));
   }
 
@@ -483,7 +457,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     if (queued != null) {
       queued.end();
       queued = null;
-      counters.dequeued();
+      client.counters().dequeued();
     }
   }
 

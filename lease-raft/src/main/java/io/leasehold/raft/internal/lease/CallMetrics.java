@@ -1,9 +1,7 @@
 package io.leasehold.raft.internal.lease;
 
 import io.leasehold.LeaseIndeterminateException;
-import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.Completion;
-import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.raft.meters.ClientMetrics.AcquireOutcome;
 import io.leasehold.raft.meters.ClientMetrics.ReleaseOutcome;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +11,7 @@ final class CallMetrics {
 
   private CallMetrics() {}
 
-  record OfAcquire(
-      ClientRuntime runtime, ClientMetrics meters, String lease, boolean waits, long calledNanos)
+  record OfAcquire(ClientContext client, String lease, boolean waits, long calledNanos)
       implements Completion.Measure<Boolean> {
 
     @Override
@@ -35,13 +32,12 @@ final class CallMetrics {
     }
 
     void ended(AcquireOutcome outcome) {
-      meters.acquireEnded(lease, waits, outcome, runtime.nowNanos() - calledNanos);
+      client.meters().acquireEnded(lease, waits, outcome, client.nowNanos() - calledNanos);
     }
   }
 
   /** Cancelled releases are not recorded. */
-  record OfRelease(
-      ClientRuntime runtime, ClientMetrics meters, String lease, boolean held, long calledNanos)
+  record OfRelease(ClientContext client, String lease, boolean held, long calledNanos)
       implements Completion.Measure<Void> {
 
     @Override
@@ -50,7 +46,7 @@ final class CallMetrics {
           failure != null
               ? ReleaseOutcome.INDETERMINATE
               : held ? ReleaseOutcome.RELEASED : ReleaseOutcome.NOT_HELD;
-      meters.releaseEnded(lease, outcome, runtime.nowNanos() - calledNanos);
+      client.meters().releaseEnded(lease, outcome, client.nowNanos() - calledNanos);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
+import io.leasehold.holder.Arguments;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.AdminClient;
 import io.leasehold.raft.internal.session.ClientSettings;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -39,7 +39,7 @@ public final class LeaseClient {
 
   private final ClientRuntime runtime;
   private final ClientSettings config;
-  private final ClientMetrics meters;
+  private final ClientContext context;
   private final SessionClient session;
   private final Releaser releaser;
   private final GrantTable grants;
@@ -50,9 +50,6 @@ public final class LeaseClient {
   private final TimedCalls timedCalls;
   private final Supplier<SessionId> newIds;
   private final Subscription events;
-
-  /** Keeps states that have loss handlers reachable after the application drops their handles. */
-  private final Set<LeaseState> pinned = ConcurrentHashMap.newKeySet();
 
   private boolean stopped;
 
@@ -65,41 +62,31 @@ public final class LeaseClient {
     this.runtime = runtime;
     this.newIds = newIds;
     this.config = config;
-    this.meters = meters;
     session = new SessionClient(transport, runtime, newIds, config, meters);
     releaser = new Releaser(session);
     grants = new GrantTable(runtime, this::deadlinePassed, session.schedule(), meters);
     lossLog = new LossLog(runtime::nowNanos, runtime::after);
-    AcquireCounters counters = new AcquireCounters(meters);
-    BiFunction<AcquireOperation.Owner, LeaseSettings, AcquireOperation> newOperation =
-        (owner, settings) ->
-            new AcquireOperation(
-                runtime, session, config, releaser, counters, meters, owner, settings);
-    registry =
-        new LeaseRegistry(
-            (name, owner) ->
-                new LeaseState(
-                    runtime,
-                    config,
-                    grants,
-                    releaser,
-                    newOperation,
-                    lossLog,
-                    meters,
-                    pinned,
-                    name,
-                    owner));
     admin = new AdminClient(runtime, session, transport, config);
-    inspector = new RaftInspector(runtime, admin, config, meters, transport);
+    context =
+        new ClientContext(
+            runtime,
+            config,
+            meters,
+            session,
+            admin,
+            grants,
+            releaser,
+            new AcquireCounters(meters),
+            lossLog,
+            ConcurrentHashMap.newKeySet());
+    registry = new LeaseRegistry(context);
+    inspector = new RaftInspector(context, transport);
     timedCalls = new TimedCalls(runtime, config, transport, newIds);
-    events =
-        session.start(
-            new SessionEventDispatcher(registry, grants, releaser, counters, config.sessionTtl()));
+    events = session.start(new SessionEventDispatcher(context, registry));
   }
 
   public Lease lease(LeaseSettings settings) {
-    return new RaftLease(
-        runtime, session, meters, registry.get(settings.name(), settings.owner()), settings);
+    return new RaftLease(context, registry.get(settings.name(), settings.owner()), settings);
   }
 
   public TimedLease timedLease(String name, String owner) {

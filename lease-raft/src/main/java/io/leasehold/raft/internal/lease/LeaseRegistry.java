@@ -4,7 +4,6 @@ import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseRegistry {
 
-  private final BiFunction<String, String, LeaseState> create;
+  private final ClientContext client;
   private final ConcurrentHashMap<Key, Entry> entries = new ConcurrentHashMap<>();
   private final ReferenceQueue<LeaseState> forgotten = new ReferenceQueue<>();
 
-  LeaseRegistry(BiFunction<String, String, LeaseState> create) {
-    this.create = create;
+  LeaseRegistry(ClientContext client) {
+    this.client = client;
   }
 
   LeaseState get(String name, String owner) {
@@ -30,7 +29,7 @@ final class LeaseRegistry {
       if (present != null) {
         return present;
       }
-      LeaseState created = create.apply(name, owner);
+      LeaseState created = new LeaseState(client, name, owner);
       Entry entry = new Entry(key, created, forgotten);
       Entry raced = entries.putIfAbsent(key, entry);
       if (raced == null) {

@@ -5,19 +5,14 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
-import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.Completion;
-import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.session.CommandResult;
-import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,46 +22,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseState implements AcquireOperation.Owner {
 
-  private final ClientRuntime runtime;
-  private final ClientSettings config;
-  private final GrantTable grants;
-  private final Releaser releaser;
-  private final BiFunction<AcquireOperation.Owner, LeaseSettings, AcquireOperation> newOperation;
-  private final LossLog lossLog;
-  private final ClientMetrics meters;
-  private final Set<LeaseState> pinned;
+  private final ClientContext client;
   private final String name;
   private final String owner;
   private final LossNotifier losses;
-  private final Deque<Runnable> afterOperation = new ArrayDeque<>();
+  private final List<Runnable> afterOperation = new ArrayList<>();
 
   private volatile @Nullable Grant grant;
   private volatile boolean expiresOnClose;
   private @Nullable AcquireOperation operation;
   private CompletableFuture<Void> lastRelease = CompletableFuture.completedFuture(null);
 
-  LeaseState(
-      ClientRuntime runtime,
-      ClientSettings config,
-      GrantTable grants,
-      Releaser releaser,
-      BiFunction<AcquireOperation.Owner, LeaseSettings, AcquireOperation> newOperation,
-      LossLog lossLog,
-      ClientMetrics meters,
-      Set<LeaseState> pinned,
-      String name,
-      String owner) {
-    this.runtime = runtime;
-    this.config = config;
-    this.grants = grants;
-    this.releaser = releaser;
-    this.newOperation = newOperation;
-    this.lossLog = lossLog;
-    this.meters = meters;
-    this.pinned = pinned;
+  LeaseState(ClientContext client, String name, String owner) {
+    this.client = client;
     this.name = name;
     this.owner = owner;
-    this.losses = new LossNotifier(runtime.callbacks());
+    this.losses = new LossNotifier(client.runtime().callbacks());
   }
 
   @Override
@@ -82,14 +53,14 @@ final class LeaseState implements AcquireOperation.Owner {
   /** Registers a loss handler, which keeps this state reachable. Safe on any thread. */
   Subscription onLost(Consumer<LeaseLost> handler) {
     Subscription registration = losses.register(handler);
-    pinned.add(this);
+    client.pinned().add(this);
     return () -> {
       registration.close();
       if (losses.isEmpty()) {
-        pinned.remove(this);
+        client.pinned().remove(this);
       }
       if (!losses.isEmpty()) {
-        pinned.add(this); // a handler was registered concurrently
+        client.pinned().add(this); // a handler was registered concurrently
       }
     };
   }
@@ -114,7 +85,7 @@ final class LeaseState implements AcquireOperation.Owner {
     if (caller.isGone()) {
       return; // cancelled while waiting for an earlier operation
     }
-    if (runtime.isClosing()) {
+    if (client.runtime().isClosing()) {
       caller
           .future()
           .fail(
@@ -122,13 +93,11 @@ final class LeaseState implements AcquireOperation.Owner {
                   "The provider is closed; lease '%s' was not requested".formatted(name)));
       return;
     }
-    AcquireOperation current = operation;
-    if (current == null) {
-      AcquireOperation begun = newOperation.apply(this, settings);
-      operation = begun;
-      begun.begin(caller);
-    } else if (current.admits()) {
-      current.join(caller);
+    if (operation == null) {
+      operation = new AcquireOperation(client, this, settings);
+      operation.begin(caller);
+    } else if (operation.admits()) {
+      operation.join(caller);
     } else {
       afterOperation.add(() -> acquire(settings, caller));
     }
@@ -136,9 +105,8 @@ final class LeaseState implements AcquireOperation.Owner {
 
   /** A caller has cancelled or completed its own future. */
   void callerGone() {
-    AcquireOperation current = operation;
-    if (current != null) {
-      current.callerGone();
+    if (operation != null) {
+      operation.callerGone();
     }
   }
 
@@ -165,18 +133,17 @@ final class LeaseState implements AcquireOperation.Owner {
   void release(@Nullable Grant ended, Completion<Void> future) {
     Grant current = grant;
     if (current != null && (ended == null || ended == current)) {
-      if (ended == null && !current.isAliveAt(runtime.nowNanos())) {
+      if (ended == null && !current.isAliveAt(client.nowNanos())) {
         losePastDeadline(current); // the deadline passed before the release
       }
       current.end();
       forget(current);
       lastRelease = sendRelease(current.token());
     }
-    AcquireOperation running = operation;
     if (!afterOperation.isEmpty()) {
       afterOperation.add(() -> release(null, future)); // also undoes the deferred acquires
-    } else if (running != null) {
-      running.releaseAfterwards(
+    } else if (operation != null) {
+      operation.releaseAfterwards(
           failure -> {
             if (failure.orElse(null) instanceof LeaseIndeterminateException unknown) {
               future.fail(unknown);
@@ -195,14 +162,15 @@ final class LeaseState implements AcquireOperation.Owner {
     Timer.Cancellable timeout =
         pending.isDone()
             ? () -> {}
-            : runtime.after(
-                config.requestTimeout(),
+            : client.afterRequestTimeout(
                 () ->
                     future.fail(
                         new LeaseIndeterminateException(
                             "The release of lease '%s' by '%s' was not confirmed within %s; retrying in the background. The lease expires after its TTL at the latest"
                                 .formatted(
-                                    name, owner, DurationText.of(config.requestTimeout())))));
+                                    name,
+                                    owner,
+                                    DurationText.of(client.config().requestTimeout())))));
     CompletableFuture<Void> unused =
         pending.whenComplete(
             (released, failure) -> {
@@ -233,19 +201,21 @@ final class LeaseState implements AcquireOperation.Owner {
   /** Retried until the store responds or the session ends. */
   private CompletableFuture<Void> sendRelease(long token) {
     CompletableFuture<Void> released = new CompletableFuture<>();
-    releaser.release(
-        name,
-        token,
-        answer -> {
-          if (answer instanceof CommandResult.Stopped stopped) {
-            released.completeExceptionally(
-                new LeaseIndeterminateException(
-                    "The release of lease '%s' by '%s' was not confirmed, so the lease expires after its TTL at the latest: %s"
-                        .formatted(name, owner, stopped.why())));
-          } else {
-            released.complete(null);
-          }
-        });
+    client
+        .releaser()
+        .release(
+            name,
+            token,
+            answer -> {
+              if (answer instanceof CommandResult.Stopped stopped) {
+                released.completeExceptionally(
+                    new LeaseIndeterminateException(
+                        "The release of lease '%s' by '%s' was not confirmed, so the lease expires after its TTL at the latest: %s"
+                            .formatted(name, owner, stopped.why())));
+              } else {
+                released.complete(null);
+              }
+            });
     return released;
   }
 
@@ -259,9 +229,8 @@ final class LeaseState implements AcquireOperation.Owner {
     if (current != null && current.token() == token) {
       return true;
     }
-    AcquireOperation running = operation;
-    if (running != null && running.expects(acquisitionId)) {
-      running.handedOver(token, index);
+    if (operation != null && operation.expects(acquisitionId)) {
+      operation.handedOver(token, index);
       return true;
     }
     return false;
@@ -269,16 +238,14 @@ final class LeaseState implements AcquireOperation.Owner {
 
   /** Reports all acquisition ids that the store had queued at this index. */
   void queuedOnlyIf(Set<Long> waiting, long index) {
-    AcquireOperation running = operation;
-    if (running != null) {
-      running.queuedOnlyIf(waiting, index);
+    if (operation != null) {
+      operation.queuedOnlyIf(waiting, index);
     }
   }
 
   void skipped(long acquisitionId) {
-    AcquireOperation running = operation;
-    if (running != null && running.expects(acquisitionId)) {
-      running.skipped();
+    if (operation != null && operation.expects(acquisitionId)) {
+      operation.skipped();
     }
   }
 
@@ -289,13 +256,12 @@ final class LeaseState implements AcquireOperation.Owner {
       forget(former); // ended by a release that has not reached the strand yet
     }
     grant = granted;
-    grants.add(granted);
+    client.grants().add(granted);
   }
 
   void sessionLost() {
-    AcquireOperation running = operation;
-    if (running != null) {
-      running.sessionLost();
+    if (operation != null) {
+      operation.sessionLost();
     }
   }
 
@@ -304,11 +270,10 @@ final class LeaseState implements AcquireOperation.Owner {
    */
   void lose(long token, LeaseLost.Reason reason, String message) {
     Grant current = grant;
-    AcquireOperation running = operation;
     if (current != null && current.token() == token) {
       lose(current, reason, message);
-    } else if (running != null) {
-      running.ended(token);
+    } else if (operation != null) {
+      operation.ended(token);
     }
   }
 
@@ -327,22 +292,20 @@ final class LeaseState implements AcquireOperation.Owner {
     }
     forget(lost);
     LeaseLost loss = new LeaseLost(name, owner, lost.token(), reason, message);
-    lossLog.lost(loss);
-    meters.lost(name, reason);
+    client.lossLog().lost(loss);
+    client.meters().lost(name, reason);
     losses.deliver(loss);
   }
 
   void storeStopped(String why) {
-    AcquireOperation running = operation;
-    if (running != null) {
-      running.storeStopped(why);
+    if (operation != null) {
+      operation.storeStopped(why);
     }
   }
 
   void providerClosed() {
-    AcquireOperation running = operation;
-    if (running != null) {
-      running.providerClosed();
+    if (operation != null) {
+      operation.providerClosed();
     }
   }
 
@@ -357,7 +320,7 @@ final class LeaseState implements AcquireOperation.Owner {
   /** Reports that the provider closed without releasing this grant. */
   @Override
   public void lostByClose(Grant ended) {
-    meters.lost(name, LeaseLost.Reason.CLOSED);
+    client.meters().lost(name, LeaseLost.Reason.CLOSED);
     losses.deliver(
         new LeaseLost(
             name,
@@ -370,7 +333,7 @@ final class LeaseState implements AcquireOperation.Owner {
   private void forget(Grant ended) {
     if (grant == ended) {
       grant = null;
-      grants.remove(ended);
+      client.grants().remove(ended);
     }
   }
 }

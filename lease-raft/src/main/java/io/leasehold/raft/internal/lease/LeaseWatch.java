@@ -3,10 +3,7 @@ package io.leasehold.raft.internal.lease;
 import io.leasehold.LeaseEvent;
 import io.leasehold.Subscription;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.raft.internal.session.AdminClient;
-import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.transport.Transport;
-import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.raft.meters.ClientMetrics.Reread;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.Event;
@@ -40,10 +37,8 @@ final class LeaseWatch implements LeaseStore.Watcher {
   private static final int BACKLOG_MAX = 100_000;
   private static final Duration RETRY = Duration.ofMillis(500);
 
+  private final ClientContext client;
   private final ClientRuntime runtime;
-  private final AdminClient admin;
-  private final ClientSettings config;
-  private final ClientMetrics meters;
   private final Optional<String> name;
   private final Consumer<LeaseEvent> observer;
   private final Deque<Indexed> buffered = new ArrayDeque<>();
@@ -59,17 +54,9 @@ final class LeaseWatch implements LeaseStore.Watcher {
 
   private Timer.@Nullable Cancellable retry;
 
-  LeaseWatch(
-      ClientRuntime runtime,
-      AdminClient admin,
-      ClientSettings config,
-      ClientMetrics meters,
-      Optional<String> name,
-      Consumer<LeaseEvent> observer) {
-    this.runtime = runtime;
-    this.admin = admin;
-    this.config = config;
-    this.meters = meters;
+  LeaseWatch(ClientContext client, Optional<String> name, Consumer<LeaseEvent> observer) {
+    this.client = client;
+    this.runtime = client.runtime();
     this.name = name;
     this.observer = observer;
   }
@@ -104,7 +91,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
 
   private void restart(Reread cause) {
     if (!closed) {
-      meters.reread(cause);
+      client.meters().reread(cause);
     }
     begin();
   }
@@ -131,7 +118,8 @@ final class LeaseWatch implements LeaseStore.Watcher {
     backlog.clear();
     long thisRound = ++round;
     CompletableFuture<Void> unused =
-        admin
+        client
+            .admin()
             .read("a watch of the leases")
             .handle(
                 (view, failure) -> {
@@ -148,7 +136,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
       retryLater(failure);
       return;
     }
-    state = new InitialState(view, name, config.batchSize(), reportedHeld);
+    state = new InitialState(view, name, client.config().batchSize(), reportedHeld);
     readPage(state);
   }
 

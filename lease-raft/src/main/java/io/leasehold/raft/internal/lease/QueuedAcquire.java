@@ -2,11 +2,9 @@ package io.leasehold.raft.internal.lease;
 
 import io.leasehold.LeaseException;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.session.CommandResult;
 import io.leasehold.raft.internal.session.LiveSession;
 import io.leasehold.raft.internal.session.PendingCommand;
-import io.leasehold.raft.internal.session.SessionClient;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import io.leasehold.time.Timer;
@@ -20,9 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueuedAcquire {
 
-  private final ClientRuntime runtime;
-  private final SessionClient session;
-  private final ClientSettings config;
+  private final ClientContext client;
   private final String name;
   private final Duration ttl;
   private final long acquisitionId;
@@ -57,18 +53,14 @@ final class QueuedAcquire {
   }
 
   QueuedAcquire(
-      ClientRuntime runtime,
-      SessionClient session,
-      ClientSettings config,
+      ClientContext client,
       String name,
       Duration ttl,
       long acquisitionId,
       AcquireCallers callers,
       AcquireFailures failures,
       Outcome outcome) {
-    this.runtime = runtime;
-    this.session = session;
-    this.config = config;
+    this.client = client;
     this.name = name;
     this.ttl = ttl;
     this.acquisitionId = acquisitionId;
@@ -105,7 +97,7 @@ final class QueuedAcquire {
 
   /** Refuses the caller if a round trip brings no grant, which proves that the lease is taken. */
   private void answerOnceStillQueued(AcquireCaller caller) {
-    session.send(
+    client.send(
         PendingCommand.BARRIER,
         answer -> {
           if (answer instanceof CommandResult.Applied
@@ -125,13 +117,13 @@ final class QueuedAcquire {
   /** Schedules a check for when a wait ends or the position expires for lack of renewal. */
   private void scheduleCheck() {
     cancelWakeUp();
-    long nowNanos = runtime.nowNanos();
+    long nowNanos = client.nowNanos();
     long delayNanos = callers.untilNextWaitsEndNanos(nowNanos, untilExpiryNanos(nowNanos));
-    wakeUp = runtime.after(Duration.ofNanos(Math.max(0, delayNanos)), this::check);
+    wakeUp = client.runtime().after(Duration.ofNanos(Math.max(0, delayNanos)), this::check);
   }
 
   private void check() {
-    long nowNanos = runtime.nowNanos();
+    long nowNanos = client.nowNanos();
     if (untilExpiryNanos(nowNanos) <= 0) {
       outcome.giveUp(failures.silent());
     } else if (!callers.anyWaitsAt(nowNanos)) {
@@ -143,8 +135,10 @@ final class QueuedAcquire {
   }
 
   private long untilExpiryNanos(long nowNanos) {
-    LiveSession current = session.current();
-    return current == null ? 0 : config.validityNanos(ttl) - (nowNanos - current.renewedNanos());
+    LiveSession current = client.session().current();
+    return current == null
+        ? 0
+        : client.config().validityNanos(ttl) - (nowNanos - current.renewedNanos());
   }
 
   /**
@@ -155,9 +149,8 @@ final class QueuedAcquire {
   void leave(boolean released) {
     state = State.LEAVING;
     cancelWakeUp();
-    wakeUp =
-        runtime.after(config.requestTimeout(), () -> outcome.fail(failures.leavingUnanswered()));
-    session.send(
+    wakeUp = client.afterRequestTimeout(() -> outcome.fail(failures.leavingUnanswered()));
+    client.send(
         new Command.Leave(name, acquisitionId),
         answer -> {
           if (state == State.LEAVING) {

@@ -7,12 +7,8 @@ import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseStatus;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
-import io.leasehold.concurrent.Futures;
-import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.raft.internal.session.AdminClient;
-import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.holder.Arguments;
 import io.leasehold.raft.internal.transport.Transport;
-import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.LeaseReading;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.Command;
@@ -29,22 +25,11 @@ import java.util.stream.Stream;
 /** Linearizable reads, watches and revocation. Thread-safe. */
 final class RaftInspector implements LeaseInspector {
 
-  private final ClientRuntime runtime;
-  private final AdminClient admin;
-  private final ClientSettings config;
-  private final ClientMetrics meters;
+  private final ClientContext client;
   private final Transport transport;
 
-  RaftInspector(
-      ClientRuntime runtime,
-      AdminClient admin,
-      ClientSettings config,
-      ClientMetrics meters,
-      Transport transport) {
-    this.runtime = runtime;
-    this.admin = admin;
-    this.config = config;
-    this.meters = meters;
+  RaftInspector(ClientContext client, Transport transport) {
+    this.client = client;
     this.transport = transport;
   }
 
@@ -69,15 +54,13 @@ final class RaftInspector implements LeaseInspector {
   public Subscription watch(String name, Consumer<LeaseEvent> observer) {
     checkName(name);
     Arguments.checkNotNull("observer", observer);
-    return new LeaseWatch(runtime, admin, config, meters, Optional.of(name), observer)
-        .start(transport);
+    return new LeaseWatch(client, Optional.of(name), observer).start(transport);
   }
 
   @Override
   public Subscription watchAll(Consumer<LeaseEvent> observer) {
     Arguments.checkNotNull("observer", observer);
-    return new LeaseWatch(runtime, admin, config, meters, Optional.empty(), observer)
-        .start(transport);
+    return new LeaseWatch(client, Optional.empty(), observer).start(transport);
   }
 
   @Override
@@ -95,7 +78,8 @@ final class RaftInspector implements LeaseInspector {
     checkName(name);
     Arguments.check("reason", LeaseLimits.faultInReason(reason));
     return onCallbacks(
-        admin
+        client
+            .admin()
             .request(
                 new Command.Revoke(name, expectedToken, reason, unsafe),
                 "the revocation of lease '" + name + "'",
@@ -115,7 +99,8 @@ final class RaftInspector implements LeaseInspector {
       Function<Transport.View, CompletionStage<LeaseStore.Moment>> query,
       Function<Stream<LeaseStatus>, T> collect) {
     return onCallbacks(
-        admin
+        client
+            .admin()
             .read("a read of the leases")
             .thenComposeAsync(
                 view ->
@@ -124,21 +109,15 @@ final class RaftInspector implements LeaseInspector {
                         .thenApply(
                             rows ->
                                 collect.apply(rows.leases().stream().map(RaftInspector::status))),
-                runtime.callbacks()));
+                client.runtime().callbacks()));
   }
 
   /** Completes on the callback executor, and fails only with a {@link LeaseException}. */
   private <T> CompletionStage<T> onCallbacks(CompletableFuture<T> source) {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    CompletableFuture<T> unused =
-        source.whenComplete(
-            (value, failure) ->
-                runtime.complete(result, value, failure == null ? null : leaseException(failure)));
-    return result;
+    return client.runtime().relay(source, RaftInspector::leaseException);
   }
 
-  private static LeaseException leaseException(Throwable failure) {
-    Throwable cause = Futures.unwrap(failure);
+  private static LeaseException leaseException(Throwable cause) {
     return cause instanceof LeaseException known
         ? known
         : new LeaseUnavailableException(

@@ -6,10 +6,8 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
-import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.holder.Arguments;
 import io.leasehold.raft.internal.runtime.Completion;
-import io.leasehold.raft.internal.session.SessionClient;
-import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.raft.meters.ClientMetrics.AcquireOutcome;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -23,21 +21,12 @@ final class RaftLease implements Lease {
   /** Caps waits so that nanosecond arithmetic cannot overflow. */
   private static final Duration WAIT_MAX = Duration.ofDays(3650);
 
-  private final ClientRuntime runtime;
-  private final SessionClient session;
-  private final ClientMetrics meters;
+  private final ClientContext client;
   private final LeaseState holder;
   private final LeaseSettings settings;
 
-  RaftLease(
-      ClientRuntime runtime,
-      SessionClient session,
-      ClientMetrics meters,
-      LeaseState holder,
-      LeaseSettings settings) {
-    this.runtime = runtime;
-    this.session = session;
-    this.meters = meters;
+  RaftLease(ClientContext client, LeaseState holder, LeaseSettings settings) {
+    this.client = client;
     this.holder = holder;
     this.settings = settings;
   }
@@ -55,20 +44,21 @@ final class RaftLease implements Lease {
   @Override
   public CompletionStage<Boolean> acquire(Duration maxWait) {
     Arguments.check("maxWait", LeaseLimits.faultInMaxWait(maxWait));
-    long calledNanos = runtime.nowNanos();
+    long calledNanos = client.nowNanos();
     boolean waits = !maxWait.isZero();
     CallMetrics.OfAcquire measure =
-        new CallMetrics.OfAcquire(runtime, meters, settings.name(), waits, calledNanos);
-    if (runtime.isClosing()) {
+        new CallMetrics.OfAcquire(client, settings.name(), waits, calledNanos);
+    if (client.runtime().isClosing()) {
       measure.ended(AcquireOutcome.UNAVAILABLE);
       return CompletableFuture.failedFuture(
           new LeaseUnavailableException(
               "The provider is closed; lease '%s' was not requested".formatted(settings.name())));
     }
-    Completion<Boolean> future = completion(() -> runtime.run(holder::callerGone), measure);
+    Completion<Boolean> future =
+        completion(() -> client.runtime().run(holder::callerGone), measure);
     long waitNanos = (maxWait.compareTo(WAIT_MAX) < 0 ? maxWait : WAIT_MAX).toNanos();
     AcquireCaller caller = new AcquireCaller(future, waits, calledNanos + waitNanos);
-    runtime.run(() -> holder.acquire(settings, caller));
+    client.runtime().run(() -> holder.acquire(settings, caller));
     return future;
   }
 
@@ -78,11 +68,9 @@ final class RaftLease implements Lease {
     Completion<Void> future =
         completion(
             () -> {},
-            new CallMetrics.OfRelease(
-                runtime, meters, settings.name(), grant != null, runtime.nowNanos()));
-    Grant ended =
-        grant != null && grant.isAliveAt(runtime.nowNanos()) && grant.end() ? grant : null;
-    runtime.run(() -> holder.release(ended, future));
+            new CallMetrics.OfRelease(client, settings.name(), grant != null, client.nowNanos()));
+    Grant ended = grant != null && grant.isAliveAt(client.nowNanos()) && grant.end() ? grant : null;
+    client.runtime().run(() -> holder.release(ended, future));
     return future;
   }
 
@@ -94,22 +82,22 @@ final class RaftLease implements Lease {
   @Override
   public boolean checkAlive() {
     Grant grant = holder.grant();
-    return grant != null && grant.isAliveAt(runtime.nowNanos());
+    return grant != null && grant.isAliveAt(client.nowNanos());
   }
 
   @Override
   public Duration remaining() {
     Grant grant = holder.grant();
-    if (grant == null || !grant.isAliveAt(runtime.nowNanos())) {
+    if (grant == null || !grant.isAliveAt(client.nowNanos())) {
       return Duration.ZERO;
     }
-    return Duration.ofNanos(Math.max(0, grant.remainingNanos(runtime.nowNanos())));
+    return Duration.ofNanos(Math.max(0, grant.remainingNanos(client.nowNanos())));
   }
 
   @Override
   public OptionalLong fencingToken() {
     Grant grant = holder.grant();
-    return grant != null && grant.isAliveAt(runtime.nowNanos())
+    return grant != null && grant.isAliveAt(client.nowNanos())
         ? OptionalLong.of(grant.token())
         : OptionalLong.empty();
   }
@@ -126,6 +114,7 @@ final class RaftLease implements Lease {
   }
 
   private <T> Completion<T> completion(Runnable onCancel, Completion.Measure<T> measure) {
-    return new Completion<>(runtime::callback, session::callerAnswered, onCancel, measure);
+    return new Completion<>(
+        client.runtime()::callback, client.session()::callerAnswered, onCancel, measure);
   }
 }

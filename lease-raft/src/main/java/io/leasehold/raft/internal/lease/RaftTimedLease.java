@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseLimits;
 import io.leasehold.TimedLease;
+import io.leasehold.holder.Arguments;
 import io.leasehold.raft.internal.lease.TimedCalls.PendingCall;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.TimedSession;

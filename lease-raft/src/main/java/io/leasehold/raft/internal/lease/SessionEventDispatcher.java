@@ -6,7 +6,6 @@ import io.leasehold.raft.internal.session.SessionListener;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Reply;
 import io.leasehold.time.DurationText;
-import java.time.Duration;
 import java.util.Set;
 
 /**
@@ -16,22 +15,11 @@ import java.util.Set;
 final class SessionEventDispatcher implements SessionListener {
 
   private final LeaseRegistry registry;
-  private final GrantTable grants;
-  private final Releaser releaser;
-  private final AcquireCounters counters;
-  private final Duration sessionTtl;
+  private final ClientContext client;
 
-  SessionEventDispatcher(
-      LeaseRegistry registry,
-      GrantTable grants,
-      Releaser releaser,
-      AcquireCounters counters,
-      Duration sessionTtl) {
+  SessionEventDispatcher(ClientContext client, LeaseRegistry registry) {
     this.registry = registry;
-    this.grants = grants;
-    this.releaser = releaser;
-    this.counters = counters;
-    this.sessionTtl = sessionTtl;
+    this.client = client;
   }
 
   @Override
@@ -43,30 +31,33 @@ final class SessionEventDispatcher implements SessionListener {
   private void handedOver(String name, String owner, long token, long acquisitionId, long index) {
     LeaseState holder = registry.find(name, owner);
     if (holder == null || !holder.handedOver(token, acquisitionId, index)) {
-      releaser.releaseInBackground(name, token);
+      client.releaser().releaseInBackground(name, token);
     }
   }
 
   @Override
   public void sessionLost(LiveSession lost) {
-    for (Grant grant : grants.all()) {
+    for (Grant grant : client.grants().all()) {
       grant
           .holder()
           .lose(
               grant,
               LeaseLost.Reason.SESSION_LOST,
-              "This node's session expired; it was not renewed for " + DurationText.of(sessionTtl));
+              "This node's session expired; it was not renewed for "
+                  + DurationText.of(client.config().sessionTtl()));
     }
     registry.forEach(LeaseState::sessionLost);
   }
 
   @Override
   public void endedUnless(Set<Long> heldTokens, long index) {
-    for (Grant grant : grants.all()) {
+    for (Grant grant : client.grants().all()) {
       if (grant.grantedIndex() <= index && !heldTokens.contains(grant.token())) {
         grant.holder().lose(grant, LeaseLost.Reason.EXPIRED, "The store no longer has this grant");
-        releaser.releaseInBackground(
-            grant.holder().name(), grant.token()); // the store may still have it as revoked
+        client
+            .releaser()
+            .releaseInBackground(
+                grant.holder().name(), grant.token()); // the store may still have it as revoked
       }
     }
   }
@@ -84,22 +75,22 @@ final class SessionEventDispatcher implements SessionListener {
 
   @Override
   public int queuedAcquires() {
-    return counters.queued();
+    return client.counters().queued();
   }
 
   @Override
   public void endOverdue() {
-    grants.endOverdue();
+    client.grants().endOverdue();
   }
 
   @Override
   public void renew(LiveSession renewed, long firstSentNanos) {
-    grants.renew(renewed, firstSentNanos);
+    client.grants().renew(renewed, firstSentNanos);
   }
 
   @Override
   public void rescheduleDeadlines() {
-    grants.reschedule();
+    client.grants().reschedule();
   }
 
   @Override
@@ -140,7 +131,7 @@ final class SessionEventDispatcher implements SessionListener {
           LeaseLost.Reason.REVOKED,
           "An operator revoked the lease: " + revoked.reason());
       if (!revoked.freed()) {
-        releaser.releaseInBackground(revoked.name(), revoked.token());
+        client.releaser().releaseInBackground(revoked.name(), revoked.token());
       }
     } else if (event instanceof Event.Skipped skipped) {
       LeaseState holder = registry.find(skipped.name(), skipped.holder().owner());

@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.runtime;
 
+import io.leasehold.concurrent.Futures;
 import io.leasehold.concurrent.Strand;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
@@ -11,6 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,6 +134,20 @@ public final class ClientRuntime {
             future.complete(value);
           }
         });
+  }
+
+  /** Relays a result to the callback executor, translating the cause of a failure. */
+  public <T> CompletionStage<T> relay(
+      CompletionStage<T> source, UnaryOperator<Throwable> translate) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    var unused =
+        source.whenComplete(
+            (value, failure) ->
+                complete(
+                    result,
+                    value,
+                    failure == null ? null : translate.apply(Futures.unwrap(failure))));
+    return result;
   }
 
   /** Runs application code on the callback executor, or on this thread once that is closed. */

@@ -1,10 +1,15 @@
 package io.leasehold.raft.internal.session;
 
 import io.leasehold.LeaseException;
+import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.LeaseUnavailableException;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.core.Command;
+import io.leasehold.time.DurationText;
+import io.leasehold.time.Timer;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the requests that belong to no lease handle: reads and revocations. Thread-safe. */
 public final class AdminClient {
@@ -31,9 +36,9 @@ public final class AdminClient {
    */
   public CompletableFuture<CommandResult.Applied> request(
       Command command, String what, boolean hasEffect) {
-    AdminRequest request = new AdminRequest(runtime, session, config, command, what, hasEffect);
+    Request request = new Request(command, what, hasEffect);
     runtime.run(request::sendRequest);
-    return request.result();
+    return request.result;
   }
 
   /**
@@ -43,5 +48,82 @@ public final class AdminClient {
   public CompletableFuture<Transport.View> read(String what) {
     return request(PendingCommand.BARRIER, what, false)
         .thenCompose(applied -> transport.readAt(applied.index()));
+  }
+
+  /**
+   * A request that is resent if the session ends first, and fails after the request timeout.
+   * Confined to the strand.
+   */
+  private final class Request {
+
+    private final Command command;
+    private final String what;
+    private final boolean hasEffect;
+    private final CompletableFuture<CommandResult.Applied> result = new CompletableFuture<>();
+    private @Nullable PendingCommand call;
+    private Timer.Cancellable timeout = () -> {};
+
+    Request(Command command, String what, boolean hasEffect) {
+      this.command = command;
+      this.what = what;
+      this.hasEffect = hasEffect;
+    }
+
+    void sendRequest() {
+      timeout = runtime.after(config.requestTimeout(), this::timedOut);
+      send();
+    }
+
+    private void send() {
+      if (session.isOverloaded()) {
+        fail(
+            "This node has too many pending commands to send %s; retry later or raise callsMax"
+                .formatted(what),
+            false);
+      } else {
+        call = session.send(command, this::answered);
+      }
+    }
+
+    private void answered(CommandResult answer) {
+      if (result.isDone()) {
+        return;
+      }
+      if (answer instanceof CommandResult.Applied applied) {
+        timeout.cancel();
+        result.complete(applied);
+      } else if (answer instanceof CommandResult.Stopped stopped) {
+        unanswered(stopped.why(), stopped.mayHaveBeenApplied());
+      } else if (runtime.isClosing()) {
+        unanswered(ClientRuntime.CLOSED, false); // no other session is opened
+      } else {
+        send();
+      }
+    }
+
+    private void unanswered(String why, boolean mayHaveBeenApplied) {
+      fail("No response to %s: %s".formatted(what, why), mayHaveBeenApplied);
+    }
+
+    private void timedOut() {
+      boolean withdrawn = call != null && call.withdraw();
+      fail(
+          "No response to %s within %s: %s"
+              .formatted(
+                  what,
+                  DurationText.of(config.requestTimeout()),
+                  session
+                      .notReadyReason()
+                      .orElse("check that a majority of the members is running and reachable")),
+          !withdrawn);
+    }
+
+    private void fail(String message, boolean mayHaveBeenApplied) {
+      timeout.cancel();
+      result.completeExceptionally(
+          mayHaveBeenApplied && hasEffect
+              ? new LeaseIndeterminateException(message)
+              : new LeaseUnavailableException(message));
+    }
   }
 }

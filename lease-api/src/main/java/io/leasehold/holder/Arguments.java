@@ -1,21 +1,27 @@
-package io.leasehold.raft.internal.lease;
+package io.leasehold.holder;
 
+import io.leasehold.Internal;
 import io.leasehold.InvalidLeaseArgumentException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Argument checks of the public methods. */
-final class Arguments {
+/**
+ * Argument checks that all providers share.
+ *
+ * @hidden
+ */
+@Internal
+public final class Arguments {
 
   private Arguments() {}
 
-  static void check(String field, Optional<String> fault) {
+  public static void check(String field, Optional<String> fault) {
     if (fault.isPresent()) {
       throw new InvalidLeaseArgumentException(field, fault.get());
     }
   }
 
-  static void checkNotNull(String field, @Nullable Object value) {
+  public static void checkNotNull(String field, @Nullable Object value) {
     if (value == null) {
       throw new InvalidLeaseArgumentException(field, "must not be null");
     }
