@@ -408,7 +408,8 @@ public final class RaftLeases implements LeaseProvider {
     /**
      * Sets the executor for handlers and completions. It must not run tasks on the calling thread,
      * and is not shut down with the provider. Tasks that it rejects run on the provider's own
-     * threads, with a logged warning.
+     * threads, with a logged warning. The stages of a {@link TimedLease} always complete on the
+     * provider's threads.
      */
     public Builder callbackExecutor(Executor executor) {
       this.callbacks = requireNonNull(executor, "executor");

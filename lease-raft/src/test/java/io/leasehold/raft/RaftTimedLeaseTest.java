@@ -11,6 +11,8 @@ import io.leasehold.TimedLease;
 import io.leasehold.raft.internal.lease.HolderSide;
 import io.leasehold.raft.internal.lease.LeaseClient;
 import io.leasehold.raft.internal.lease.TimedCalls;
+import io.leasehold.raft.internal.session.RandomSessionIds;
+import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.core.Reply;
 import java.time.Duration;
 import java.util.List;
@@ -83,6 +85,26 @@ final class RaftTimedLeaseTest {
     assertThat(stage.result(lease.expireAfter(HOUR))).isFalse();
 
     stage.result(lease.release());
+
+    assertThat(stage.holderInStore()).isEmpty();
+  }
+
+  @Test
+  void callsCompleteWhileTheCallbackExecutorIsBlocked() {
+    HolderSide blocked =
+        new HolderSide(
+            stage.store,
+            stage.clock,
+            stage.time,
+            neverRun -> {},
+            RandomSessionIds.create(new Random(1)),
+            HolderSide.Patience.USUAL,
+            ClientMetrics.NONE);
+    TimedLease timed = blocked.node().timedLease(PRINTER, "a");
+
+    assertThat(stage.result(timed.acquire(HOUR))).isTrue();
+    assertThat(stage.result(timed.expireAfter(ofSeconds(5)))).isTrue();
+    stage.result(timed.release());
 
     assertThat(stage.holderInStore()).isEmpty();
   }

@@ -101,7 +101,7 @@ public final class LeaseClient {
         "owner",
         LeaseLimits.faultInOwner(uniqueOwner)
             .map(fault -> fault + ", including the 17 that a timed lease appends"));
-    return new RaftTimedLease(timedCalls, runtime, inspector, name, uniqueOwner);
+    return new RaftTimedLease(timedCalls, runtime, admin, name, uniqueOwner);
   }
 
   public LeaseInspector inspector() {

@@ -2,12 +2,13 @@ package io.leasehold.raft.internal.lease;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseLimits;
 import io.leasehold.TimedLease;
+import io.leasehold.concurrent.Futures;
 import io.leasehold.holder.Arguments;
 import io.leasehold.raft.internal.lease.TimedCalls.PendingCall;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.session.AdminClient;
 import io.leasehold.raft.internal.session.TimedSession;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
@@ -35,7 +36,7 @@ final class RaftTimedLease implements TimedLease {
 
   private final TimedCalls calls;
   private final ClientRuntime runtime;
-  private final LeaseInspector inspector;
+  private final AdminClient admin;
   private final String name;
   private final String owner;
   private CompletionStage<Boolean> lastOperation = completedFuture(true);
@@ -44,14 +45,10 @@ final class RaftTimedLease implements TimedLease {
   private record TimedGrant(TimedSession session, long token, Duration ttl) {}
 
   RaftTimedLease(
-      TimedCalls calls,
-      ClientRuntime runtime,
-      LeaseInspector inspector,
-      String name,
-      String owner) {
+      TimedCalls calls, ClientRuntime runtime, AdminClient admin, String name, String owner) {
     this.calls = calls;
     this.runtime = runtime;
-    this.inspector = inspector;
+    this.admin = admin;
     this.name = name;
     this.owner = owner;
   }
@@ -132,7 +129,7 @@ final class RaftTimedLease implements TimedLease {
       return completedFuture(false);
     }
     if (!held.ttl().equals(ttl)) {
-      return isInForce(held)
+      return isInForce(held, call)
           .thenCompose(
               inForce ->
                   inForce
@@ -151,16 +148,20 @@ final class RaftTimedLease implements TimedLease {
   }
 
   /** Reads instead of confirming, which would renew the grant for its old duration. */
-  private CompletionStage<Boolean> isInForce(TimedGrant held) {
-    // The last step returns to the strand, also after a failure.
-    return inspector
-        .find(name)
-        .thenApply(
-            found ->
-                found
-                    .filter(lease -> lease.fencingToken() == held.token() && !lease.revoked())
-                    .isPresent())
-        .whenCompleteAsync((inForce, failure) -> {}, runtime::run);
+  private CompletionStage<Boolean> isInForce(TimedGrant held, PendingCall call) {
+    return admin
+        .read("a read of the lease")
+        .thenComposeAsync(view -> view.find(name), runtime::offload)
+        .handleAsync(
+            (found, failure) -> {
+              if (failure != null) {
+                call.fail(String.valueOf(Futures.unwrap(failure).getMessage()));
+                return false;
+              }
+              return found.leases().stream()
+                  .anyMatch(row -> row.lease().token() == held.token() && !row.lease().isRevoked());
+            },
+            runtime::run);
   }
 
   private CompletionStage<Boolean> moveTo(

@@ -128,7 +128,12 @@ public final class TimedCalls {
     private void complete(@Nullable Boolean value, @Nullable Throwable failure) {
       if (!completed) {
         completed = true;
-        runtime.complete(result, value, failure);
+        // Not on the callback executor: a ShedLock task may occupy it while it waits for this
+        // result.
+        runtime.offload(
+            failure == null
+                ? () -> result.complete(value)
+                : () -> result.completeExceptionally(failure));
       }
     }
   }

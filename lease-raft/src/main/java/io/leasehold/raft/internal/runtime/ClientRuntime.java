@@ -36,12 +36,14 @@ public final class ClientRuntime {
   private final Ticker ticker;
   private final Timer timer;
   private final Executor callbacks;
+  private final Executor overflow;
   private final Strand strand;
   private final AtomicBoolean closing = new AtomicBoolean();
 
   /**
    * @param callbacks runs application code
-   * @param overflow continues a long run of strand tasks; must either run or reject each task
+   * @param overflow continues a long run of strand tasks and serves {@link #offload}; must either
+   *     run or reject each task
    * @param onFatalError receives an {@link Error} thrown by a strand task; must not allocate
    */
   public ClientRuntime(
@@ -53,6 +55,7 @@ public final class ClientRuntime {
     this.ticker = ticker;
     this.timer = timer;
     this.callbacks = callbacks;
+    this.overflow = overflow;
     this.strand =
         new Strand(
             failure -> {
@@ -123,19 +126,6 @@ public final class ClientRuntime {
     }
   }
 
-  /** Completes an application's future on the callback executor. */
-  public <T> void complete(
-      CompletableFuture<T> future, @Nullable T value, @Nullable Throwable failure) {
-    callback(
-        () -> {
-          if (failure != null) {
-            future.completeExceptionally(failure);
-          } else {
-            future.complete(value);
-          }
-        });
-  }
-
   /** Relays a result to the callback executor, translating the cause of a failure. */
   public <T> CompletionStage<T> relay(
       CompletionStage<T> source, UnaryOperator<Throwable> translate) {
@@ -143,17 +133,32 @@ public final class ClientRuntime {
     var unused =
         source.whenComplete(
             (value, failure) ->
-                complete(
-                    result,
-                    value,
-                    failure == null ? null : translate.apply(Futures.unwrap(failure))));
+                callback(
+                    () -> {
+                      if (failure == null) {
+                        result.complete(value);
+                      } else {
+                        result.completeExceptionally(translate.apply(Futures.unwrap(failure)));
+                      }
+                    }));
     return result;
   }
 
   /** Runs application code on the callback executor, or on this thread once that is closed. */
   public void callback(Runnable task) {
+    execute(callbacks, task);
+  }
+
+  /**
+   * Like {@link #callback}, but on the client's own threads, which the application cannot exhaust.
+   */
+  public void offload(Runnable task) {
+    execute(overflow, task);
+  }
+
+  private static void execute(Executor executor, Runnable task) {
     try {
-      callbacks.execute(task);
+      executor.execute(task);
     } catch (RejectedExecutionException e) {
       LOG.debug("The provider is closed; completing on this thread", e);
       task.run();
