@@ -336,15 +336,24 @@ final class ChaosNode {
   /** Has its workload keep the heap full for a time; {@link #awaitHeap} has to follow. */
   void exhaustHeap(Duration length) throws IOException {
     heapExhausted = true;
+    around
+        .log()
+        .life(id, run, Step.PAUSE); // The workload, with its loss handlers, waits meanwhile.
     tell("heap " + length.toMillis());
   }
 
   /** Waits until the workload responds again or its process has ended. */
   void awaitHeap() {
+    if (!heapExhausted) {
+      return; // It was restarted meanwhile.
+    }
     heapExhausted = false;
     int attempts = HEAP_ATTEMPTS;
     while (isReady() && status().isEmpty() && attempts > 0) {
       attempts--;
+    }
+    if (isReady()) {
+      around.log().life(id, run, Step.RESUME);
     }
   }
 
