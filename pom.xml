@@ -476,6 +476,8 @@
                 <exclude>io.leasehold.store.ratis</exclude>
                 <exclude>io.leasehold.store.rocks</exclude>
                 <exclude>io.leasehold.store.workaround</exclude>
+                <!-- Package-private at the release, although its nested records carry the public flag. -->
+                <exclude>io.leasehold.raft.Answer</exclude>
               </excludes>
               <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
               <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
