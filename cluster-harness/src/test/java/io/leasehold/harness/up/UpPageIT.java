@@ -92,10 +92,10 @@ final class UpPageIT {
   void killedHolderIsSeenToLoseItsLeaseToTheWaiter() {
     String holder = follower("");
     String waiter = follower(holder);
-    acquire("printer", "anna", holder, "3s", "0s");
-    awaitText("#leases", "anna on " + holder);
-    acquire("printer", "ben", waiter, "3s", "30s");
-    awaitText("#leases", "ben on " + waiter);
+    acquire("printer", "billing", holder, "3s", "0s");
+    awaitText("#leases", "billing on " + holder);
+    acquire("printer", "reports", waiter, "3s", "30s");
+    awaitText("#leases", "reports on " + waiter);
     awaitText("#leases", "1");
     String first = browser.text("#leases .number");
     browser.run("window.scrollTo(0, 0)");
@@ -104,12 +104,12 @@ final class UpPageIT {
     browser.button("Kill " + holder).click();
 
     awaitText("article[aria-labelledby='node-" + holder + "']", "down");
-    awaitText("#events", "\"printer\" expired: anna on " + holder);
-    awaitText("#events", "\"printer\" granted to ben on " + waiter);
-    awaitText("#leases .holder", "ben on " + waiter);
+    awaitText("#events", "\"printer\" expired: billing on " + holder);
+    awaitText("#events", "\"printer\" granted to reports on " + waiter);
+    awaitText("#leases .holder", "reports on " + waiter);
     assertThat(Long.parseLong(browser.text("#leases .number")))
         .isGreaterThan(Long.parseLong(first));
-    awaitText("#news", "granted to ben");
+    awaitText("#news", "granted to reports");
     browser.colors("dark");
     browser.picture("killed-dark");
     assertThat(audit.lowContrasts()).isEmpty();
@@ -143,7 +143,7 @@ final class UpPageIT {
 
   @Test
   void everybodyCanUseIt() {
-    acquire("audited", "dora", "n1", "30s", "0s");
+    acquire("audited", "archive", "n1", "30s", "0s");
     awaitText("#leases", "audited");
     browser.button("Pause n2").click();
     awaitText("article[aria-labelledby='node-n2']", "paused");
@@ -169,8 +169,8 @@ final class UpPageIT {
 
   @Test
   void onlyWhatCanBeDoneIsEnabled() {
-    acquire("kept", "emma", "n1", "20s", "0s");
-    awaitText("#leases", "emma on n1");
+    acquire("kept", "indexer", "n1", "20s", "0s");
+    awaitText("#leases", "indexer on n1");
     assertThat(isEnabled("Release kept")).isTrue();
     assertThat(isEnabled("Revoke kept")).isTrue();
     browser.button("Kill n2").click();

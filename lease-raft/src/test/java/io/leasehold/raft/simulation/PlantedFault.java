@@ -46,7 +46,7 @@ enum PlantedFault {
       EnumSet.of(Rule.RELEASED),
       client(
           "lease/RaftLease",
-          "grant != null && grant.isAliveAt(runtime.nowNanos()) && grant.end() ? grant : null",
+          "grant != null && grant.isAliveAt(client.nowNanos()) && grant.end() ? grant : null",
           "null"),
       client(
           "lease/LeaseState",
@@ -77,8 +77,8 @@ enum PlantedFault {
       EnumSet.of(Rule.HONEST_GRANT),
       client(
           "lease/AcquireOperation",
-          "    if (!grant.isAliveAt(runtime.nowNanos())) {\n      releaser.releaseInBackground",
-          "    if (false) {\n      releaser.releaseInBackground")),
+          "    if (!grant.isAliveAt(client.nowNanos())) {\n      client.releaser().releaseInBackground",
+          "    if (false) {\n      client.releaser().releaseInBackground")),
 
   GRANT_OF_AN_EARLIER_ACQUIRE_TAKEN(
       EnumSet.allOf(Rule.class),
@@ -98,7 +98,7 @@ enum PlantedFault {
       EnumSet.of(Rule.NO_ORPHAN),
       client(
           "lease/AcquireOperation",
-          "      session.send(new Command.Leave(holder.name(), acquisitionId), answer -> {});\n      return false;",
+          "      client.send(new Command.Leave(holder.name(), acquisitionId), answer -> {});\n      return false;",
           "      return false;")),
 
   LOST_HOLD_NOT_GIVEN_BACK(
