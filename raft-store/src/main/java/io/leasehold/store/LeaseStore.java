@@ -10,6 +10,7 @@ import io.leasehold.store.core.Event;
 import io.leasehold.store.core.HeldLease;
 import io.leasehold.store.core.SessionId;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +36,15 @@ public interface LeaseStore {
    * @return the reply, once a replica has applied the batch; fails with {@link ProposeException}
    */
   CompletionStage<BatchReply> propose(Batch batch, int attempt);
+
+  /**
+   * Like {@link #propose}, but the batch may share its log entry with those of other sessions.
+   *
+   * @param maxDelay how long the batch may wait for others; zero sends it with the next entry
+   */
+  default CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt, Duration maxDelay) {
+    return propose(batch, attempt);
+  }
 
   /**
    * Subscribes to the events that this replica applies from now on, in log order. The watcher runs
