@@ -1,8 +1,6 @@
 package io.leasehold.raft.internal.lease;
 
-import io.leasehold.holder.Recipients;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.raft.internal.runtime.Completion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -98,19 +96,23 @@ final class AcquireCallers {
    * another, has cancelled.
    */
   void deliver(Grant grant) {
-    List<Completion<Boolean>> futures = callers.stream().map(AcquireCaller::future).toList();
+    List<AcquireCaller> recipients = List.copyOf(callers);
     callers.clear();
-    Recipients recipients = grant.recipients();
-    recipients.expect(futures.size());
-    for (Completion<Boolean> future : futures) {
-      future.answer(
-          true,
-          heard -> {
-            recipients.told(heard);
-            if (recipients.haveLeft()) {
-              runtime.run(() -> grant.holder().releaseIfAbandoned(grant));
-            }
-          });
+    for (AcquireCaller caller : recipients) {
+      grant.addRecipient();
+      caller
+          .future()
+          .answer(
+              true,
+              delivered -> {
+                if (!delivered) {
+                  runtime.run(
+                      () -> {
+                        grant.removeRecipient();
+                        grant.holder().releaseIfAbandoned(grant);
+                      });
+                }
+              });
     }
   }
 }

@@ -9,15 +9,11 @@ import io.leasehold.raft.internal.session.SessionClient;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.core.Command;
 import io.leasehold.time.Timer;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
  * The components that all leases of a client share. A client may have millions of leases, so each
  * keeps one reference to this.
- *
- * @param pinned keeps leases that have loss handlers reachable after the application drops their
- *     handles; thread-safe
  */
 record ClientContext(
     ClientRuntime runtime,
@@ -29,7 +25,7 @@ record ClientContext(
     Releaser releaser,
     AcquireCounters counters,
     LossLog lossLog,
-    Set<Grant.Holder> pinned) {
+    LossNotifier losses) {
 
   long nowNanos() {
     return runtime.nowNanos();

@@ -1,7 +1,6 @@
 package io.leasehold.raft.internal.lease;
 
 import io.leasehold.LeaseLost;
-import io.leasehold.holder.Recipients;
 import io.leasehold.raft.internal.session.LiveSession;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -35,9 +34,13 @@ final class Grant {
   private final long grantedIndex;
   private final long validityNanos;
   private final long renewalIntervalNanos;
-  private final Recipients recipients = new Recipients();
-
   private volatile int state = LIVE;
+
+  /** The calls that received this grant or may still receive it. Confined to the strand. */
+  private int recipients;
+
+  /** The position within its group of the {@link GrantTable}, or -1. Confined to the strand. */
+  int slot = -1;
 
   /**
    * @param grantedIndex a log index at or after the grant
@@ -82,9 +85,19 @@ final class Grant {
     return renewalIntervalNanos;
   }
 
-  /** The callers that receive this grant. */
-  Recipients recipients() {
-    return recipients;
+  void addRecipient() {
+    if (recipients < Integer.MAX_VALUE) {
+      recipients++;
+    }
+  }
+
+  /** A call was cancelled before it received this grant. */
+  void removeRecipient() {
+    recipients--;
+  }
+
+  boolean isAbandoned() {
+    return recipients == 0;
   }
 
   /** Time from {@code nowNanos} to the deadline; not positive once it has passed. */

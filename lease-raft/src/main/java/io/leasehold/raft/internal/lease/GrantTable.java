@@ -6,9 +6,7 @@ import io.leasehold.raft.internal.session.RenewalSchedule;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.time.Timer;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +22,7 @@ final class GrantTable {
   private final Consumer<Grant> onDeadline;
   private final RenewalSchedule schedule;
   private final ClientMetrics meters;
-  private final TreeMap<Long, Set<Grant>> byValidity = new TreeMap<>();
+  private final TreeMap<Long, List<Grant>> byValidity = new TreeMap<>();
   private Timer.@Nullable Cancellable wakeUp;
   private long wakeUpNanos;
   private int count;
@@ -44,18 +42,24 @@ final class GrantTable {
   }
 
   void add(Grant grant) {
-    if (byValidity
-        .computeIfAbsent(grant.validityNanos(), life -> new LinkedHashSet<>())
-        .add(grant)) {
-      meters.held(++count);
-    }
+    List<Grant> grants =
+        byValidity.computeIfAbsent(grant.validityNanos(), validity -> new ArrayList<>());
+    grants.add(grant);
+    grant.slot = grants.size() - 1;
+    meters.held(++count);
     wakeUpInTime();
     schedule.add(grant.renewalIntervalNanos());
   }
 
   void remove(Grant grant) {
-    Set<Grant> grants = byValidity.get(grant.validityNanos());
-    if (grants != null && grants.remove(grant)) {
+    List<Grant> grants = byValidity.get(grant.validityNanos());
+    if (grants != null && grant.slot >= 0) {
+      Grant last = grants.remove(grants.size() - 1);
+      if (last != grant) {
+        last.slot = grant.slot;
+        grants.set(last.slot, last);
+      }
+      grant.slot = -1;
       meters.held(--count);
       if (grants.isEmpty()) {
         byValidity.remove(grant.validityNanos());
@@ -74,7 +78,7 @@ final class GrantTable {
   void endOverdue() {
     long nowNanos = runtime.nowNanos();
     List<Grant> overdue = new ArrayList<>();
-    for (Set<Grant> grants : byValidity.values()) {
+    for (List<Grant> grants : byValidity.values()) {
       int before = overdue.size();
       for (Grant grant : grants) {
         if (grant.remainingNanos(nowNanos) <= 0) {
@@ -112,7 +116,7 @@ final class GrantTable {
     if (byValidity.isEmpty()) {
       return;
     }
-    Grant next = byValidity.firstEntry().getValue().iterator().next();
+    Grant next = byValidity.firstEntry().getValue().get(0);
     long remainingNanos = Math.max(0, next.remainingNanos(runtime.nowNanos()));
     long dueNanos = runtime.nowNanos() + remainingNanos;
     if (wakeUp != null && wakeUpNanos - dueNanos <= 0) {

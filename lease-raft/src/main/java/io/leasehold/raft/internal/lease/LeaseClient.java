@@ -26,7 +26,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -78,7 +77,7 @@ public final class LeaseClient {
             releaser,
             new AcquireCounters(meters),
             lossLog,
-            ConcurrentHashMap.newKeySet());
+            new LossNotifier(runtime.callbacks()));
     registry = new LeaseRegistry(context);
     inspector = new RaftInspector(context, transport);
     timedCalls = new TimedCalls(runtime, config, transport, newIds);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaseRegistry {
 
   private final ClientContext client;
-  private final ConcurrentHashMap<Key, Entry> entries = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Entry, Entry> entries = new ConcurrentHashMap<>();
   private final ReferenceQueue<LeaseState> forgotten = new ReferenceQueue<>();
 
   LeaseRegistry(ClientContext client) {
@@ -23,31 +23,26 @@ final class LeaseRegistry {
 
   LeaseState get(String name, String owner) {
     removeForgotten();
-    Key key = new Key(name, owner);
     while (true) {
-      LeaseState present = find(key);
+      LeaseState present = find(name, owner);
       if (present != null) {
         return present;
       }
       LeaseState created = new LeaseState(client, name, owner);
-      Entry entry = new Entry(key, created, forgotten);
-      Entry raced = entries.putIfAbsent(key, entry);
+      Entry entry = new Entry(name, owner, created, forgotten);
+      Entry raced = entries.putIfAbsent(entry, entry);
       if (raced == null) {
         return created;
       }
       if (raced.get() == null) {
-        entries.remove(key, raced);
+        remove(raced);
       }
     }
   }
 
   /** Returns the state if it is in use. */
   @Nullable LeaseState find(String name, String owner) {
-    return find(new Key(name, owner));
-  }
-
-  private @Nullable LeaseState find(Key key) {
-    Entry entry = entries.get(key);
+    Entry entry = entries.get(new Entry(name, owner, null, forgotten));
     return entry == null ? null : entry.get();
   }
 
@@ -64,19 +59,34 @@ final class LeaseRegistry {
     for (Reference<?> reference = forgotten.poll();
         reference != null;
         reference = forgotten.poll()) {
-      Entry entry = (Entry) reference;
-      entries.remove(entry.key, entry);
+      remove((Entry) reference);
     }
   }
 
-  private record Key(String name, String owner) {}
+  /** Removes a cleared entry, but not an equal one that has replaced it. */
+  private void remove(Entry cleared) {
+    entries.computeIfPresent(cleared, (key, entry) -> entry.refersTo(null) ? null : entry);
+  }
 
+  /** Serves as its own key, which saves an object per lease. */
   private static final class Entry extends WeakReference<LeaseState> {
-    final Key key;
+    private final String name;
+    private final String owner;
 
-    Entry(Key key, LeaseState holder, ReferenceQueue<LeaseState> queue) {
-      super(holder, queue);
-      this.key = key;
+    Entry(String name, String owner, @Nullable LeaseState state, ReferenceQueue<LeaseState> queue) {
+      super(state, queue);
+      this.name = name;
+      this.owner = owner;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Entry entry && name.equals(entry.name) && owner.equals(entry.owner);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * name.hashCode() + owner.hashCode();
     }
   }
 }

@@ -22,22 +22,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseState implements AcquireOperation.Owner {
 
+  private static final CompletableFuture<Void> RELEASED = CompletableFuture.completedFuture(null);
+
   private final ClientContext client;
   private final String name;
   private final String owner;
-  private final LossNotifier losses;
-  private final List<Runnable> afterOperation = new ArrayList<>();
+
+  /** Calls deferred until the operation ends. Allocated on first use, because they are rare. */
+  private List<Runnable> afterOperation = List.of();
 
   private volatile @Nullable Grant grant;
   private volatile boolean expiresOnClose;
   private @Nullable AcquireOperation operation;
-  private CompletableFuture<Void> lastRelease = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Void> lastRelease = RELEASED;
 
   LeaseState(ClientContext client, String name, String owner) {
     this.client = client;
     this.name = name;
     this.owner = owner;
-    this.losses = new LossNotifier(client.runtime().callbacks());
   }
 
   @Override
@@ -52,17 +54,7 @@ final class LeaseState implements AcquireOperation.Owner {
 
   /** Registers a loss handler, which keeps this state reachable. Safe on any thread. */
   Subscription onLost(Consumer<LeaseLost> handler) {
-    Subscription registration = losses.register(handler);
-    client.pinned().add(this);
-    return () -> {
-      registration.close();
-      if (losses.isEmpty()) {
-        client.pinned().remove(this);
-      }
-      if (!losses.isEmpty()) {
-        client.pinned().add(this); // a handler was registered concurrently
-      }
-    };
+    return client.losses().register(this, handler);
   }
 
   /** Leaves the lease to expire when the provider closes. Safe on any thread. */
@@ -99,8 +91,15 @@ final class LeaseState implements AcquireOperation.Owner {
     } else if (operation.admits()) {
       operation.join(caller);
     } else {
-      afterOperation.add(() -> acquire(settings, caller));
+      defer(() -> acquire(settings, caller));
     }
+  }
+
+  private void defer(Runnable call) {
+    if (afterOperation.isEmpty()) {
+      afterOperation = new ArrayList<>();
+    }
+    afterOperation.add(call);
   }
 
   /** A caller has cancelled or completed its own future. */
@@ -119,8 +118,8 @@ final class LeaseState implements AcquireOperation.Owner {
     operation = null;
     releases.run();
     // In call order: an acquire starts the next operation, which may defer the rest again.
-    List<Runnable> waiting = List.copyOf(afterOperation);
-    afterOperation.clear();
+    List<Runnable> waiting = afterOperation;
+    afterOperation = List.of();
     waiting.forEach(Runnable::run);
   }
 
@@ -141,7 +140,7 @@ final class LeaseState implements AcquireOperation.Owner {
       lastRelease = sendRelease(current.token());
     }
     if (!afterOperation.isEmpty()) {
-      afterOperation.add(() -> release(null, future)); // also undoes the deferred acquires
+      defer(() -> release(null, future)); // also undoes the deferred acquires
     } else if (operation != null) {
       operation.releaseAfterwards(
           failure -> {
@@ -192,7 +191,7 @@ final class LeaseState implements AcquireOperation.Owner {
   /** Releases a grant that no caller received. An operation that is confirming it starts over. */
   @Override
   public void releaseIfAbandoned(Grant abandoned) {
-    if (grant == abandoned && abandoned.recipients().haveLeft() && abandoned.end()) {
+    if (grant == abandoned && abandoned.isAbandoned() && abandoned.end()) {
       forget(abandoned);
       lastRelease = sendRelease(abandoned.token());
     }
@@ -294,7 +293,7 @@ final class LeaseState implements AcquireOperation.Owner {
     LeaseLost loss = new LeaseLost(name, owner, lost.token(), reason, message);
     client.lossLog().lost(loss);
     client.meters().lost(name, reason);
-    losses.deliver(loss);
+    client.losses().deliver(this, loss);
   }
 
   void storeStopped(String why) {
@@ -321,13 +320,16 @@ final class LeaseState implements AcquireOperation.Owner {
   @Override
   public void lostByClose(Grant ended) {
     client.meters().lost(name, LeaseLost.Reason.CLOSED);
-    losses.deliver(
-        new LeaseLost(
-            name,
-            owner,
-            ended.token(),
-            LeaseLost.Reason.CLOSED,
-            "The provider was closed without a confirmed release; the lease expires after its TTL"));
+    client
+        .losses()
+        .deliver(
+            this,
+            new LeaseLost(
+                name,
+                owner,
+                ended.token(),
+                LeaseLost.Reason.CLOSED,
+                "The provider was closed without a confirmed release; the lease expires after its TTL"));
   }
 
   private void forget(Grant ended) {

@@ -3,39 +3,46 @@ package io.leasehold.raft.internal.lease;
 import io.leasehold.LeaseLost;
 import io.leasehold.Subscription;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Calls the currently registered loss handlers of one lease on the callback executor. Thread-safe.
- */
+/** The loss handlers of a client's leases, called on the callback executor. Thread-safe. */
 final class LossNotifier {
 
   private static final Logger LOG = LoggerFactory.getLogger(LossNotifier.class);
 
   private final Executor callbacks;
-  private final List<Registration> registrations = new CopyOnWriteArrayList<>();
+
+  /** Also keeps a lease with handlers reachable after the application drops its handles. */
+  private final Map<Grant.Holder, List<Registration>> registrations = new ConcurrentHashMap<>();
 
   LossNotifier(Executor callbacks) {
     this.callbacks = callbacks;
   }
 
-  Subscription register(Consumer<LeaseLost> handler) {
-    Registration registration = new Registration(handler);
-    registrations.add(registration);
-    return () -> registrations.remove(registration);
+  Subscription register(Grant.Holder lease, Consumer<LeaseLost> handler) {
+    Registration added = new Registration(handler);
+    registrations.merge(
+        lease,
+        List.of(added),
+        (earlier, one) -> Stream.concat(earlier.stream(), one.stream()).toList());
+    return () ->
+        registrations.computeIfPresent(
+            lease,
+            (unused, all) -> {
+              List<Registration> rest = all.stream().filter(each -> each != added).toList();
+              return rest.isEmpty() ? null : rest;
+            });
   }
 
-  boolean isEmpty() {
-    return registrations.isEmpty();
-  }
-
-  void deliver(LeaseLost lost) {
-    for (Registration registration : registrations) {
+  void deliver(Grant.Holder lease, LeaseLost lost) {
+    for (Registration registration : registrations.getOrDefault(lease, List.of())) {
       try {
         callbacks.execute(() -> call(registration.handler, lost));
       } catch (RejectedExecutionException e) {

@@ -3,8 +3,8 @@ package io.leasehold.raft.internal.session;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.Session;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * The tokens that the store holds for this session, according to its responses. Comparing digests
@@ -12,7 +12,10 @@ import java.util.Set;
  */
 final class GrantLedger {
 
-  private final Set<Long> tokens = new HashSet<>();
+  /** A sparse bit set, by token / 64. The tokens of one batch are consecutive. */
+  private final Map<Long, Long> words = new HashMap<>();
+
+  private int size;
   private long digest;
 
   void note(Event event) {
@@ -43,7 +46,8 @@ final class GrantLedger {
   }
 
   void clear() {
-    tokens.clear();
+    words.clear();
+    size = 0;
     digest = 0;
   }
 
@@ -52,22 +56,33 @@ final class GrantLedger {
   }
 
   boolean contains(long token) {
-    return tokens.contains(token);
+    return (words.getOrDefault(token >> 6, 0L) & bit(token)) != 0;
   }
 
   int size() {
-    return tokens.size();
+    return size;
   }
 
   private void add(long token) {
-    if (tokens.add(token)) {
-      digest = Session.digestWith(digest, token);
+    if (!contains(token)) {
+      toggle(token);
+      size++;
     }
   }
 
   private void remove(long token) {
-    if (tokens.remove(token)) {
-      digest = Session.digestWith(digest, token);
+    if (contains(token)) {
+      toggle(token);
+      size--;
     }
+  }
+
+  private void toggle(long token) {
+    words.merge(token >> 6, bit(token), (word, bit) -> word.equals(bit) ? null : word ^ bit);
+    digest = Session.digestWith(digest, token);
+  }
+
+  private static long bit(long token) {
+    return 1L << (token & 63);
   }
 }
