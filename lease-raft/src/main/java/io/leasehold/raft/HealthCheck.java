@@ -1,29 +1,17 @@
 package io.leasehold.raft;
 
-import io.leasehold.concurrent.Futures;
 import io.leasehold.store.StoreStatus;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Checks that a quorum responds. A known leader is not enough, because a partitioned leader keeps
- * its role for a while. Concurrent checks share one probe. Thread-safe.
- */
+/** Combines a member's local status with a {@link QuorumProbe}. Thread-safe. */
 final class HealthCheck {
 
   private final Supplier<StoreStatus> status;
-  private final Supplier<? extends CompletionStage<?>> quorumRead;
-  private final Timer timer;
-  private final Duration limit;
-  private final AtomicReference<@Nullable CompletableFuture<Optional<String>>> currentProbe =
-      new AtomicReference<>();
+  private final QuorumProbe quorum;
 
   /**
    * @param quorumRead a request that succeeds only with a quorum
@@ -35,9 +23,7 @@ final class HealthCheck {
       Timer timer,
       Duration limit) {
     this.status = status;
-    this.quorumRead = quorumRead;
-    this.timer = timer;
-    this.limit = limit;
+    this.quorum = new QuorumProbe(quorumRead, timer, limit);
   }
 
   /** Completes within the timeout, on any thread; never fails. */
@@ -46,53 +32,12 @@ final class HealthCheck {
     if (!before.serves()) {
       return CompletableFuture.completedFuture(before);
     }
-    return probe()
+    return quorum
+        .probe()
         .thenApply(
             silence ->
                 silence
                     .map(why -> NodeHealth.notServing(why, status.get()))
                     .orElseGet(() -> NodeHealth.of(status.get())));
-  }
-
-  /** Completes with the cause of the failure, or empty if a quorum responded. */
-  private CompletableFuture<Optional<String>> probe() {
-    CompletableFuture<Optional<String>> mine = new CompletableFuture<>();
-    while (true) {
-      CompletableFuture<Optional<String>> running = currentProbe.get();
-      if (running != null && !running.isDone()) {
-        return running;
-      }
-      if (currentProbe.compareAndSet(running, mine)) {
-        try {
-          begin(mine);
-        } catch (RuntimeException | Error e) {
-          currentProbe.set(null); // later checks must not wait for a probe that never started
-          mine.complete(Optional.of("the health check failed: " + e));
-        }
-        return mine;
-      }
-    }
-  }
-
-  private void begin(CompletableFuture<Optional<String>> probe) {
-    Timer.Cancellable timeout =
-        timer.schedule(
-            limit,
-            () ->
-                probe.complete(
-                    Optional.of(
-                        "no quorum responded within %s; check that a majority of the members is running and reachable"
-                            .formatted(DurationText.of(limit)))));
-    var unused =
-        quorumRead
-            .get()
-            .whenComplete(
-                (answer, failure) -> {
-                  timeout.cancel();
-                  probe.complete(
-                      failure == null
-                          ? Optional.empty()
-                          : Optional.of(String.valueOf(Futures.unwrap(failure).getMessage())));
-                });
   }
 }

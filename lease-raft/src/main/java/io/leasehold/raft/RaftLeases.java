@@ -12,18 +12,10 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
-import io.leasehold.concurrent.BeforeClose;
-import io.leasehold.concurrent.Threads;
-import io.leasehold.holder.Arguments;
-import io.leasehold.raft.internal.lease.LeaseClient;
-import io.leasehold.raft.internal.runtime.CallbackExecutor;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.raft.internal.runtime.FallbackExecutor;
 import io.leasehold.raft.internal.runtime.JvmExitBlocker;
-import io.leasehold.raft.internal.runtime.ShutdownHook;
 import io.leasehold.raft.internal.runtime.SystemClocks;
 import io.leasehold.raft.internal.session.ClientSettings;
-import io.leasehold.raft.internal.session.RandomSessionIds;
 import io.leasehold.raft.internal.transport.LocalTransport;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.raft.meters.NodeMeters;
@@ -35,32 +27,19 @@ import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.RecoveryReport;
 import io.leasehold.store.StoreNode;
+import io.leasehold.store.StoreStartException;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.time.ExecutorTimer;
-import io.leasehold.time.Ticker;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A lease provider that embeds one replica of a Raft cluster. All its leases are renewed through
@@ -73,23 +52,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftLeases implements LeaseProvider {
 
-  private static final Logger LOG = LoggerFactory.getLogger(RaftLeases.class);
-
-  /** How long a health check waits for a quorum. */
-  private static final Duration HEALTH_LIMIT = Duration.ofMillis(1_500);
-
-  private static final String PROBED_LEASE = "leasehold/health";
-
   private final LeaseStore store;
   private final ClientRuntime runtime;
-  private final LeaseClient client;
-  private final Duration requestTimeout;
+  private final ClientProvider provider;
   private final HealthCheck healthCheck;
-  private final long closeWaitNanos;
-  private final List<AutoCloseable> closedLast;
-  private final BeforeClose beforeClose = new BeforeClose();
-  private final AtomicBoolean closed = new AtomicBoolean();
-  private final CountDownLatch ended = new CountDownLatch(1);
 
   /**
    * @param closedLast the provider's resources, in closing order
@@ -101,19 +67,19 @@ public final class RaftLeases implements LeaseProvider {
       ClientSettings settings,
       ClientMetrics meters,
       List<AutoCloseable> closedLast) {
+    this(
+        store,
+        new ClientProvider(
+            new LocalTransport(store), runtime, newSessionIds, settings, meters, closedLast));
+  }
+
+  private RaftLeases(LeaseStore store, ClientProvider provider) {
     this.store = store;
-    this.runtime = runtime;
-    this.client =
-        new LeaseClient(new LocalTransport(store), runtime, newSessionIds, settings, meters);
-    this.requestTimeout = settings.requestTimeout();
+    this.runtime = provider.runtime();
+    this.provider = provider;
     this.healthCheck =
         new HealthCheck(
-            store::status,
-            () -> client.inspector().find(PROBED_LEASE),
-            runtime.timer(),
-            HEALTH_LIMIT);
-    this.closeWaitNanos = settings.closeTimeout().plusMillis(500).toNanos();
-    this.closedLast = closedLast;
+            store::status, provider::readWithQuorum, runtime.timer(), QuorumProbe.LIMIT);
   }
 
   /**
@@ -141,6 +107,7 @@ public final class RaftLeases implements LeaseProvider {
    * @throws io.leasehold.store.StoreStartException as {@link #start} does
    */
   public static RaftLeases startSingleNode(Path dataDirectory) {
+    requireServerLibraries();
     return builder(SingleNodeConfig.of(dataDirectory)).closeOnJvmShutdown().start();
   }
 
@@ -153,6 +120,7 @@ public final class RaftLeases implements LeaseProvider {
    * @throws io.leasehold.store.StoreStartException if the backup cannot be restored
    */
   public static BackupContents restore(Path backup, RaftLeasesConfig config) {
+    requireServerLibraries();
     return StoreNode.restore(backup, config.store());
   }
 
@@ -162,7 +130,21 @@ public final class RaftLeases implements LeaseProvider {
    * RecoveryReport#advice} before starting the new members.
    */
   public static RecoveryReport recover(Path survivor, RaftLeasesConfig config) {
+    requireServerLibraries();
     return StoreNode.recover(survivor, config.store());
+  }
+
+  private static void requireServerLibraries() {
+    try {
+      for (String name : List.of("org.apache.ratis.server.RaftServer", "org.rocksdb.RocksDB")) {
+        Class.forName(name, false, StoreStatus.class.getClassLoader());
+      }
+    } catch (ClassNotFoundException e) {
+      throw new StoreStartException(
+          "A member needs Ratis and RocksDB, which lease-client excludes: class %s is missing; depend on lease-raft instead, or use RemoteLeases"
+              .formatted(e.getMessage()),
+          e);
+    }
   }
 
   /** Returns a builder for setting metrics, a callback executor or a shutdown hook. */
@@ -172,28 +154,22 @@ public final class RaftLeases implements LeaseProvider {
 
   @Override
   public Lease lease(LeaseSettings settings) {
-    Arguments.checkNotNull("settings", settings);
-    if (runtime.isClosing()) {
-      throw new IllegalStateException("This provider is closed; start a new one");
-    }
-    beforeClose.allow(settings.ttl());
-    return client.lease(settings);
+    return provider.lease(settings);
   }
 
   @Override
   public Optional<TimedLease> timedLease(String name, String owner) {
-    beforeClose.allow(requestTimeout);
-    return Optional.of(client.timedLease(name, owner));
+    return provider.timedLease(name, owner);
   }
 
   @Override
   public LeaseInspector inspector() {
-    return client.inspector();
+    return provider.inspector();
   }
 
   @Override
   public Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop) {
-    return beforeClose.add(stop);
+    return provider.beforeClose(stop);
   }
 
   /** Returns the local replica's view of itself and the cluster. Never blocks. */
@@ -311,7 +287,8 @@ public final class RaftLeases implements LeaseProvider {
 
   private CompletionStage<Long> writeBackup(Path file) {
     requireNonNull(file, "file");
-    return client
+    return provider
+        .client()
         .admin()
         .read("a read for a backup")
         .handle((caughtUp, failure) -> failure == null)
@@ -340,56 +317,12 @@ public final class RaftLeases implements LeaseProvider {
   }
 
   boolean isClosed() {
-    return closed.get();
+    return provider.isClosed();
   }
 
   @Override
   public void close() {
-    if (!closed.compareAndSet(false, true)) {
-      return;
-    }
-    // Clear the flag so that an interrupted thread still releases its leases.
-    boolean interrupted = Thread.interrupted();
-    beforeClose.run();
-    try {
-      if (!client.close(beforeClose.hasStopped()).get(closeWaitNanos, TimeUnit.NANOSECONDS)) {
-        LOG.info("No quorum confirmed the close; any leases of this node expire after their TTL");
-      }
-    } catch (InterruptedException e) {
-      interrupted = true;
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.warn(
-          "The leases of this node could not be released in time; they expire after their TTL", e);
-    }
-    client.failTimedCalls();
-    closeAll(closedLast);
-    ended.countDown();
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private static void closeAll(List<AutoCloseable> resources) {
-    for (AutoCloseable resource : resources) {
-      try {
-        resource.close();
-      } catch (Exception e) {
-        LOG.warn("Closing {} failed", resource, e);
-      }
-    }
-  }
-
-  /** Closes the provider, or waits a bounded time for a concurrent close. */
-  void closeInFull() {
-    close();
-    try {
-      long limitNanos = beforeClose.limit().toNanos() + 2 * closeWaitNanos;
-      if (!ended.await(limitNanos, TimeUnit.NANOSECONDS)) {
-        LOG.warn("Timed out waiting for another thread to close this provider");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    provider.close();
   }
 
   /** Configures and starts a provider. Not thread-safe. */
@@ -443,56 +376,30 @@ public final class RaftLeases implements LeaseProvider {
 
     /** Starts the node; see {@link RaftLeases#start}. */
     public RaftLeases start() {
+      requireServerLibraries();
       StoreNode store = StoreNode.start(config.store());
-      List<AutoCloseable> opened = new CopyOnWriteArrayList<>(List.of(store));
-      try {
-        return startClient(store, opened);
-      } catch (RuntimeException | Error e) {
-        closeAll(opened);
-        throw e;
-      }
+      return ProviderAssembly.run(store.node(), assembly -> startClient(store, assembly));
     }
 
-    private RaftLeases startClient(StoreNode store, List<AutoCloseable> opened) {
-      String nodeId = config.store().nodeId();
-      Ticker ticker = SystemClocks.ticker();
-      ClientMetrics metrics = measure(store, ticker, opened);
-      ExecutorTimer timer = new ExecutorTimer("lease-timer-" + nodeId, store::abort);
-      opened.add(timer);
-      CallbackExecutor own = new CallbackExecutor(nodeId, timer);
-      opened.add(own);
-      // Separate from the callback threads, which may all be blocked waiting for the strand.
-      ExecutorService overflow =
-          Executors.newCachedThreadPool(Threads.daemons("lease-strand-" + nodeId));
-      opened.add(overflow::shutdown);
-      RaftLeases leases =
-          new RaftLeases(
-              store,
-              new ClientRuntime(
-                  ticker,
-                  timer,
-                  callbacks == null ? own : new FallbackExecutor(callbacks, own),
-                  overflow,
-                  store::abort),
-              RandomSessionIds.create(new SecureRandom()),
-              config.clientSettings(),
-              metrics,
-              opened);
-      opened.add(JvmExitBlocker.start(nodeId));
-      SystemClocks.detectSuspends(timer, leases.client::distrustClock).ifPresent(opened::add);
-      if (shutdownHook) {
-        opened.add(ShutdownHook.install(leases::closeInFull, nodeId));
-      }
-      return leases;
+    private RaftLeases startClient(StoreNode store, ProviderAssembly assembly) {
+      assembly.closeFirst(store);
+      ClientMetrics metrics = measure(store, assembly);
+      ClientRuntime runtime = assembly.startRuntime(callbacks, store::abort);
+      assembly.closeLast(JvmExitBlocker.start(store.node()));
+      return new RaftLeases(
+          store,
+          assembly.startProvider(
+              new LocalTransport(store), runtime, config.clientSettings(), metrics, shutdownHook));
     }
 
-    private ClientMetrics measure(StoreNode store, Ticker ticker, List<AutoCloseable> opened) {
+    private ClientMetrics measure(StoreNode store, ProviderAssembly assembly) {
       if (meters == null) {
         return ClientMetrics.NONE;
       }
       NodeMeters measured =
-          NodeMeters.open(meters, config.store().cluster(), store, ticker, metersByLease);
-      opened.add(0, measured); // Closed before the store that they read.
+          NodeMeters.open(
+              meters, config.store().cluster(), store, SystemClocks.ticker(), metersByLease);
+      assembly.closeFirst(measured); // Closed before the store that they read.
       return measured.holder();
     }
   }

@@ -33,6 +33,10 @@ public record RaftLeasesConfig(
     Duration closeTimeout,
     int callsMax) {
 
+  static final ClientSettings DEFAULTS =
+      new ClientSettings(
+          0.2, Duration.ofSeconds(5), Duration.ofSeconds(30), Duration.ofSeconds(2), 100_000);
+
   /**
    * Validates the settings.
    *
@@ -40,15 +44,7 @@ public record RaftLeasesConfig(
    */
   public RaftLeasesConfig {
     require("store", store);
-    if (!(margin >= 0.01 && margin <= 0.9)) {
-      throw new IllegalArgumentException("margin must be from 0.01 to 0.9: " + margin);
-    }
-    requireWithin("requestTimeout", requestTimeout, Duration.ofMillis(50), Duration.ofHours(1));
-    requireWithin("sessionTtl", sessionTtl, Duration.ofSeconds(1), Duration.ofHours(1));
-    requireWithin("closeTimeout", closeTimeout, Duration.ZERO, Duration.ofMinutes(1));
-    if (callsMax < 1) {
-      throw new IllegalArgumentException("callsMax must be at least 1: " + callsMax);
-    }
+    checkClientSettings(margin, requestTimeout, sessionTtl, closeTimeout, callsMax);
   }
 
   /**
@@ -64,11 +60,11 @@ public record RaftLeasesConfig(
       String cluster, String nodeId, List<Member> members, Path dataFolder) {
     return new RaftLeasesConfig(
         StoreConfig.of(cluster, nodeId, members, dataFolder),
-        0.2,
-        Duration.ofSeconds(5),
-        Duration.ofSeconds(30),
-        Duration.ofSeconds(2),
-        100_000);
+        DEFAULTS.margin(),
+        DEFAULTS.requestTimeout(),
+        DEFAULTS.sessionTtl(),
+        DEFAULTS.closeTimeout(),
+        DEFAULTS.callsMax());
   }
 
   /**
@@ -156,7 +152,24 @@ public record RaftLeasesConfig(
     return new ClientSettings(margin, requestTimeout, sessionTtl, closeTimeout, callsMax);
   }
 
-  private static void require(String field, @Nullable Object value) {
+  static void checkClientSettings(
+      double margin,
+      Duration requestTimeout,
+      Duration sessionTtl,
+      Duration closeTimeout,
+      int callsMax) {
+    if (!(margin >= 0.01 && margin <= 0.9)) {
+      throw new IllegalArgumentException("margin must be from 0.01 to 0.9: " + margin);
+    }
+    requireWithin("requestTimeout", requestTimeout, Duration.ofMillis(50), Duration.ofHours(1));
+    requireWithin("sessionTtl", sessionTtl, Duration.ofSeconds(1), Duration.ofHours(1));
+    requireWithin("closeTimeout", closeTimeout, Duration.ZERO, Duration.ofMinutes(1));
+    if (callsMax < 1) {
+      throw new IllegalArgumentException("callsMax must be at least 1: " + callsMax);
+    }
+  }
+
+  static void require(String field, @Nullable Object value) {
     if (value == null) {
       throw new IllegalArgumentException(field + " must not be null");
     }

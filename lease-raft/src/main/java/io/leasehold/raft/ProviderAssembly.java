@@ -1,0 +1,101 @@
+package io.leasehold.raft;
+
+import io.leasehold.concurrent.Threads;
+import io.leasehold.raft.internal.runtime.CallbackExecutor;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.runtime.FallbackExecutor;
+import io.leasehold.raft.internal.runtime.ShutdownHook;
+import io.leasehold.raft.internal.runtime.SystemClocks;
+import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.raft.internal.session.RandomSessionIds;
+import io.leasehold.raft.internal.transport.Transport;
+import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.time.ExecutorTimer;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Starts a provider's threads and collects the resources that it must close. Not thread-safe. */
+final class ProviderAssembly {
+
+  private final String name;
+  private final List<AutoCloseable> opened = new CopyOnWriteArrayList<>();
+
+  private ProviderAssembly(String name) {
+    this.name = name;
+  }
+
+  /**
+   * Runs the steps of a start, and closes their resources if one fails.
+   *
+   * @param name the node or client, for thread names
+   */
+  static <P> P run(String name, Function<ProviderAssembly, P> steps) {
+    ProviderAssembly assembly = new ProviderAssembly(name);
+    try {
+      return steps.apply(assembly);
+    } catch (RuntimeException | Error e) {
+      ClientProvider.closeAll(assembly.opened);
+      throw e;
+    }
+  }
+
+  /** Adds a resource that closes before those added so far. */
+  void closeFirst(AutoCloseable resource) {
+    opened.add(0, resource);
+  }
+
+  /** Adds a resource that closes after those added so far. */
+  void closeLast(AutoCloseable resource) {
+    opened.add(resource);
+  }
+
+  /**
+   * @param callbacks the application's executor, if it set one
+   * @param onFatalError receives an {@link Error} from the timer or the strand
+   */
+  ClientRuntime startRuntime(@Nullable Executor callbacks, Consumer<Throwable> onFatalError) {
+    ExecutorTimer timer = new ExecutorTimer("lease-timer-" + name, onFatalError);
+    closeLast(timer);
+    CallbackExecutor own = new CallbackExecutor(name, timer);
+    closeLast(own);
+    // Separate from the callback threads, which may all be blocked waiting for the strand.
+    ExecutorService overflow =
+        Executors.newCachedThreadPool(Threads.daemons("lease-strand-" + name));
+    closeLast(overflow::shutdown);
+    return new ClientRuntime(
+        SystemClocks.ticker(),
+        timer,
+        callbacks == null ? own : new FallbackExecutor(callbacks, own),
+        overflow,
+        onFatalError);
+  }
+
+  ClientProvider startProvider(
+      Transport transport,
+      ClientRuntime runtime,
+      ClientSettings settings,
+      ClientMetrics metrics,
+      boolean shutdownHook) {
+    ClientProvider provider =
+        new ClientProvider(
+            transport,
+            runtime,
+            RandomSessionIds.create(new SecureRandom()),
+            settings,
+            metrics,
+            opened);
+    SystemClocks.detectSuspends(runtime.timer(), provider.client()::distrustClock)
+        .ifPresent(this::closeFirst);
+    if (shutdownHook) {
+      closeLast(ShutdownHook.install(provider::closeInFull, name));
+    }
+    return provider;
+  }
+}

@@ -1,0 +1,200 @@
+package io.leasehold.raft;
+
+import static io.leasehold.raft.RaftLeasesConfig.require;
+
+import io.leasehold.raft.internal.remote.Address;
+import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.store.TlsFiles;
+import io.leasehold.text.Quoted;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The configuration of a {@link RemoteLeases} client; see docs/clients.md. Immutable. An invalid
+ * value causes an {@link IllegalArgumentException} that names it.
+ */
+public final class RemoteLeasesConfig {
+
+  private final @Nullable String cluster;
+  private final List<Address> seeds;
+  private final @Nullable String name;
+  private final @Nullable TlsFiles tls;
+  private final boolean insecureNetwork;
+  private final ClientSettings settings;
+
+  private RemoteLeasesConfig(
+      @Nullable String cluster,
+      List<Address> seeds,
+      @Nullable String name,
+      @Nullable TlsFiles tls,
+      boolean insecureNetwork,
+      ClientSettings settings) {
+    this.cluster = cluster;
+    this.seeds = seeds;
+    this.name = name;
+    this.tls = tls;
+    this.insecureNetwork = insecureNetwork;
+    this.settings = settings;
+  }
+
+  /**
+   * Returns a configuration with the defaults.
+   *
+   * @param cluster the cluster name; members of other clusters are rejected
+   * @param seeds the client ports of one or more members, as {@code host:port,host:port} with IPv6
+   *     addresses in brackets. A host may have several addresses or be a load balancer
+   */
+  public static RemoteLeasesConfig of(String cluster, String seeds) {
+    return create(checkName("cluster", cluster), seeds);
+  }
+
+  /**
+   * Like {@link #of}, but uses the cluster of the first member that responds. Meant for tools: with
+   * a wrong address, this client would not exclude the holders in the intended cluster.
+   */
+  public static RemoteLeasesConfig ofAnyCluster(String seeds) {
+    return create(null, seeds);
+  }
+
+  private static RemoteLeasesConfig create(@Nullable String cluster, String seeds) {
+    require("seeds", seeds);
+    return new RemoteLeasesConfig(
+        cluster, Address.parseAll(seeds), null, null, false, RaftLeasesConfig.DEFAULTS);
+  }
+
+  private static String checkName(String field, String value) {
+    require(field, value);
+    if (!value.matches("[A-Za-z0-9._-]{1,128}")) {
+      throw new IllegalArgumentException(
+          field
+              + " must be 1 to 128 letters, digits, dots, underscores or hyphens: "
+              + Quoted.line(value));
+    }
+    return value;
+  }
+
+  /** Returns the cluster name; empty if any cluster is accepted. */
+  public Optional<String> cluster() {
+    return Optional.ofNullable(cluster);
+  }
+
+  /** Returns each seed as {@code host:port}. */
+  public List<String> seeds() {
+    return seeds.stream().map(Address::toString).toList();
+  }
+
+  /** Returns the client's name; empty if one is generated when it connects. */
+  public Optional<String> name() {
+    return Optional.ofNullable(name);
+  }
+
+  /** Returns a copy with a name for the inspector, logs and meters. It need not be unique. */
+  public RemoteLeasesConfig withName(String newName) {
+    return new RemoteLeasesConfig(
+        cluster, seeds, checkName("name", newName), tls, insecureNetwork, settings);
+  }
+
+  /** Returns the TLS files; empty for plaintext. */
+  public Optional<TlsFiles> tls() {
+    return Optional.ofNullable(tls);
+  }
+
+  /**
+   * Returns a copy that uses mutual TLS, with a client's key and certificate and the members' CA.
+   */
+  public RemoteLeasesConfig withTls(TlsFiles files) {
+    require("tls", files);
+    if (cluster == null) {
+      throw new IllegalArgumentException(
+          "TLS needs the cluster name to verify the members' certificates; set the cluster");
+    }
+    return new RemoteLeasesConfig(cluster, seeds, name, files, insecureNetwork, settings);
+  }
+
+  /** Returns whether plaintext is allowed beyond loopback. */
+  public boolean insecureNetwork() {
+    return insecureNetwork;
+  }
+
+  /** Returns a copy that allows plaintext beyond loopback, for a trusted network. */
+  public RemoteLeasesConfig withInsecureNetwork() {
+    return new RemoteLeasesConfig(cluster, seeds, name, tls, true, settings);
+  }
+
+  /** See {@link RaftLeasesConfig#margin()}, which has the same default. */
+  public double margin() {
+    return settings.margin();
+  }
+
+  /** Returns a copy with the given {@link #margin()}. */
+  public RemoteLeasesConfig withMargin(double margin) {
+    return withSettings(margin, requestTimeout(), sessionTtl(), closeTimeout(), callsMax());
+  }
+
+  /** See {@link RaftLeasesConfig#requestTimeout()}, which has the same default. */
+  public Duration requestTimeout() {
+    return settings.requestTimeout();
+  }
+
+  /** Returns a copy with the given {@link #requestTimeout()}. */
+  public RemoteLeasesConfig withRequestTimeout(Duration requestTimeout) {
+    return withSettings(margin(), requestTimeout, sessionTtl(), closeTimeout(), callsMax());
+  }
+
+  /** See {@link RaftLeasesConfig#sessionTtl()}, which has the same default. */
+  public Duration sessionTtl() {
+    return settings.sessionTtl();
+  }
+
+  /** Returns a copy with the given {@link #sessionTtl()}. */
+  public RemoteLeasesConfig withSessionTtl(Duration sessionTtl) {
+    return withSettings(margin(), requestTimeout(), sessionTtl, closeTimeout(), callsMax());
+  }
+
+  /** See {@link RaftLeasesConfig#closeTimeout()}, which has the same default. */
+  public Duration closeTimeout() {
+    return settings.closeTimeout();
+  }
+
+  /** Returns a copy with the given {@link #closeTimeout()}. */
+  public RemoteLeasesConfig withCloseTimeout(Duration closeTimeout) {
+    return withSettings(margin(), requestTimeout(), sessionTtl(), closeTimeout, callsMax());
+  }
+
+  /** See {@link RaftLeasesConfig#callsMax()}, which has the same default. */
+  public int callsMax() {
+    return settings.callsMax();
+  }
+
+  /** Returns a copy with the given {@link #callsMax()}. */
+  public RemoteLeasesConfig withCallsMax(int callsMax) {
+    return withSettings(margin(), requestTimeout(), sessionTtl(), closeTimeout(), callsMax);
+  }
+
+  private RemoteLeasesConfig withSettings(
+      double margin,
+      Duration requestTimeout,
+      Duration sessionTtl,
+      Duration closeTimeout,
+      int callsMax) {
+    RaftLeasesConfig.checkClientSettings(
+        margin, requestTimeout, sessionTtl, closeTimeout, callsMax);
+    return new RemoteLeasesConfig(
+        cluster,
+        seeds,
+        name,
+        tls,
+        insecureNetwork,
+        new ClientSettings(margin, requestTimeout, sessionTtl, closeTimeout, callsMax));
+  }
+
+  List<Address> seedAddresses() {
+    return seeds;
+  }
+
+  ClientSettings clientSettings() {
+    return settings;
+  }
+}

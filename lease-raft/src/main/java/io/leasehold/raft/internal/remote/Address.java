@@ -1,0 +1,70 @@
+package io.leasehold.raft.internal.remote;
+
+import io.leasehold.text.Padding;
+import io.leasehold.text.Quoted;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The host name or IP address, and the number, of a client port. */
+public record Address(String host, int port) {
+
+  private static final Pattern FORM =
+      Pattern.compile("(?:\\[(?<ipv6>[\\w:.%-]+)]|(?<host>[\\w.-]+)):(?<port>\\d{1,5})");
+  private static final Pattern SEPARATOR = Pattern.compile("[,;\\v\\h]");
+
+  /**
+   * Parses addresses separated by commas, semicolons or white space.
+   *
+   * @throws IllegalArgumentException if there is none, or naming the malformed one
+   */
+  public static List<Address> parseAll(String text) {
+    List<Address> addresses =
+        SEPARATOR
+            .splitAsStream(text)
+            .map(Padding::strip)
+            .filter(entry -> !entry.isEmpty())
+            .map(Address::parse)
+            .distinct()
+            .toList();
+    if (addresses.isEmpty()) {
+      throw malformed("the seed list is empty", text);
+    }
+    return addresses;
+  }
+
+  private static Address parse(String text) {
+    Matcher matcher = FORM.matcher(text);
+    if (!matcher.matches()) {
+      throw malformed(causeOfMismatch(text), text);
+    }
+    int port = Integer.parseInt(matcher.group("port"));
+    if (port < 1 || port > 65_535) {
+      throw malformed("the seed's port must be 1 to 65535", text);
+    }
+    return new Address(matcher.group(text.startsWith("[") ? "ipv6" : "host"), port);
+  }
+
+  private static String causeOfMismatch(String text) {
+    if (text.contains("://")) {
+      return "a seed takes no URL scheme";
+    }
+    if (text.contains("=")) {
+      return "a seed takes no member id";
+    }
+    return text.lastIndexOf(':') <= text.lastIndexOf(']')
+        ? "the seed has no port"
+        : "the seed is malformed";
+  }
+
+  private static IllegalArgumentException malformed(String cause, String text) {
+    return new IllegalArgumentException(
+        "%s: '%s'; write a member's client port as host:port, and IPv6 as [address]:port"
+            .formatted(cause, Quoted.line(text)));
+  }
+
+  @Override
+  public String toString() {
+    return host.contains(":") ? "[" + host + "]:" + port : host + ":" + port;
+  }
+}
