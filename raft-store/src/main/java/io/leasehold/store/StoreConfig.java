@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param insecureNetwork whether plaintext is allowed on any address
  * @param bindPort the listen port, 1 to 65535; defaults to this member's port
  * @param allowUnsupportedRatis whether the node starts with an unsupported version of Apache Ratis
+ * @param clientPort the port for remote clients; empty by default
  */
 public record StoreConfig(
     String cluster,
@@ -55,7 +56,8 @@ public record StoreConfig(
     Optional<TlsFiles> tls,
     boolean insecureNetwork,
     int bindPort,
-    boolean allowUnsupportedRatis) {
+    boolean allowUnsupportedRatis,
+    Optional<ClientPortConfig> clientPort) {
 
   private static final Duration ELECTION_TIMEOUT_LEAST = Duration.ofMillis(50);
   private static final Duration ELECTION_TIMEOUT_MOST = Duration.ofMinutes(1);
@@ -69,6 +71,7 @@ public record StoreConfig(
     require("folder", folder);
     require("bindHost", bindHost);
     require("tls", tls);
+    require("clientPort", clientPort);
     if (cluster == null || !cluster.matches("[A-Za-z0-9._-]{1,128}")) {
       throw new IllegalArgumentException(
           "cluster must be 1 to 128 letters, digits, dots, underscores or hyphens: "
@@ -130,7 +133,8 @@ public record StoreConfig(
         tls,
         insecureNetwork,
         find(members, nodeId).map(Member::port).orElse(0),
-        false);
+        false,
+        Optional.empty());
   }
 
   /** Returns a configuration with default settings. */
@@ -218,6 +222,12 @@ public record StoreConfig(
     return with(builder -> builder.allowUnsupportedRatis = allow);
   }
 
+  /** Returns a copy that serves remote clients, with this node's TLS or plaintext setting. */
+  public StoreConfig withClientPort(ClientPortConfig port) {
+    require("clientPort", port);
+    return with(builder -> builder.clientPort = Optional.of(port));
+  }
+
   private StoreConfig with(Consumer<Builder> change) {
     Builder builder = new Builder(this);
     change.accept(builder);
@@ -239,6 +249,7 @@ public record StoreConfig(
     private boolean insecureNetwork;
     private int bindPort;
     private boolean allowUnsupportedRatis;
+    private Optional<ClientPortConfig> clientPort;
 
     Builder(StoreConfig from) {
       this.from = from;
@@ -253,6 +264,7 @@ public record StoreConfig(
       this.insecureNetwork = from.insecureNetwork;
       this.bindPort = from.bindPort;
       this.allowUnsupportedRatis = from.allowUnsupportedRatis;
+      this.clientPort = from.clientPort;
     }
 
     StoreConfig config() {
@@ -271,7 +283,8 @@ public record StoreConfig(
           tls,
           insecureNetwork,
           bindPort,
-          allowUnsupportedRatis);
+          allowUnsupportedRatis,
+          clientPort);
     }
   }
 

@@ -17,7 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.X509TrustManager;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.grpc.util.AdvancedTlsX509KeyManager;
@@ -46,6 +48,7 @@ public final class MemberTls implements AutoCloseable {
   private final MemberTrust trust;
   private final Clock wallClock;
   private final FileWatch watch;
+  private volatile X509TrustManager authorities;
   private volatile Instant expires;
   private Instant warnedAt = Instant.MIN;
   private Optional<String> warned = Optional.empty();
@@ -64,7 +67,8 @@ public final class MemberTls implements AutoCloseable {
     this.watch = new FileWatch("leasehold-" + config.nodeId() + "-tls", watched(files), ticker);
     PemFiles pem = PemFiles.read(files);
     requireOwn(pem);
-    this.trust = new MemberTrust(config, addresses, refusals, pem.authorities());
+    this.authorities = pem.authorities();
+    this.trust = new MemberTrust(config, addresses, refusals, () -> authorities);
     keys.updateIdentityCredentials(pem.chain().toArray(X509Certificate[]::new), pem.key());
     this.expires = expiry(pem);
   }
@@ -130,7 +134,7 @@ public final class MemberTls implements AutoCloseable {
     try {
       PemFiles pem = PemFiles.read(files);
       requireOwn(pem);
-      trust.trust(pem.authorities());
+      authorities = pem.authorities();
       keys.updateIdentityCredentials(pem.chain().toArray(X509Certificate[]::new), pem.key());
       expires = expiry(pem);
       LOG.info(
@@ -195,9 +199,28 @@ public final class MemberTls implements AutoCloseable {
 
   /** For incoming connections. */
   SslContext forBeingCalled() {
+    return server(trust);
+  }
+
+  /**
+   * For the client port. Its own context keeps a client from resuming a session on the Raft port.
+   */
+  SslContext forClients() {
+    return server(
+        new EngineTrust(() -> authorities) {
+          @Override
+          public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+              throws CertificateException {
+            authorities().checkClientTrusted(chain, authType);
+            String unused = NodeNames.requireClient(chain[0], config);
+          }
+        });
+  }
+
+  private SslContext server(EngineTrust callers) {
     return built(
         SslContextBuilder.forServer(keys)
-            .trustManager(trust)
+            .trustManager(callers)
             .clientAuth(ClientAuth.REQUIRE)
             .sessionTimeout(RESUMED_SECONDS_MAX));
   }

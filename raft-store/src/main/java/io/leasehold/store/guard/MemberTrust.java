@@ -2,13 +2,12 @@ package io.leasehold.store.guard;
 
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.StoreConfig;
-import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
 import java.util.Set;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
@@ -16,33 +15,28 @@ import javax.net.ssl.X509TrustManager;
  * the node expected at its address. This replaces hostname verification, because members can move
  * or share a host. Thread-safe.
  */
-final class MemberTrust extends X509ExtendedTrustManager {
+final class MemberTrust extends EngineTrust {
 
   private final StoreConfig config;
   private final AddressBook addresses;
   private final RefusalLog refusals;
-  private volatile X509TrustManager authorities;
 
   MemberTrust(
       StoreConfig config,
       AddressBook addresses,
       RefusalLog refusals,
-      X509TrustManager authorities) {
+      Supplier<X509TrustManager> authorities) {
+    super(authorities);
     this.config = config;
     this.addresses = addresses;
     this.refusals = refusals;
-    this.authorities = authorities;
-  }
-
-  void trust(X509TrustManager newAuthorities) {
-    authorities = newAuthorities;
   }
 
   /** {@link ConnectionFilter} logs rejections, since it knows the client's address. */
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    authorities.checkClientTrusted(chain, authType);
+    authorities().checkClientTrusted(chain, authType);
     Set<String> unused = requireNodes(chain[0]);
   }
 
@@ -51,7 +45,7 @@ final class MemberTrust extends X509ExtendedTrustManager {
       throws CertificateException {
     String host = String.valueOf(engine.getPeerHost());
     try {
-      authorities.checkServerTrusted(chain, authType);
+      authorities().checkServerTrusted(chain, authType);
       Set<String> nodes = requireNodes(chain[0]);
       Set<String> expected = addresses.at(host, engine.getPeerPort());
       if (Collections.disjoint(nodes, expected)) {
@@ -72,34 +66,5 @@ final class MemberTrust extends X509ExtendedTrustManager {
           "the certificate " + NodeNames.mismatch(certificate, config, "ID"));
     }
     return nodes;
-  }
-
-  @Override
-  public X509Certificate[] getAcceptedIssuers() {
-    return authorities.getAcceptedIssuers();
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
-      throws CertificateException {
-    throw new CertificateException("only SSLEngine connections are supported");
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
-      throws CertificateException {
-    throw new CertificateException("only SSLEngine connections are supported");
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String authType)
-      throws CertificateException {
-    throw new CertificateException("only SSLEngine connections are supported");
-  }
-
-  @Override
-  public void checkServerTrusted(X509Certificate[] chain, String authType)
-      throws CertificateException {
-    throw new CertificateException("only SSLEngine connections are supported");
   }
 }

@@ -1,9 +1,11 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.text.Quoted;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -12,26 +14,37 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Derives member ids from a certificate's subject alternative names. */
+/** Derives member ids and client identities from a certificate's subject alternative names. */
 public final class NodeNames {
 
   /** The relevant types of subject alternative name (RFC 5280, section 4.2.1.6). */
   private static final Map<Object, String> TYPES = Map.of(2, "DNS:", 6, "URI:");
 
+  private static final String MEMBER = "URI:leasehold:";
+  private static final String CLIENT = "URI:leasehold-client:";
+  private static final Pattern CLIENT_ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+
   private NodeNames() {}
 
-  /** Returns the ids that a certificate authenticates; none if it is unreadable or ambiguous. */
+  /** Returns a certificate's member ids; none if it is unreadable, ambiguous or a client's. */
   public static Set<String> in(X509Certificate certificate, StoreConfig config) {
     Set<String> ids = candidates(certificate, config);
-    return identity(config).isPresent() && ids.size() > 1 ? Set.of() : ids;
+    boolean ambiguous = identity(config).isPresent() && ids.size() > 1;
+    return ambiguous || !clientIds(certificate, config).isEmpty() ? Set.of() : ids;
   }
 
   /**
    * Explains why a certificate does not authenticate an id; follows the words "the certificate".
    */
   static String mismatch(X509Certificate certificate, StoreConfig config, String id) {
+    Set<String> clients = clientIds(certificate, config);
+    if (!clients.isEmpty()) {
+      return "has the client identity %s, so it cannot be a member's: use the client port, or give members and clients separate names"
+          .formatted(Quoted.line(clients.toString()));
+    }
     Set<String> ids = candidates(certificate, config);
     Optional<TlsIdentity> identity = identity(config);
     if (identity.isPresent() && ids.size() > 1) {
@@ -49,20 +62,58 @@ public final class NodeNames {
                     "an identity mapping (TlsFiles.withIdentity; --tls-identity; leasehold.tls.identity)"));
   }
 
+  /** Returns the client identity that a certificate authenticates. */
+  static String requireClient(X509Certificate certificate, StoreConfig config)
+      throws CertificateException {
+    Set<String> ids = clientIds(certificate, config);
+    if (ids.size() != 1
+        || !CLIENT_ID.matcher(ids.iterator().next()).matches()
+        || !candidates(certificate, config).isEmpty()) {
+      throw new CertificateException(
+          "the certificate names %s, but needs exactly one client identity and no member id: issue it for %s%s/NAME, or map its name with ClientPortConfig.withIdentity"
+              .formatted(
+                  Quoted.line(alternativeNames(certificate).toString()), CLIENT, config.cluster()));
+    }
+    return ids.iterator().next();
+  }
+
+  /** Checks on behalf of a client that a certificate is a member's. */
+  static void requireMember(
+      X509Certificate certificate, String cluster, Optional<TlsIdentity> mapping)
+      throws CertificateException {
+    if (ids(certificate, MEMBER + cluster + "/", mapping).isEmpty()
+        || !ids(certificate, CLIENT, Optional.empty()).isEmpty()) {
+      throw new CertificateException(
+          "the server's certificate names %s, which is not a member of cluster %s: check the address and the cluster name, or give the client the members' identity mapping (TlsFiles.withIdentity)"
+              .formatted(Quoted.line(alternativeNames(certificate).toString()), cluster));
+    }
+  }
+
+  private static Set<String> clientIds(X509Certificate certificate, StoreConfig config) {
+    return ids(
+        certificate,
+        CLIENT + config.cluster() + "/",
+        config.clientPort().flatMap(ClientPortConfig::identity));
+  }
+
   private static Set<String> candidates(X509Certificate certificate, StoreConfig config) {
-    String prefix = prefix(config);
+    return ids(certificate, prefix(config), identity(config));
+  }
+
+  private static Set<String> ids(
+      X509Certificate certificate, String prefix, Optional<TlsIdentity> mapping) {
     Set<String> ids = new TreeSet<>();
     for (String name : alternativeNames(certificate)) {
       if (name.startsWith(prefix)) {
         ids.add(name.substring(prefix.length()));
       }
-      identity(config).ifPresent(rules -> ids.addAll(rules.idsOf(name)));
+      mapping.ifPresent(rules -> ids.addAll(rules.idsOf(name)));
     }
     return ids;
   }
 
   private static String prefix(StoreConfig config) {
-    return "URI:leasehold:" + config.cluster() + "/";
+    return MEMBER + config.cluster() + "/";
   }
 
   private static Optional<TlsIdentity> identity(StoreConfig config) {
