@@ -127,7 +127,8 @@ enum PlantedFault {
           "    lost.end();\n")),
 
   LOSS_NOT_TOLD(
-      EnumSet.of(Rule.LOSS_ONCE), client("lease/LeaseState", "    losses.deliver(loss);\n", "")),
+      EnumSet.of(Rule.LOSS_ONCE),
+      client("lease/LeaseState", "    client.losses().deliver(this, loss);\n", "")),
 
   LARGE_SESSION_LISTED_IN_ONE_RESPONSE(
       EnumSet.of(Rule.BOUNDED),
