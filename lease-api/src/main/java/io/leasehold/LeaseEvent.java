@@ -11,9 +11,22 @@ import org.jspecify.annotations.Nullable;
  *     Kind#FREE}
  * @param node that holder's process; null for {@link Kind#FREE}
  * @param fencingToken the grant's token; 0 for {@link Kind#FREE}
+ * @param value the grant's {@linkplain LeaseSettings#withValue value} for {@link Kind#CURRENT} and
+ *     {@link Kind#GRANTED}; otherwise empty
  */
 public record LeaseEvent(
-    Kind kind, String name, @Nullable String owner, @Nullable String node, long fencingToken) {
+    Kind kind,
+    String name,
+    @Nullable String owner,
+    @Nullable String node,
+    long fencingToken,
+    String value) {
+
+  /** Creates an event without a value. */
+  public LeaseEvent(
+      Kind kind, String name, @Nullable String owner, @Nullable String node, long fencingToken) {
+    this(kind, name, owner, node, fencingToken, "");
+  }
 
   /** The event type. */
   public enum Kind {

@@ -37,11 +37,23 @@ public interface LeaseInspector {
    * @param limit the page size, from 1 to {@link #PAGE_SIZE_MAX}; a shorter page is the last
    */
   default CompletionStage<List<LeaseStatus>> list(String after, int limit) {
+    return listPrefix("", after, limit);
+  }
+
+  /**
+   * Like {@link #list(String, int)}, for the leases whose names start with a prefix.
+   *
+   * @param prefix literal, case-sensitive text; the empty string matches all names
+   * @param after the last name of the previous page, or the empty string for the first page
+   */
+  default CompletionStage<List<LeaseStatus>> listPrefix(String prefix, String after, int limit) {
+    checkPrefix(prefix);
     checkPage(after, limit);
     return list()
         .thenApply(
             all ->
                 all.stream()
+                    .filter(lease -> lease.name().startsWith(prefix))
                     .filter(lease -> NAME_ORDER.compare(lease.name(), after) > 0)
                     .sorted(Comparator.comparing(LeaseStatus::name, NAME_ORDER))
                     .limit(limit)
@@ -83,6 +95,24 @@ public interface LeaseInspector {
   Subscription watchAll(Consumer<LeaseEvent> observer);
 
   /**
+   * Like {@link #watchAll}, for the leases whose names start with a prefix.
+   *
+   * @param prefix literal, case-sensitive text; the empty string matches all names
+   */
+  default Subscription watchPrefix(String prefix, Consumer<LeaseEvent> observer) {
+    checkPrefix(prefix);
+    if (observer == null) {
+      throw new InvalidLeaseArgumentException("observer", "must not be null");
+    }
+    return watchAll(
+        event -> {
+          if (event.name().startsWith(prefix)) {
+            observer.accept(event);
+          }
+        });
+  }
+
+  /**
    * Revokes a grant safely. Renewals no longer extend it, and the holder is notified immediately
    * with {@link LeaseLost.Reason#REVOKED}. The lease becomes free when the holder's process
    * acknowledges the revocation or the lease expires.
@@ -102,4 +132,11 @@ public interface LeaseInspector {
    * then.
    */
   CompletionStage<Boolean> revokeUnsafely(String name, long expectedToken, String reason);
+
+  private static void checkPrefix(String prefix) {
+    Optional<String> fault = LeaseLimits.faultInPrefix(prefix);
+    if (fault.isPresent()) {
+      throw new InvalidLeaseArgumentException("prefix", fault.get());
+    }
+  }
 }

@@ -19,6 +19,9 @@ public final class LeaseLimits {
   /** The maximum length of an owner, in UTF-8 bytes. */
   public static final int OWNER_BYTES_MAX = 256;
 
+  /** The maximum length of a holder's value, in UTF-8 bytes. */
+  public static final int VALUE_BYTES_MAX = 1_024;
+
   /** The minimum TTL. */
   public static final Duration TTL_MIN = Duration.ofMillis(100);
 
@@ -34,7 +37,7 @@ public final class LeaseLimits {
   /** The maximum length of a revocation reason, in characters. */
   public static final int REASON_CHARS_MAX = 1_000;
 
-  // The errors for names, owners and TTLs are stored in replicated replies. Do not reword them.
+  // Errors for names, owners, values and TTLs are stored in replicated replies. Do not reword them.
 
   private LeaseLimits() {}
 
@@ -46,6 +49,20 @@ public final class LeaseLimits {
   /** Returns the validation error for an owner, or empty if it is valid. */
   public static Optional<String> faultInOwner(@Nullable String owner) {
     return faultInText(owner, OWNER_BYTES_MAX);
+  }
+
+  /** Returns the validation error for a holder's value, or empty if it is valid. */
+  public static Optional<String> faultInValue(@Nullable String value) {
+    return faultInAnyText(value, VALUE_BYTES_MAX);
+  }
+
+  /**
+   * Returns the validation error for a name prefix, which may be empty, or empty if it is valid.
+   */
+  public static Optional<String> faultInPrefix(@Nullable String prefix) {
+    return prefix == null
+        ? Optional.of("must not be null")
+        : faultInAnyText(prefix, NAME_BYTES_MAX).or(() -> faultInCharacters(prefix));
   }
 
   /** Returns the validation error for a TTL, or empty if it is valid. */
@@ -100,6 +117,22 @@ public final class LeaseLimits {
     Optional<String> fault = faultInCharacters(text);
     if (fault.isPresent()) {
       return fault;
+    }
+    int bytes = text.getBytes(StandardCharsets.UTF_8).length;
+    return bytes > bytesMax
+        ? Optional.of(tooLong(bytesMax, String.valueOf(bytes)))
+        : Optional.empty();
+  }
+
+  /** Accepts blank text and control characters. */
+  private static Optional<String> faultInAnyText(@Nullable String text, int bytesMax) {
+    if (text == null) {
+      return Optional.of("must not be null");
+    }
+    for (int i = 0; i < text.length(); i++) {
+      if (isUnpairedSurrogate(text, i)) {
+        return Optional.of("must be well-formed Unicode: unpaired surrogate at " + i);
+      }
     }
     int bytes = text.getBytes(StandardCharsets.UTF_8).length;
     return bytes > bytesMax

@@ -2,6 +2,7 @@ package io.leasehold;
 
 import io.leasehold.time.DurationText;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -23,6 +24,7 @@ import java.util.Optional;
  *     owners that are unique among live processes, such as StatefulSet pods. An older process that
  *     is only paused considers its grant valid until it learns of the takeover or reaches its
  *     deadline; until then, only the fencing token excludes it
+ * @param value the text that observers receive with the grant, or empty; see {@link #withValue}
  */
 public record LeaseSettings(
     String name,
@@ -31,7 +33,8 @@ public record LeaseSettings(
     Duration renewalInterval,
     int acquireRetries,
     Duration acquireRetryDelay,
-    boolean reclaim) {
+    boolean reclaim,
+    String value) {
 
   private static final int DEFAULT_ACQUIRE_RETRIES = 3;
   private static final Duration DEFAULT_ACQUIRE_RETRY_DELAY = Duration.ofMillis(100);
@@ -52,6 +55,20 @@ public record LeaseSettings(
             ? Optional.of("must be at least 1: " + acquireRetries)
             : Optional.empty());
     refuse("acquireRetryDelay", faultInDelay(acquireRetryDelay));
+    value = Objects.requireNonNullElse(value, ""); // data binders pass null for a missing property
+    refuse("value", LeaseLimits.faultInValue(value));
+  }
+
+  /** Creates settings without a value. */
+  public LeaseSettings(
+      String name,
+      String owner,
+      Duration ttl,
+      Duration renewalInterval,
+      int acquireRetries,
+      Duration acquireRetryDelay,
+      boolean reclaim) {
+    this(name, owner, ttl, renewalInterval, acquireRetries, acquireRetryDelay, reclaim, "");
   }
 
   /**
@@ -72,43 +89,65 @@ public record LeaseSettings(
   /** Returns a copy with the given lease name. */
   public LeaseSettings withName(String newName) {
     return new LeaseSettings(
-        newName, owner, ttl, renewalInterval, acquireRetries, acquireRetryDelay, reclaim);
+        newName, owner, ttl, renewalInterval, acquireRetries, acquireRetryDelay, reclaim, value);
   }
 
   /** Returns a copy with the given owner. */
   public LeaseSettings withOwner(String newOwner) {
     return new LeaseSettings(
-        name, newOwner, ttl, renewalInterval, acquireRetries, acquireRetryDelay, reclaim);
+        name, newOwner, ttl, renewalInterval, acquireRetries, acquireRetryDelay, reclaim, value);
   }
 
   /** Returns a copy with the given TTL, and a renewal interval of one third of it. */
   public LeaseSettings withTtl(Duration newTtl) {
     refuse("ttl", LeaseLimits.faultInTtl(newTtl));
     return new LeaseSettings(
-        name, owner, newTtl, newTtl.dividedBy(3), acquireRetries, acquireRetryDelay, reclaim);
+        name,
+        owner,
+        newTtl,
+        newTtl.dividedBy(3),
+        acquireRetries,
+        acquireRetryDelay,
+        reclaim,
+        value);
   }
 
   /** Returns a copy with the given renewal interval. */
   public LeaseSettings withRenewalInterval(Duration newInterval) {
     return new LeaseSettings(
-        name, owner, ttl, newInterval, acquireRetries, acquireRetryDelay, reclaim);
+        name, owner, ttl, newInterval, acquireRetries, acquireRetryDelay, reclaim, value);
   }
 
   /** Returns a copy with the given total number of attempts. */
   public LeaseSettings withAcquireRetries(int newRetries) {
     return new LeaseSettings(
-        name, owner, ttl, renewalInterval, newRetries, acquireRetryDelay, reclaim);
+        name, owner, ttl, renewalInterval, newRetries, acquireRetryDelay, reclaim, value);
   }
 
   /** Returns a copy with the given delay between attempts. */
   public LeaseSettings withAcquireRetryDelay(Duration newDelay) {
-    return new LeaseSettings(name, owner, ttl, renewalInterval, acquireRetries, newDelay, reclaim);
+    return new LeaseSettings(
+        name, owner, ttl, renewalInterval, acquireRetries, newDelay, reclaim, value);
   }
 
   /** Returns a copy with reclaim enabled or disabled. */
   public LeaseSettings withReclaim(boolean newReclaim) {
     return new LeaseSettings(
-        name, owner, ttl, renewalInterval, acquireRetries, acquireRetryDelay, newReclaim);
+        name, owner, ttl, renewalInterval, acquireRetries, acquireRetryDelay, newReclaim, value);
+  }
+
+  /**
+   * Returns a copy with a value, such as the holder's address. The value is stored atomically with
+   * each grant and is fixed until that grant ends. Observers receive it in {@link LeaseStatus} and
+   * {@link LeaseEvent}. The etcd and Kubernetes backends reject values.
+   *
+   * @param newValue any text of at most {@value LeaseLimits#VALUE_BYTES_MAX} bytes of UTF-8; empty
+   *     for no value
+   */
+  public LeaseSettings withValue(String newValue) {
+    refuse("value", LeaseLimits.faultInValue(newValue));
+    return new LeaseSettings(
+        name, owner, ttl, renewalInterval, acquireRetries, acquireRetryDelay, reclaim, newValue);
   }
 
   private static void refuse(String field, Optional<String> fault) {

@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param remaining the time until expiry unless renewed, by the store's replicated clock
  * @param waiters the number of queued waiters
  * @param revoked whether the lease is revoked and awaits the holder's acknowledgement
+ * @param value the grant's {@linkplain LeaseSettings#withValue value}; empty if it has none
  */
 public record LeaseStatus(
     String name,
@@ -22,4 +23,19 @@ public record LeaseStatus(
     Duration ttl,
     Duration remaining,
     int waiters,
-    boolean revoked) {}
+    boolean revoked,
+    String value) {
+
+  /** Creates the status of a grant without a value. */
+  public LeaseStatus(
+      String name,
+      String owner,
+      String node,
+      long fencingToken,
+      Duration ttl,
+      Duration remaining,
+      int waiters,
+      boolean revoked) {
+    this(name, owner, node, fencingToken, ttl, remaining, waiters, revoked, "");
+  }
+}

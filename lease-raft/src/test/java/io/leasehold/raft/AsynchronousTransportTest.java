@@ -110,8 +110,8 @@ final class AsynchronousTransportTest {
 
   private record DelayedView(Transport.View view, Executor network) implements Transport.View {
     @Override
-    public CompletionStage<LeaseStore.Moment> page(String after, int limit) {
-      return view.page(after, limit).thenApplyAsync(page -> page, network);
+    public CompletionStage<LeaseStore.Moment> page(String prefix, String after, int limit) {
+      return view.page(prefix, after, limit).thenApplyAsync(page -> page, network);
     }
 
     @Override

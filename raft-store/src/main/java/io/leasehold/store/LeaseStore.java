@@ -185,18 +185,26 @@ public interface LeaseStore {
     Moment find(String name);
 
     /**
-     * Returns one page of leases in {@link LeaseInspector#NAME_ORDER}.
+     * Returns one page of leases in {@link LeaseInspector#NAME_ORDER}, {@linkplain
+     * LeaseReading#withoutQueue without their queues}.
      *
      * @param after the last name of the previous page; empty for the first page
      * @param limit the page size, at least 1; a shorter page is the last
      */
     default Moment page(String after, int limit) {
+      return page("", after, limit);
+    }
+
+    /** Like {@link #page(String, int)}, for the names that start with a prefix. */
+    default Moment page(String prefix, String after, int limit) {
       Moment all = all();
       return new Moment(
           all.index(),
           all.leases().stream()
+              .filter(each -> each.lease().name().startsWith(prefix))
               .filter(each -> LeaseInspector.NAME_ORDER.compare(each.lease().name(), after) > 0)
               .limit(limit)
+              .map(LeaseReading::withoutQueue)
               .toList());
     }
 

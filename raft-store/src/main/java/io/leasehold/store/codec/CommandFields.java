@@ -29,7 +29,8 @@ final class CommandFields {
    */
   static int format(Command command) {
     requireNonNull(command, "command");
-    return command instanceof Command.AbandonSession ? 2 : 1;
+    boolean hasValue = command instanceof Command.Acquire acquire && !acquire.value().isEmpty();
+    return hasValue || command instanceof Command.AbandonSession ? 2 : 1;
   }
 
   static CommandProto toProto(Command command) {
@@ -75,7 +76,11 @@ final class CommandFields {
   }
 
   private static AcquireProto toProto(Command.Acquire acquire) {
-    return AcquireProto.newBuilder()
+    AcquireProto.Builder proto = AcquireProto.newBuilder();
+    if (!acquire.value().isEmpty()) {
+      proto.setValue(acquire.value());
+    }
+    return proto
         .setName(acquire.name())
         .setOwner(acquire.owner())
         .setTtlNanos(acquire.ttlNanos())
@@ -129,13 +134,19 @@ final class CommandFields {
     Fields.require(proto.hasAcquisitionId(), "acquisition id");
     Fields.require(proto.hasQueued(), "queued");
     Fields.require(proto.hasReclaim(), "reclaim");
+    Fields.requireBytes("value", proto.getValue(), LeaseLimits.VALUE_BYTES_MAX);
+    if (proto.hasValue() && proto.getValue().isEmpty()) {
+      // It would be appended as format 1, with a field that older members cannot read.
+      throw new MalformedFieldException("an empty value must be omitted");
+    }
     return new Command.Acquire(
         name,
         proto.getOwner(),
         proto.getTtlNanos(),
         proto.getAcquisitionId(),
         proto.getQueued(),
-        proto.getReclaim());
+        proto.getReclaim(),
+        proto.getValue());
   }
 
   private static Command confirm(ConfirmProto proto) {

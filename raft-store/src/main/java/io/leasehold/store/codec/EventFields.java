@@ -12,8 +12,12 @@ final class EventFields {
   static EventProto toProto(Event event) {
     EventProto.Builder proto = EventProto.newBuilder().setHolder(Fields.toProto(event.holder()));
     if (event instanceof Event.Granted granted) {
+      EventProto.Granted.Builder grant = EventProto.Granted.newBuilder();
+      if (!granted.value().isEmpty()) {
+        grant.setValue(granted.value());
+      }
       proto.setGranted(
-          EventProto.Granted.newBuilder()
+          grant
               .setName(granted.name())
               .setToken(granted.token())
               .setTtlNanos(granted.ttlNanos())
@@ -99,7 +103,12 @@ final class EventFields {
     Fields.require(proto.hasTtlNanos(), "ttl");
     Fields.require(proto.hasAcquisitionId(), "acquisition id");
     return new Event.Granted(
-        name, holder, proto.getToken(), proto.getTtlNanos(), proto.getAcquisitionId());
+        name,
+        holder,
+        proto.getToken(),
+        proto.getTtlNanos(),
+        proto.getAcquisitionId(),
+        proto.getValue());
   }
 
   private static Event takenOver(EventProto.TakenOver proto, Holder holder) {

@@ -85,9 +85,16 @@ public final class RowCodec {
             .setTtlNanos(lease.ttlNanos())
             .setAcquisitionId(lease.acquisitionId());
     lease.revokedExpiryNanos().ifPresent(row::setRevokedExpiryNanos);
+    if (!lease.value().isEmpty()) {
+      row.setValue(lease.value());
+    }
     for (Waiter waiter : lease.queue()) {
+      WaiterProto.Builder place = WaiterProto.newBuilder();
+      if (!waiter.value().isEmpty()) {
+        place.setValue(waiter.value());
+      }
       row.addQueue(
-          WaiterProto.newBuilder()
+          place
               .setHolder(Fields.toProto(waiter.holder()))
               .setTtlNanos(waiter.ttlNanos())
               .setAcquisitionId(waiter.acquisitionId()));
@@ -116,7 +123,8 @@ public final class RowCodec {
               row.hasRevokedExpiryNanos()
                   ? OptionalLong.of(row.getRevokedExpiryNanos())
                   : OptionalLong.empty(),
-              queue);
+              queue,
+              row.getValue());
         });
   }
 
@@ -127,7 +135,8 @@ public final class RowCodec {
     return new Waiter(
         Fields.holder(proto.hasHolder(), proto.getHolder()),
         proto.getTtlNanos(),
-        proto.getAcquisitionId());
+        proto.getAcquisitionId(),
+        proto.getValue());
   }
 
   public byte[] encode(Session session) {

@@ -36,13 +36,32 @@ public sealed interface Command {
    * @param acquisitionId identifies this acquire; increases within the session
    * @param queued whether to queue if the lease is held
    * @param reclaim whether to take over immediately from the same owner in an older session
+   * @param value the text to store with the grant, or empty. A value requires entry format 2
    */
   record Acquire(
-      String name, String owner, long ttlNanos, long acquisitionId, boolean queued, boolean reclaim)
+      String name,
+      String owner,
+      long ttlNanos,
+      long acquisitionId,
+      boolean queued,
+      boolean reclaim,
+      String value)
       implements Command {
     public Acquire {
       requireNonNull(name, "name");
       requireNonNull(owner, "owner");
+      requireNonNull(value, "value");
+    }
+
+    /** Creates a request without a value. */
+    public Acquire(
+        String name,
+        String owner,
+        long ttlNanos,
+        long acquisitionId,
+        boolean queued,
+        boolean reclaim) {
+      this(name, owner, ttlNanos, acquisitionId, queued, reclaim, "");
     }
   }
 

@@ -8,12 +8,32 @@ public sealed interface Event {
   /** Returns the new holder for a grant, and otherwise the former holder or waiter. */
   Holder holder();
 
-  /** The lease was granted. */
-  record Granted(String name, Holder holder, long token, long ttlNanos, long acquisitionId)
+  /** Returns the lease name; empty for the start or end of a session. */
+  default String name() {
+    return "";
+  }
+
+  /**
+   * The lease was granted.
+   *
+   * @param value the grant's value; always empty in a {@link BatchReply}, which goes to the holder
+   */
+  record Granted(
+      String name, Holder holder, long token, long ttlNanos, long acquisitionId, String value)
       implements Event {
     public Granted {
       requireNonNull(name, "name");
       requireNonNull(holder, "holder");
+      requireNonNull(value, "value");
+    }
+
+    /** Creates the event for a grant without a value. */
+    public Granted(String name, Holder holder, long token, long ttlNanos, long acquisitionId) {
+      this(name, holder, token, ttlNanos, acquisitionId, "");
+    }
+
+    Granted withoutValue() {
+      return value.isEmpty() ? this : new Granted(name, holder, token, ttlNanos, acquisitionId);
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.OptionalLong;
  * @param revokedExpiryNanos if revoked, the lease time at which the grant expires regardless of
  *     renewals
  * @param queue the waiters, in arrival order
+ * @param value the holder's value, or empty
  */
 public record HeldLease(
     String name,
@@ -23,13 +24,27 @@ public record HeldLease(
     long ttlNanos,
     long acquisitionId,
     OptionalLong revokedExpiryNanos,
-    List<Waiter> queue) {
+    List<Waiter> queue,
+    String value) {
 
   public HeldLease {
     requireNonNull(name, "name");
     requireNonNull(holder, "holder");
     requireNonNull(revokedExpiryNanos, "revokedExpiryNanos");
+    requireNonNull(value, "value");
     queue = List.copyOf(queue);
+  }
+
+  /** Creates a lease without a value. */
+  public HeldLease(
+      String name,
+      Holder holder,
+      long token,
+      long ttlNanos,
+      long acquisitionId,
+      OptionalLong revokedExpiryNanos,
+      List<Waiter> queue) {
+    this(name, holder, token, ttlNanos, acquisitionId, revokedExpiryNanos, queue, "");
   }
 
   /** Whether the grant is revoked and its holder has not released it yet. */
@@ -70,13 +85,14 @@ public record HeldLease(
     return Optional.empty();
   }
 
-  HeldLease withQueue(List<Waiter> newQueue) {
+  /** Returns a copy with the given waiters. */
+  public HeldLease withQueue(List<Waiter> newQueue) {
     return new HeldLease(
-        name, holder, token, ttlNanos, acquisitionId, revokedExpiryNanos, newQueue);
+        name, holder, token, ttlNanos, acquisitionId, revokedExpiryNanos, newQueue, value);
   }
 
   HeldLease revokedUntil(long expiryNanos) {
     return new HeldLease(
-        name, holder, token, ttlNanos, acquisitionId, OptionalLong.of(expiryNanos), queue);
+        name, holder, token, ttlNanos, acquisitionId, OptionalLong.of(expiryNanos), queue, value);
   }
 }

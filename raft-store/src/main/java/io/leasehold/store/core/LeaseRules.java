@@ -30,7 +30,8 @@ final class LeaseRules {
       return new Reply.Refused("the session was closed by the same batch");
     }
     Holder holder = new Holder(session.id(), session.node(), command.owner());
-    Waiter requester = new Waiter(holder, command.ttlNanos(), command.acquisitionId());
+    Waiter requester =
+        new Waiter(holder, command.ttlNanos(), command.acquisitionId(), command.value());
     Optional<String> conflict = conflictOf(command, holder);
     if (conflict.isPresent()) {
       return new Reply.Refused(conflict.get());
@@ -292,6 +293,7 @@ final class LeaseRules {
     return LeaseLimits.faultInName(command.name())
         .map(fault -> "name " + fault)
         .or(() -> LeaseLimits.faultInOwner(command.owner()).map(fault -> "owner " + fault))
+        .or(() -> LeaseLimits.faultInValue(command.value()).map(fault -> "value " + fault))
         .or(
             () ->
                 LeaseLimits.faultInTtl(Duration.ofNanos(command.ttlNanos()))

@@ -8,11 +8,18 @@ import static java.util.Objects.requireNonNull;
  * @param holder the prospective holder
  * @param ttlNanos the requested TTL
  * @param acquisitionId the id of the queued acquire
+ * @param value the value of the future grant, or empty
  */
-public record Waiter(Holder holder, long ttlNanos, long acquisitionId) {
+public record Waiter(Holder holder, long ttlNanos, long acquisitionId, String value) {
 
   public Waiter {
     requireNonNull(holder, "holder");
+    requireNonNull(value, "value");
+  }
+
+  /** Creates a waiter without a value. */
+  public Waiter(Holder holder, long ttlNanos, long acquisitionId) {
+    this(holder, ttlNanos, acquisitionId, "");
   }
 
   Claim claimOn(String name) {

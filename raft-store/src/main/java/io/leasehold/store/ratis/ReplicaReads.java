@@ -117,8 +117,8 @@ final class ReplicaReads {
     }
 
     @Override
-    public Moment page(String after, int limit) {
-      return read(view -> view.leases(after, limit));
+    public Moment page(String prefix, String after, int limit) {
+      return read(view -> view.page(prefix, after, limit));
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.leasehold.store.core.SessionId;
 import io.leasehold.store.core.StoreState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -90,15 +91,20 @@ final class Rows {
   }
 
   void leases(Predicate<HeldLease> visitor) {
-    leases("", visitor);
+    leases("", "", visitor);
   }
 
-  /** Visits the leases after a name in UTF-8 byte order, until the visitor returns false. */
-  void leases(String after, Predicate<HeldLease> visitor) {
+  /**
+   * Visits the leases with a prefix after a name in UTF-8 byte order, until the visitor returns
+   * false.
+   */
+  void leases(String prefix, String after, Predicate<HeldLease> visitor) {
+    byte[] first = KeyLayout.lease(prefix);
+    byte[] next = KeyLayout.successor(KeyLayout.lease(after));
     database.scan(
         view,
-        KeyLayout.LEASES,
-        KeyLayout.successor(KeyLayout.lease(after)),
+        first,
+        Arrays.compareUnsigned(first, next) > 0 ? first : next,
         (key, value) ->
             visitor.test(decoded(key, value, v -> ROWS.lease(KeyLayout.leaseName(key), v))));
   }

@@ -19,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * A consistent view of the table at one index. Reads synchronously; not thread-safe. Close it
@@ -63,18 +64,29 @@ public final class TableReader implements ExpiryView, AutoCloseable {
 
   /** Returns all held leases, ordered by the UTF-8 bytes of their names. */
   public List<LeaseReading> leases() {
-    return leases("", Integer.MAX_VALUE);
+    return scan("", "", Integer.MAX_VALUE, reading -> reading);
   }
 
-  /** Returns the leases whose names follow {@code after}, up to a positive limit. */
-  public List<LeaseReading> leases(String after, int limit) {
+  /**
+   * Returns the leases with a prefix whose names follow {@code after}, up to a positive limit.
+   * Omits the queues, which can take over a megabyte each.
+   */
+  public List<LeaseReading> page(String prefix, String after, int limit) {
+    return scan(prefix, after, limit, LeaseReading::withoutQueue);
+  }
+
+  private List<LeaseReading> scan(
+      String prefix, String after, int limit, UnaryOperator<LeaseReading> trim) {
     Map<SessionId, Optional<Session>> sessions = new HashMap<>();
     List<LeaseReading> readings = new ArrayList<>();
     rows.leases(
+        prefix,
         after,
         lease -> {
           readings.add(
-              reading(lease, sessions.computeIfAbsent(lease.holder().session(), rows::session)));
+              trim.apply(
+                  reading(
+                      lease, sessions.computeIfAbsent(lease.holder().session(), rows::session))));
           return readings.size() < limit;
         });
     return readings;

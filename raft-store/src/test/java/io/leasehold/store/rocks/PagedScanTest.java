@@ -45,7 +45,7 @@ final class PagedScanTest {
     put(1, 12);
 
     try (TableReader reader = table.reader()) {
-      assertThat(reader.leases("lease-1", 3))
+      assertThat(reader.page("", "lease-1", 3))
           .extracting(reading -> reading.lease().name())
           .containsExactly("lease-10", "lease-11", "lease-2");
       ClaimPage first = reader.claims(SESSION, Optional.empty(), 9);

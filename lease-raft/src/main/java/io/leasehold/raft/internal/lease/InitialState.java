@@ -2,6 +2,7 @@ package io.leasehold.raft.internal.lease;
 
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseInspector;
+import io.leasehold.holder.NameFilter;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.LeaseReading;
 import io.leasehold.store.LeaseStore;
@@ -11,7 +12,6 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class InitialState {
 
   private final Transport.View view;
-  private final Optional<String> name;
+  private final NameFilter filter;
   private final int pageSize;
   private final Set<String> notFound;
 
@@ -39,16 +39,16 @@ final class InitialState {
   private @Nullable String cursor = "";
 
   /**
-   * @param name the watched lease; empty for all leases
    * @param consideredHeld the leases that were last reported to the observer as held
    */
-  InitialState(
-      Transport.View view, Optional<String> name, int pageSize, Set<String> consideredHeld) {
+  InitialState(Transport.View view, NameFilter filter, int pageSize, Set<String> consideredHeld) {
     this.view = view;
-    this.name = name;
+    this.filter = filter;
     this.pageSize = pageSize;
     this.notFound = new HashSet<>(consideredHeld);
-    name.ifPresent(notFound::add);
+    if (filter.exact()) {
+      notFound.add(filter.text());
+    }
   }
 
   /** Returns the next event, or null after the last. */
@@ -62,7 +62,8 @@ final class InitialState {
           lease.name(),
           lease.holder().owner(),
           lease.holder().node(),
-          lease.token());
+          lease.token(),
+          lease.value());
     }
     if (free == null) {
       free = notFound.iterator();
@@ -81,9 +82,9 @@ final class InitialState {
   }
 
   CompletionStage<LeaseStore.Moment> readPage() {
-    return name.isPresent()
-        ? view.find(name.get())
-        : view.page(Objects.requireNonNull(cursor), pageSize);
+    return filter.exact()
+        ? view.find(filter.text())
+        : view.page(filter.text(), Objects.requireNonNull(cursor), pageSize);
   }
 
   void addPage(LeaseStore.Moment moment) {
@@ -91,9 +92,7 @@ final class InitialState {
     pageIndexes.put(Objects.requireNonNull(cursor), moment.index());
     page = leases.iterator();
     cursor =
-        name.isPresent() || leases.size() < pageSize
-            ? null
-            : leases.get(pageSize - 1).lease().name();
+        filter.exact() || leases.size() < pageSize ? null : leases.get(pageSize - 1).lease().name();
   }
 
   /** Whether a page shows, or will show, a change that the replica has applied at this index. */

@@ -2,19 +2,19 @@ package io.leasehold.raft.internal.lease;
 
 import io.leasehold.LeaseEvent;
 import io.leasehold.Subscription;
+import io.leasehold.holder.NameFilter;
+import io.leasehold.raft.internal.lease.WatchBacklog.Indexed;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.raft.meters.ClientMetrics.Reread;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.Event;
+import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,15 +34,18 @@ import org.slf4j.LoggerFactory;
 final class LeaseWatch implements LeaseStore.Watcher {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaseWatch.class);
-  private static final int BACKLOG_MAX = 100_000;
+
+  /** Keeps a page of the longest names, owners and values within one remote message. */
+  private static final int PAGE_SIZE_MAX = 500;
+
   private static final Duration RETRY = Duration.ofMillis(500);
 
   private final ClientContext client;
   private final ClientRuntime runtime;
-  private final Optional<String> name;
+  private final NameFilter filter;
   private final Consumer<LeaseEvent> observer;
-  private final Deque<Indexed> buffered = new ArrayDeque<>();
-  private final Deque<LeaseEvent> backlog = new ArrayDeque<>();
+  private final WatchBacklog buffered = new WatchBacklog();
+  private final WatchBacklog backlog = new WatchBacklog();
   private final Set<String> reportedHeld = new HashSet<>();
   private boolean delivering;
   private boolean readingPage;
@@ -54,15 +57,15 @@ final class LeaseWatch implements LeaseStore.Watcher {
 
   private Timer.@Nullable Cancellable retry;
 
-  LeaseWatch(ClientContext client, Optional<String> name, Consumer<LeaseEvent> observer) {
+  LeaseWatch(ClientContext client, NameFilter filter, Consumer<LeaseEvent> observer) {
     this.client = client;
     this.runtime = client.runtime();
-    this.name = name;
+    this.filter = filter;
     this.observer = observer;
   }
 
   Subscription start(Transport transport) {
-    Subscription events = transport.watch(this);
+    Subscription events = transport.watch(filter, this);
     runtime.run(this::begin);
     return () -> {
       events.close();
@@ -74,8 +77,8 @@ final class LeaseWatch implements LeaseStore.Watcher {
   public void applied(long index, List<Event> events) {
     List<LeaseEvent> relevant = new ArrayList<>();
     for (Event event : events) {
-      LeaseEvent converted = leaseEvent(event);
-      if (converted != null && name.map(converted.name()::equals).orElse(true)) {
+      LeaseEvent converted = filter.matches(event.name()) ? leaseEvent(event) : null;
+      if (converted != null) {
         relevant.add(converted);
       }
     }
@@ -102,9 +105,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
     }
     if (state != null && !readingPage) {
       deliverIfNew(received);
-    } else if (buffered.size() < BACKLOG_MAX) {
-      buffered.add(received);
-    } else {
+    } else if (!buffered.offer(received)) {
       restart(Reread.BEHIND);
     }
   }
@@ -136,7 +137,9 @@ final class LeaseWatch implements LeaseStore.Watcher {
       retryLater(failure);
       return;
     }
-    state = new InitialState(view, name, client.config().batchSize(), reportedHeld);
+    state =
+        new InitialState(
+            view, filter, Math.min(PAGE_SIZE_MAX, client.config().batchSize()), reportedHeld);
     readPage(state);
   }
 
@@ -157,8 +160,8 @@ final class LeaseWatch implements LeaseStore.Watcher {
           }
           initial.addPage(page);
           deliverNext();
-          while (!buffered.isEmpty()) {
-            deliverIfNew(buffered.remove());
+          for (Indexed next = buffered.poll(); next != null; next = buffered.poll()) {
+            deliverIfNew(next);
           }
         });
   }
@@ -172,20 +175,19 @@ final class LeaseWatch implements LeaseStore.Watcher {
   /** The replica writes before it publishes, so a page may already include an event. */
   private void deliverIfNew(Indexed received) {
     if (state != null && !state.includes(received.event().name(), received.index())) {
-      deliver(received.event());
+      deliver(received);
     }
   }
 
-  private void deliver(LeaseEvent event) {
-    if (backlog.size() >= BACKLOG_MAX) {
+  private void deliver(Indexed event) {
+    if (!backlog.offer(event)) {
       LOG.warn(
           "An observer of {} fell behind by {} events; restarting from the current state",
-          name.orElse("all leases"),
-          BACKLOG_MAX);
+          filter,
+          backlog.size());
       restart(Reread.BEHIND);
       return;
     }
-    backlog.add(event);
     deliverNext();
   }
 
@@ -198,7 +200,11 @@ final class LeaseWatch implements LeaseStore.Watcher {
       return null;
     }
     LeaseEvent initial = state.next();
-    return initial != null ? initial : backlog.poll();
+    if (initial != null) {
+      return initial;
+    }
+    Indexed change = backlog.poll();
+    return change == null ? null : change.event();
   }
 
   private void deliverNext() {
@@ -220,7 +226,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
               try {
                 observer.accept(next);
               } catch (RuntimeException | Error e) {
-                LOG.warn("An observer failed on {}", next, e);
+                LOG.warn("An observer failed on {}", Quoted.line(next.toString()), e);
               } finally {
                 runtime.run(
                     () -> {
@@ -242,7 +248,13 @@ final class LeaseWatch implements LeaseStore.Watcher {
 
   private static @Nullable LeaseEvent leaseEvent(Event event) {
     if (event instanceof Event.Granted granted) {
-      return of(LeaseEvent.Kind.GRANTED, granted.name(), event, granted.token());
+      return new LeaseEvent(
+          LeaseEvent.Kind.GRANTED,
+          granted.name(),
+          granted.holder().owner(),
+          granted.holder().node(),
+          granted.token(),
+          granted.value());
     } else if (event instanceof Event.Released released) {
       return of(LeaseEvent.Kind.RELEASED, released.name(), event, released.token());
     } else if (event instanceof Event.Expired expired) {
@@ -258,6 +270,4 @@ final class LeaseWatch implements LeaseStore.Watcher {
   private static LeaseEvent of(LeaseEvent.Kind kind, String name, Event event, long token) {
     return new LeaseEvent(kind, name, event.holder().owner(), event.holder().node(), token);
   }
-
-  private record Indexed(long index, LeaseEvent event) {}
 }

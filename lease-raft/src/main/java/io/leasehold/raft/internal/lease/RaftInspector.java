@@ -8,6 +8,7 @@ import io.leasehold.LeaseStatus;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.holder.Arguments;
+import io.leasehold.holder.NameFilter;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.LeaseReading;
 import io.leasehold.store.LeaseStore;
@@ -39,9 +40,10 @@ final class RaftInspector implements LeaseInspector {
   }
 
   @Override
-  public CompletionStage<List<LeaseStatus>> list(String after, int limit) {
+  public CompletionStage<List<LeaseStatus>> listPrefix(String prefix, String after, int limit) {
+    Arguments.check("prefix", LeaseLimits.faultInPrefix(prefix));
     LeaseInspector.checkPage(after, limit);
-    return read(view -> view.page(after, limit), Stream::toList);
+    return read(view -> view.page(prefix, after, limit), Stream::toList);
   }
 
   @Override
@@ -52,15 +54,22 @@ final class RaftInspector implements LeaseInspector {
 
   @Override
   public Subscription watch(String name, Consumer<LeaseEvent> observer) {
-    checkName(name);
-    Arguments.checkNotNull("observer", observer);
-    return new LeaseWatch(client, Optional.of(name), observer).start(transport);
+    return startWatch(NameFilter.name(name), observer);
   }
 
   @Override
   public Subscription watchAll(Consumer<LeaseEvent> observer) {
+    return watchPrefix("", observer);
+  }
+
+  @Override
+  public Subscription watchPrefix(String prefix, Consumer<LeaseEvent> observer) {
+    return startWatch(NameFilter.prefix(prefix), observer);
+  }
+
+  private Subscription startWatch(NameFilter leases, Consumer<LeaseEvent> observer) {
     Arguments.checkNotNull("observer", observer);
-    return new LeaseWatch(client, Optional.empty(), observer).start(transport);
+    return new LeaseWatch(client, leases, observer).start(transport);
   }
 
   @Override
@@ -132,8 +141,9 @@ final class RaftInspector implements LeaseInspector {
         reading.lease().token(),
         Duration.ofNanos(reading.lease().ttlNanos()),
         Duration.ofNanos(reading.remainingNanos()),
-        reading.lease().queue().size(),
-        reading.lease().isRevoked());
+        reading.waiters(),
+        reading.lease().isRevoked(),
+        reading.lease().value());
   }
 
   private static void checkName(String name) {

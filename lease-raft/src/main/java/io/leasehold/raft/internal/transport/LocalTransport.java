@@ -48,8 +48,8 @@ public record LocalTransport(LeaseStore store) implements Transport {
     }
 
     @Override
-    public CompletionStage<LeaseStore.Moment> page(String after, int limit) {
-      return read(() -> table.page(after, limit));
+    public CompletionStage<LeaseStore.Moment> page(String prefix, String after, int limit) {
+      return read(() -> table.page(prefix, after, limit));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.transport;
 
 import io.leasehold.Subscription;
+import io.leasehold.holder.NameFilter;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.core.Batch;
@@ -27,10 +28,19 @@ public interface Transport {
   CompletionStage<BatchReply> propose(Batch batch, int attempt);
 
   /**
-   * Subscribes to session and lease events in log order. A gap must be reported as {@link
-   * LeaseStore.Watcher#replaced}.
+   * Subscribes to the events of this client's session in log order; others may be included. A gap
+   * must be reported as {@link LeaseStore.Watcher#replaced}.
    */
   Subscription watch(LeaseStore.Watcher subscriber);
+
+  /**
+   * Subscribes to the events of the selected leases, whichever session holds them; others may be
+   * included. A gap since this call must be reported as {@link LeaseStore.Watcher#replaced}. The
+   * default suits a transport that delivers all events to every subscriber.
+   */
+  default Subscription watch(NameFilter leases, LeaseStore.Watcher subscriber) {
+    return watch(subscriber);
+  }
 
   /**
    * Returns a view of the table once the log is applied up to an index; fails on a timeout.
@@ -48,7 +58,7 @@ public interface Transport {
   interface View {
     CompletionStage<LeaseStore.Moment> find(String name);
 
-    CompletionStage<LeaseStore.Moment> page(String after, int limit);
+    CompletionStage<LeaseStore.Moment> page(String prefix, String after, int limit);
 
     /** Reads all leases at a single log index. */
     CompletionStage<LeaseStore.Moment> all();
