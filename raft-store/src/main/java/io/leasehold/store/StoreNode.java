@@ -1,6 +1,8 @@
 package io.leasehold.store;
 
 import io.leasehold.Subscription;
+import io.leasehold.store.LeaseStore.Reading;
+import io.leasehold.store.LeaseStore.Watcher;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.folder.BackupFile;
@@ -9,6 +11,7 @@ import io.leasehold.store.ratis.Replica;
 import io.leasehold.store.ratis.StartChecks;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -47,6 +50,11 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
     return replica.propose(batch, attempt);
+  }
+
+  @Override
+  public CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt, Duration maxDelay) {
+    return replica.proposeCombined(batch, attempt, maxDelay);
   }
 
   @Override

@@ -3,14 +3,16 @@ package io.leasehold.store.codec;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.store.codec.proto.LogEntryProto;
+import io.leasehold.store.core.Batch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
 
-/** Encodes log entries: the leader's header followed by the unmodified batch. Immutable. */
+/** Encodes log entries: the leader's header followed by the unmodified proposal. Immutable. */
 public final class EntryCodec {
 
   /** The newest format that this version reads and, where a command needs it, writes. */
@@ -20,6 +22,15 @@ public final class EntryCodec {
 
   public EntryCodec(BatchCodec batches) {
     this.batches = requireNonNull(batches, "batches");
+  }
+
+  /** Returns the lowest format of an entry with these batches. */
+  public int format(List<Batch> contents) {
+    int format = contents.size() > 1 ? CombinedCodec.FORMAT : 1;
+    for (Batch batch : contents) {
+      format = Math.max(format, batches.format(batch));
+    }
+    return format;
   }
 
   /**
@@ -91,6 +102,6 @@ public final class EntryCodec {
     Fields.require(proto.hasTokenFloor(), "token floor");
     Fields.require(proto.hasBatch(), "batch");
     Stamp stamp = new Stamp(proto.getStampNanos(), proto.getStampTerm(), proto.getTokenFloor());
-    return new StampedBatch(stamp, batches.decode(proto.getBatch()));
+    return new StampedBatch(stamp, CombinedCodec.decodeBatches(batches, proto.getBatch()));
   }
 }

@@ -4,13 +4,18 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Entry;
+import java.util.List;
 
 /** The contents of a log entry. */
-public record StampedBatch(Stamp stamp, Batch batch) {
+public record StampedBatch(Stamp stamp, List<Batch> batches) {
 
   public StampedBatch {
     requireNonNull(stamp, "stamp");
-    requireNonNull(batch, "batch");
+    batches = List.copyOf(batches);
+  }
+
+  public StampedBatch(Stamp stamp, Batch batch) {
+    this(stamp, List.of(batch));
   }
 
   public Entry entryAt(long term, long index) {

@@ -1,8 +1,9 @@
 package io.leasehold.store.core;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.OptionalLong;
 
 /**
@@ -15,14 +16,18 @@ final class Grants {
 
   private final Transaction draft;
   private final Limits limits;
-  private final Optional<SessionId> origin;
-  private final List<Event> originNews;
 
-  Grants(Transaction draft, Limits limits, Optional<SessionId> origin, List<Event> originNews) {
+  /** The events to return to each session whose batch this entry executes. */
+  private final Map<SessionId, List<Event>> replyNews = new HashMap<>();
+
+  Grants(Transaction draft, Limits limits) {
     this.draft = draft;
     this.limits = limits;
-    this.origin = origin;
-    this.originNews = originNews;
+  }
+
+  /** Appends a session's events of this entry to a list, instead of leaving them pending. */
+  void reportTo(SessionId session, List<Event> news) {
+    replyNews.put(session, news);
   }
 
   /** Grants a free lease. The command's reply reports the grant. */
@@ -150,10 +155,11 @@ final class Grants {
   private void emit(Event event, boolean byOwnCommand) {
     draft.add(event);
     SessionId concerned = event.holder().session();
-    if (origin.filter(concerned::equals).isEmpty()) {
+    List<Event> news = replyNews.get(concerned);
+    if (news == null) {
       addPendingEvent(concerned, event);
     } else if (!byOwnCommand) {
-      originNews.add(event);
+      news.add(event);
     }
   }
 

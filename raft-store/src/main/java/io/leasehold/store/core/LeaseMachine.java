@@ -3,8 +3,10 @@ package io.leasehold.store.core;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The store's deterministic state machine. Immutable; results depend only on the arguments.
@@ -29,102 +31,160 @@ public final class LeaseMachine {
    * @return the reply, table changes and events
    */
   public Outcome apply(LeaseView table, Batch batch, Entry entry) {
-    Transaction draft = new Transaction(table, entry);
-    if (batch.commands().size() > limits.commandsPerBatch()) {
-      return withoutEffect(draft, BatchReply.Status.REFUSED, entry);
-    }
-    return batch.origin().isPresent()
-        ? applySessionBatch(draft, batch, batch.origin().get(), entry)
-        : applyLeaderBatch(draft, batch, entry);
+    EntryOutcome outcome = applyAll(table, List.of(batch), entry);
+    return new Outcome(outcome.replies().get(0), outcome.changes(), outcome.events());
   }
 
-  private Outcome applySessionBatch(
-      Transaction draft, Batch batch, Batch.Origin origin, Entry entry) {
+  /**
+   * Applies one entry with the batches of several sessions: renews all sessions, executes all
+   * commands in order, and then replies. Each reply therefore covers the whole entry, including the
+   * effects of other batches on its session (correctness.md, P22).
+   *
+   * @throws IllegalArgumentException if a session has more than one batch
+   */
+  public EntryOutcome applyAll(LeaseView table, List<Batch> batches, Entry entry) {
+    Transaction draft = new Transaction(table, entry);
+    Grants grants = new Grants(draft, limits);
+    LeaseRules rules = new LeaseRules(draft, limits, grants);
+    Set<SessionId> sessions = new HashSet<>();
+    List<Step> steps = new ArrayList<>(batches.size());
+    for (Batch batch : batches) {
+      if (batch.origin().isPresent() && !sessions.add(batch.origin().get().session())) {
+        throw new IllegalArgumentException("a session has two batches: " + batch.origin().get());
+      }
+      steps.add(admit(draft, grants, batch, entry));
+    }
+    for (Step step : steps) {
+      step.execute(rules);
+    }
+    List<BatchReply> replies = new ArrayList<>(steps.size());
+    for (Step step : steps) {
+      replies.add(step.reply(draft, entry));
+    }
+    return draft.outcome(replies);
+  }
+
+  /** The remaining work for an admitted batch. */
+  private interface Step {
+
+    default void execute(LeaseRules rules) {}
+
+    BatchReply reply(Transaction draft, Entry entry);
+  }
+
+  private static Step answered(BatchReply reply) {
+    return (draft, entry) -> reply;
+  }
+
+  private Step admit(Transaction draft, Grants grants, Batch batch, Entry entry) {
+    if (batch.commands().size() > limits.commandsPerBatch()) {
+      return withoutEffect(BatchReply.Status.REFUSED, entry);
+    }
+    return batch.origin().isPresent()
+        ? admitSessionBatch(draft, grants, batch, batch.origin().get(), entry)
+        : new LeaderStep(batch, new ArrayList<>());
+  }
+
+  private Step admitSessionBatch(
+      Transaction draft, Grants grants, Batch batch, Batch.Origin origin, Entry entry) {
     Optional<Session> known = draft.session(origin.session());
     if (known.isEmpty()) {
       return batch.opensSession()
           ? open(draft, (Command.OpenSession) batch.commands().get(0), origin, entry)
-          : withoutEffect(draft, BatchReply.Status.SESSION_UNKNOWN, entry);
+          : withoutEffect(BatchReply.Status.SESSION_UNKNOWN, entry);
     }
     Session session = known.get();
     if (session.isClosed()) {
-      return withoutEffect(draft, BatchReply.Status.SESSION_UNKNOWN, entry);
+      return withoutEffect(BatchReply.Status.SESSION_UNKNOWN, entry);
     }
     if (origin.sequence() > session.sequence()) {
       return batch.abandonsSession()
           ? abandon(draft, session, entry)
-          : applyNext(draft, batch, session, origin.sequence(), entry);
+          : renew(draft, grants, batch, session, origin.sequence());
     }
     BatchReply last = draft.lastReply(session.id()).orElseThrow();
     if (last.replies().equals(OPENED)) {
       // Any other batch was sent before a delayed duplicate reopened the session, and must not be
       // applied again.
       return batch.opensSession()
-          ? draft.outcome(last, Optional.empty())
-          : withoutEffect(draft, BatchReply.Status.SESSION_UNKNOWN, entry);
+          ? answered(last)
+          : withoutEffect(BatchReply.Status.SESSION_UNKNOWN, entry);
     }
     return origin.sequence() == session.sequence()
-        ? draft.outcome(last, Optional.empty())
-        : withoutEffect(draft, BatchReply.Status.STALE, entry);
+        ? answered(last)
+        : withoutEffect(BatchReply.Status.STALE, entry);
   }
 
-  private Outcome applyNext(
-      Transaction draft, Batch batch, Session session, long sequence, Entry entry) {
+  private static Step renew(
+      Transaction draft, Grants grants, Batch batch, Session session, long sequence) {
     List<Event> news = new ArrayList<>(draft.news(session.id()));
     if (!news.isEmpty()) {
       draft.putNews(session.id(), List.of());
     }
     draft.put(session.renewed(draft.leaseTimeNanos(), sequence).withNewsLost(false));
 
-    Grants grants = new Grants(draft, limits, Optional.of(session.id()), news);
-    LeaseRules rules = new LeaseRules(draft, limits, grants);
-    List<Reply> replies = new ArrayList<>(batch.commands().size());
-    for (Command command : batch.commands()) {
-      replies.add(apply(rules, command, session));
-    }
-
-    Optional<Session> after = draft.session(session.id());
-    BatchReply reply =
-        new BatchReply(
-            BatchReply.Status.APPLIED,
-            entry.index(),
-            news,
-            session.newsLost(),
-            replies,
-            after.map(Session::heldDigest).orElse(0L));
-    return draft.outcome(reply, after.map(Session::id));
+    grants.reportTo(session.id(), news);
+    return new SessionStep(batch, session, news, new ArrayList<>(batch.commands().size()));
   }
 
-  private static Outcome abandon(Transaction draft, Session session, Entry entry) {
+  private record SessionStep(Batch batch, Session session, List<Event> news, List<Reply> replies)
+      implements Step {
+
+    @Override
+    public void execute(LeaseRules rules) {
+      for (Command command : batch.commands()) {
+        replies.add(apply(rules, command, session));
+      }
+    }
+
+    @Override
+    public BatchReply reply(Transaction draft, Entry entry) {
+      Optional<Session> after = draft.session(session.id());
+      BatchReply reply =
+          new BatchReply(
+              BatchReply.Status.APPLIED,
+              entry.index(),
+              news,
+              session.newsLost(),
+              replies,
+              after.map(Session::heldDigest).orElse(0L));
+      after.ifPresent(open -> draft.putLastReply(open.id(), reply));
+      return reply;
+    }
+  }
+
+  private static Step abandon(Transaction draft, Session session, Entry entry) {
     draft.put(session.closed());
     draft.putNews(session.id(), List.of());
     List<Reply> closed = List.of(new Reply.SessionClosed());
-    return draft.outcome(
-        new BatchReply(BatchReply.Status.APPLIED, entry.index(), List.of(), false, closed, 0),
-        Optional.empty());
+    return answered(
+        new BatchReply(BatchReply.Status.APPLIED, entry.index(), List.of(), false, closed, 0));
   }
 
-  private Outcome applyLeaderBatch(Transaction draft, Batch batch, Entry entry) {
-    Grants grants = new Grants(draft, limits, Optional.empty(), new ArrayList<>());
-    LeaseRules rules = new LeaseRules(draft, limits, grants);
-    List<Reply> replies = new ArrayList<>(batch.commands().size());
-    for (Command command : batch.commands()) {
-      if (command instanceof Command.Expire expire) {
-        rules.expire(expire);
-        replies.add(new Reply.Decided());
-      } else if (command instanceof Command.ExpireSession expire) {
-        rules.expireSession(expire.session());
-        replies.add(new Reply.Decided());
-      } else {
-        replies.add(new Reply.Refused("a batch without a session may only expire"));
+  private record LeaderStep(Batch batch, List<Reply> replies) implements Step {
+
+    @Override
+    public void execute(LeaseRules rules) {
+      for (Command command : batch.commands()) {
+        if (command instanceof Command.Expire expire) {
+          rules.expire(expire);
+          replies.add(new Reply.Decided());
+        } else if (command instanceof Command.ExpireSession expire) {
+          rules.expireSession(expire.session());
+          replies.add(new Reply.Decided());
+        } else {
+          replies.add(new Reply.Refused("a batch without a session may only expire"));
+        }
       }
     }
-    BatchReply reply =
-        new BatchReply(BatchReply.Status.APPLIED, entry.index(), List.of(), false, replies, 0);
-    return draft.outcome(reply, Optional.empty());
+
+    @Override
+    public BatchReply reply(Transaction draft, Entry entry) {
+      return new BatchReply(BatchReply.Status.APPLIED, entry.index(), List.of(), false, replies, 0);
+    }
   }
 
-  private Outcome open(
+  private Step open(
       Transaction draft, Command.OpenSession command, Batch.Origin origin, Entry entry) {
     StoreState state = draft.state();
     if (command.node().isBlank()
@@ -132,7 +192,7 @@ public final class LeaseMachine {
         || command.ttlNanos() <= 0
         || command.ttlNanos() > LeaseRules.TTL_NANOS_MAX
         || state.sessions() >= limits.sessions()) {
-      return withoutEffect(draft, BatchReply.Status.REFUSED, entry);
+      return withoutEffect(BatchReply.Status.REFUSED, entry);
     }
     draft.state(state.withSessionOpened());
     draft.put(
@@ -148,7 +208,8 @@ public final class LeaseMachine {
     draft.add(new Event.SessionOpened(new Holder(origin.session(), command.node(), "")));
     BatchReply reply =
         new BatchReply(BatchReply.Status.APPLIED, entry.index(), List.of(), false, OPENED, 0);
-    return draft.outcome(reply, Optional.of(origin.session()));
+    draft.putLastReply(origin.session(), reply);
+    return answered(reply);
   }
 
   private static Reply apply(LeaseRules rules, Command command, Session session) {
@@ -176,7 +237,7 @@ public final class LeaseMachine {
     throw new IllegalStateException("unknown command: " + command);
   }
 
-  private static Outcome withoutEffect(Transaction draft, BatchReply.Status status, Entry entry) {
-    return draft.outcome(BatchReply.withoutEffect(status, entry.index()), Optional.empty());
+  private static Step withoutEffect(BatchReply.Status status, Entry entry) {
+    return answered(BatchReply.withoutEffect(status, entry.index()));
   }
 }

@@ -25,7 +25,7 @@ public record Outcome(BatchReply reply, List<Change> changes, List<Event> events
     return changes.stream().anyMatch(Outcome::leavesEventsPending);
   }
 
-  private static boolean leavesEventsPending(Change change) {
+  static boolean leavesEventsPending(Change change) {
     if (change instanceof Change.PutSession put) {
       return put.session().newsLost();
     }

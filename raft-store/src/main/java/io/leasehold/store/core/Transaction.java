@@ -23,6 +23,7 @@ final class Transaction {
   private final Map<Claim, Boolean> claims = new LinkedHashMap<>();
   private final Map<Claim, OptionalLong> revoked = new LinkedHashMap<>();
   private final List<Event> events = new ArrayList<>();
+  private final List<Change> lastReplies = new ArrayList<>();
   private StoreState state;
 
   /** A row's current value and dirty flag. */
@@ -139,10 +140,12 @@ final class Transaction {
     return table.lastReply(id);
   }
 
-  /**
-   * @param repeatFor the session that keeps the reply for retries, if any
-   */
-  Outcome outcome(BatchReply reply, Optional<SessionId> repeatFor) {
+  /** Keeps a reply for retries. */
+  void putLastReply(SessionId id, BatchReply reply) {
+    lastReplies.add(new Change.PutLastReply(id, reply));
+  }
+
+  EntryOutcome outcome(List<BatchReply> replies) {
     List<Change> changes = new ArrayList<>(4 + leases.size() + claims.size());
     changes.add(new Change.PutState(state));
     leases.forEach(
@@ -173,7 +176,7 @@ final class Transaction {
                     .orElseGet(() -> new Change.RemoveSession(id)));
           }
         });
-    repeatFor.ifPresent(id -> changes.add(new Change.PutLastReply(id, reply)));
-    return new Outcome(reply, changes, events);
+    changes.addAll(lastReplies);
+    return new EntryOutcome(replies, changes, events);
   }
 }

@@ -3,10 +3,11 @@ package io.leasehold.store.folder;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.codec.StampedBatch;
+import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.LeaseMachine;
 import io.leasehold.store.core.Limits;
-import io.leasehold.store.core.Outcome;
 import io.leasehold.store.rocks.RocksLeaseTable;
 import io.leasehold.store.rocks.TtlScan;
 import java.io.IOException;
@@ -58,11 +59,14 @@ final class LogReplay implements AutoCloseable {
       StampedBatch stamped =
           entries.decode(
               index, entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
-      Outcome outcome = machine.apply(table, stamped.batch(), stamped.entryAt(term, index));
+      EntryOutcome outcome =
+          machine.applyAll(table, stamped.batches(), stamped.entryAt(term, index));
       table.write(outcome.changes(), term, index);
-      for (Command command : stamped.batch().commands()) {
-        if (command instanceof Command.Acquire acquire) {
-          longestTtlNanos = Math.max(longestTtlNanos, acquire.ttlNanos());
+      for (Batch batch : stamped.batches()) {
+        for (Command command : batch.commands()) {
+          if (command instanceof Command.Acquire acquire) {
+            longestTtlNanos = Math.max(longestTtlNanos, acquire.ttlNanos());
+          }
         }
       }
     }

@@ -1,6 +1,7 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.codec.CombinedCodec;
 import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.codec.MalformedBatchException;
 import io.leasehold.store.codec.Stamp;
@@ -9,6 +10,7 @@ import io.leasehold.store.core.Batch;
 import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.TokenBase;
 import java.time.Clock;
+import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.Message;
@@ -44,31 +46,31 @@ record LeaderStamp(
    */
   Draft on(Message proposal) {
     ByteString bytes = proposal.getContent();
-    StampedBatch stamped = new StampedBatch(stamp(), batch(proposal, bytes));
-    int format = requireSharedFormat(stamped.batch());
+    StampedBatch stamped = new StampedBatch(stamp(), contents(proposal, bytes));
+    int format = requireSharedFormat(stamped.batches());
     ByteString header =
         UnsafeByteOperations.unsafeWrap(entries.header(stamped.stamp(), format, bytes.size()));
     return new Draft(header.concat(bytes), stamped);
   }
 
-  private Batch batch(Message proposal, ByteString bytes) {
+  private List<Batch> contents(Message proposal, ByteString bytes) {
     if (bytes.size() > BatchCodec.BYTES_MAX) {
       throw new RefusedBatchException(
           "a batch of %s bytes is over the limit of %s"
               .formatted(bytes.size(), BatchCodec.BYTES_MAX));
     }
     if (proposal instanceof ProposedMessage proposed) {
-      return proposed.batch();
+      return proposed.batches();
     }
-    Batch batch = batches.decode(bytes.asReadOnlyByteBuffer());
-    if (batch.origin().isEmpty()) {
+    List<Batch> contents = CombinedCodec.decodeBatches(batches, bytes);
+    if (contents.get(0).origin().isEmpty()) {
       throw new RefusedBatchException("only the leader itself proposes batches without a session");
     }
-    return batch;
+    return contents;
   }
 
-  private int requireSharedFormat(Batch batch) {
-    int format = batches.format(batch);
+  private int requireSharedFormat(List<Batch> contents) {
+    int format = entries.format(contents);
     if (format > sharedFormat.getAsInt()) {
       throw new RefusedBatchException(
           "not every member supports this batch (it needs format %s, and one reads %s): upgrade all nodes, or retry once the leader has learned their versions"

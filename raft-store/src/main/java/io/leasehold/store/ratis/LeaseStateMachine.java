@@ -4,8 +4,8 @@ import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.codec.MalformedBatchException;
 import io.leasehold.store.codec.StampedBatch;
+import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.LeaseMachine;
-import io.leasehold.store.core.Outcome;
 import io.leasehold.store.core.StoreState;
 import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.PeerIdentity;
@@ -94,7 +94,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     void read(int bytes);
 
     /** An entry has been applied. On the apply thread. */
-    void applied(long index, Outcome outcome);
+    void applied(long index, EntryOutcome outcome);
 
     /** The table has been replaced by a snapshot. On the apply thread. */
     void replaced(long index);
@@ -281,7 +281,8 @@ final class LeaseStateMachine extends BaseStateMachine {
       return Message.EMPTY;
     }
     StampedBatch stamped = stampedBatch(transaction, index);
-    Outcome outcome = machine.apply(current, stamped.batch(), stamped.entryAt(term, index));
+    EntryOutcome outcome =
+        machine.applyAll(current, stamped.batches(), stamped.entryAt(term, index));
     boolean isFirst = current.appliedIndex() == 0;
     current.write(outcome.changes(), term, index);
     if (isFirst) {
@@ -290,7 +291,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     applied = current.state();
     updateLastAppliedTermIndex(term, index);
     listener.applied(index, outcome);
-    return new ReplyMessage(outcome.reply());
+    return new ReplyMessage(outcome.replies());
   }
 
   /** The leader reuses the batch that it has already decoded. */

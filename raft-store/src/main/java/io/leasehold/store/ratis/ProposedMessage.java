@@ -1,26 +1,27 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.store.core.Batch;
+import java.util.List;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * A batch submitted to the local server. Avoids decoding, and records whether the batch may have
- * been appended. Thread-safe.
+ * A proposal submitted to the local server. Avoids decoding, and records whether it may have been
+ * appended. Thread-safe.
  */
 final class ProposedMessage implements Message {
 
-  private final Batch batch;
+  private final List<Batch> batches;
   private final ByteString bytes;
   private volatile boolean appending;
 
-  ProposedMessage(Batch batch, ByteString bytes) {
-    this.batch = batch;
+  ProposedMessage(List<Batch> batches, ByteString bytes) {
+    this.batches = batches;
     this.bytes = bytes;
   }
 
-  Batch batch() {
-    return batch;
+  List<Batch> batches() {
+    return batches;
   }
 
   @Override

@@ -4,8 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.codec.CombinedCodec;
 import io.leasehold.store.codec.MalformedReplyException;
-import io.leasehold.store.codec.ReplyCodec;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.folder.PeerIdentity;
@@ -14,6 +14,7 @@ import io.leasehold.store.members.Roster;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -28,6 +29,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
@@ -48,7 +50,6 @@ final class Proposer {
   private final Supplier<Optional<String>> knownLeader;
   private final Roster roster;
   private final BatchCodec batches;
-  private final ReplyCodec replies = new ReplyCodec();
   private final ClientId clientId = ClientId.randomId();
   private final AtomicLong callIds = new AtomicLong();
   private final Object lock = new Object();
@@ -83,9 +84,27 @@ final class Proposer {
 
   /** Makes one attempt; see {@link io.leasehold.store.LeaseStore#propose}. */
   CompletableFuture<BatchReply> propose(Batch batch, int attempt) {
+    return route(message(batch), batch.origin(), attempt).thenApply(replies -> replies.get(0));
+  }
+
+  /** Makes one attempt with a combined entry; see {@link Combiner.Log#proposeAll}. */
+  CompletableFuture<List<BatchReply>> proposeAll(
+      List<Batch> contents, ByteString bytes, int attempt) {
+    // One client's retry must not divert the other batches from a known leader.
+    int routing = knownLeader.get().isPresent() ? 0 : attempt;
+    return route(new ProposedMessage(contents, bytes), Optional.empty(), routing)
+        .exceptionallyCompose(
+            failure ->
+                Futures.unwrap(failure).getCause() instanceof StateMachineException
+                    ? CompletableFuture.completedFuture(List.of())
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private CompletableFuture<List<BatchReply>> route(
+      ProposedMessage message, Optional<Batch.Origin> origin, int attempt) {
     Target target;
     synchronized (lock) {
-      target = choose(batch, attempt);
+      target = choose(origin, attempt);
     }
     if (target.member().isEmpty()) {
       return CompletableFuture.failedFuture(
@@ -93,16 +112,19 @@ final class Proposer {
     }
     String member = target.member().get();
     if (member.equals(node)) {
-      return proposeHere(batch);
+      return submit(message);
     }
     return target.believedLeader()
-        ? send(batch, member)
-        : ask(member).thenCompose(unused -> send(batch, member));
+        ? send(message, member)
+        : ask(member).thenCompose(unused -> send(message, member));
   }
 
   /** Makes one attempt through the local server. */
   CompletableFuture<BatchReply> proposeHere(Batch batch) {
-    ProposedMessage message = new ProposedMessage(batch, encode(batch));
+    return submit(message(batch)).thenApply(replies -> replies.get(0));
+  }
+
+  private CompletableFuture<List<BatchReply>> submit(ProposedMessage message) {
     CompletableFuture<RaftClientReply> reply;
     try {
       reply = server.submitClientRequestAsync(request(node, message, false));
@@ -139,8 +161,8 @@ final class Proposer {
   private record Target(Optional<String> member, boolean believedLeader) {}
 
   @GuardedBy("lock")
-  private Target choose(Batch batch, int attempt) {
-    Set<String> tried = triedByBatch.computeIfAbsent(batch.origin(), origin -> new HashSet<>());
+  private Target choose(Optional<Batch.Origin> origin, int attempt) {
+    Set<String> tried = triedByBatch.computeIfAbsent(origin, unused -> new HashSet<>());
     if (triedByBatch.size() > TRACKED_BATCHES_MAX) {
       triedByBatch.remove(triedByBatch.keySet().iterator().next());
     }
@@ -192,8 +214,7 @@ final class Proposer {
             });
   }
 
-  private CompletableFuture<BatchReply> send(Batch batch, String member) {
-    Message message = Message.valueOf(encode(batch));
+  private CompletableFuture<List<BatchReply>> send(Message message, String member) {
     return link(member)
         .send(request(member, message, false))
         .handle(
@@ -219,8 +240,9 @@ final class Proposer {
                     null));
   }
 
-  private ByteString encode(Batch batch) {
-    return UnsafeByteOperations.unsafeWrap(batches.encode(batch));
+  private ProposedMessage message(Batch batch) {
+    return new ProposedMessage(
+        List.of(batch), UnsafeByteOperations.unsafeWrap(batches.encode(batch)));
   }
 
   private RaftClientRequest request(String member, Message message, boolean question) {
@@ -238,15 +260,15 @@ final class Proposer {
         .build();
   }
 
-  private BatchReply result(RaftClientReply answer, boolean mayBeInLog) {
+  private List<BatchReply> result(RaftClientReply answer, boolean mayBeInLog) {
     if (!answer.isSuccess()) {
       throw refusal(answer, mayBeInLog);
     }
     if (answer.getMessage() instanceof ReplyMessage message) {
-      return message.reply();
+      return message.replies();
     }
     try {
-      return replies.decode(answer.getMessage().getContent().asReadOnlyByteBuffer());
+      return CombinedCodec.decodeReplies(answer.getMessage().getContent());
     } catch (MalformedReplyException e) {
       throw new ProposeException("the reply cannot be read: " + e.getMessage(), false, e);
     }

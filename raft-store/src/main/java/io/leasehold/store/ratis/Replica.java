@@ -2,6 +2,8 @@ package io.leasehold.store.ratis;
 
 import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore;
+import io.leasehold.store.LeaseStore.Reading;
+import io.leasehold.store.LeaseStore.Watcher;
 import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.ProposeException;
@@ -10,8 +12,11 @@ import io.leasehold.store.StoreFigures;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
+import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.codec.CombinedCodec;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Limits;
 import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.StartFailures;
 import io.leasehold.store.guard.MemberTls;
@@ -22,14 +27,17 @@ import io.leasehold.time.Ticker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +55,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private final ReplicaShutdown shutdown;
   private final ReplicaMonitor monitor;
   private final ReplicaBackup backups;
+  private final Combiner combiner;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private Replica(
@@ -64,6 +73,8 @@ public final class Replica implements LeaseStore, AutoCloseable {
             config, folder, ticker, wallClock, supervisor, events, events, closed::get, opened);
     this.monitor = new ReplicaMonitor(parts, events, closed::get);
     this.backups = new ReplicaBackup(parts, wallClock);
+    this.combiner =
+        new Combiner(new CombinedLog(), new BatchCodec(Limits.DEFAULT), ticker, parts.timer);
     // After every step that can fail, because only a started server can be closed.
     this.server = parts.newServer(ticker);
     this.shutdown = new ReplicaShutdown(parts, server, ratisGlobals);
@@ -155,6 +166,28 @@ public final class Replica implements LeaseStore, AutoCloseable {
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
     return serving(() -> parts.proposer.propose(batch, attempt));
+  }
+
+  @Override
+  public CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt, Duration maxDelay) {
+    return serving(() -> combiner.propose(batch, attempt, maxDelay));
+  }
+
+  private final class CombinedLog implements Combiner.Log {
+
+    @Override
+    public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
+      return Replica.this.propose(batch, attempt);
+    }
+
+    /** The leader enforces the format; checking it here saves a round trip. */
+    @Override
+    public CompletionStage<List<BatchReply>> proposeAll(
+        List<Batch> batches, ByteString encoded, int attempt) {
+      return parts.membership.sharedFormat() < CombinedCodec.FORMAT
+          ? CompletableFuture.completedFuture(List.of())
+          : serving(() -> parts.proposer.proposeAll(batches, encoded, attempt));
+    }
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.store.core.Batch;
-import io.leasehold.store.core.Outcome;
+import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.rocks.TableReader;
 import java.io.IOException;
@@ -81,7 +81,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener, Membership.List
   }
 
   @Override
-  public void applied(long index, Outcome outcome) {
+  public void applied(long index, EntryOutcome outcome) {
     parts().expiry.applied(outcome.changes());
     parts().expiryLog.applied(index, outcome.events());
     parts().watchers.applied(index, outcome.events());

@@ -1,19 +1,17 @@
 package io.leasehold.store.ratis;
 
-import io.leasehold.store.codec.ReplyCodec;
+import io.leasehold.store.codec.CombinedCodec;
 import io.leasehold.store.core.BatchReply;
+import java.util.List;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/** A batch reply that is encoded lazily, only when it is sent to another node. Immutable. */
-record ReplyMessage(BatchReply reply) implements Message {
-
-  private static final ReplyCodec CODEC = new ReplyCodec();
+/** The response to a proposal, encoded lazily, only when it is sent to another node. Immutable. */
+record ReplyMessage(List<BatchReply> replies) implements Message {
 
   @Override
   public ByteString getContent() {
-    return UnsafeByteOperations.unsafeWrap(CODEC.encode(reply));
+    return CombinedCodec.encodeReplies(replies);
   }
 
   @Override

@@ -65,9 +65,9 @@ final class FixturesTest {
         file,
         samples,
         entry -> {
-          byte[] batch = batches.encode(entry.batch());
+          byte[] batch = batches.encode(entry.batches().get(0));
           byte[] header =
-              entries.header(entry.stamp(), batches.format(entry.batch()), batch.length);
+              entries.header(entry.stamp(), batches.format(entry.batches().get(0)), batch.length);
           return ByteBuffer.allocate(header.length + batch.length).put(header).put(batch).array();
         },
         bytes -> entries.decode(1, ByteBuffer.wrap(bytes)));

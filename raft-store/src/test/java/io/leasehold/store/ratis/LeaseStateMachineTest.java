@@ -17,9 +17,9 @@ import io.leasehold.store.codec.UnreadableEntryException;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.LeaseMachine;
 import io.leasehold.store.core.Limits;
-import io.leasehold.store.core.Outcome;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.folder.DataDirectory;
@@ -373,7 +373,7 @@ final class LeaseStateMachineTest {
   void batchOfThisNodesOwnMayBeInTheLogOnceItIsToBeAppended() {
     leadership.ready = true;
     ProposedMessage message =
-        new ProposedMessage(open(), ByteString.copyFrom(batches.encode(open())));
+        new ProposedMessage(List.of(open()), ByteString.copyFrom(batches.encode(open())));
     TransactionContext started = machine.startTransaction(request(message));
     assertThat(message.mayBeInLog()).isFalse();
 
@@ -876,7 +876,7 @@ final class LeaseStateMachineTest {
   }
 
   private static BatchReply reply(Message message) {
-    return ((ReplyMessage) message).reply();
+    return ((ReplyMessage) message).replies().get(0);
   }
 
   private static Stamp stampOf(TransactionContext started) {
@@ -923,7 +923,7 @@ final class LeaseStateMachineTest {
     }
 
     @Override
-    public void applied(long index, Outcome outcome) {
+    public void applied(long index, EntryOutcome outcome) {
       news.add("applied " + index);
       whenApplied.run();
     }

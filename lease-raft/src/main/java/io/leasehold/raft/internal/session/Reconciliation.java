@@ -133,6 +133,11 @@ final class Reconciliation {
     dispatchEnded(reply);
     reply.news().forEach(ledger::note);
     reply.replies().forEach(ledger::note);
+    for (Event event : reply.news()) {
+      if (!(event instanceof Event.Granted)) {
+        ledger.note(event); // a later batch of the entry may have ended a grant of this one
+      }
+    }
     boolean agreed = ledger.agreesWith(reply.heldDigest());
     if (agreed && sent.renews()) {
       // The store has confirmed exactly the remaining grants (correctness.md, P8).

@@ -1,0 +1,24 @@
+package io.leasehold.store.core;
+
+import java.util.List;
+
+/**
+ * The {@link Outcome} of an entry with any number of batches.
+ *
+ * @param replies one reply per batch, in order
+ * @param changes the changes to write atomically with the entry's index
+ * @param events the events for watchers, in order
+ */
+public record EntryOutcome(List<BatchReply> replies, List<Change> changes, List<Event> events) {
+
+  public EntryOutcome {
+    replies = List.copyOf(replies);
+    changes = List.copyOf(changes);
+    events = List.copyOf(events);
+  }
+
+  /** Whether the entry affects a session in a way that none of its replies reports. */
+  public boolean concernsOthers() {
+    return changes.stream().anyMatch(Outcome::leavesEventsPending);
+  }
+}

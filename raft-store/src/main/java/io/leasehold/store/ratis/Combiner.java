@@ -1,0 +1,266 @@
+package io.leasehold.store.ratis;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.store.ProposeException;
+import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.codec.CombinedCodec;
+import io.leasehold.store.codec.MalformedBatchException;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.time.Ticker;
+import io.leasehold.time.Timer;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the batches of many sessions into shared log entries. Thread-safe; performs no I/O.
+ *
+ * <p>The next entry is sent once a batch's delay has elapsed and the previous entry has completed,
+ * as in group commit. A full entry is sent immediately, so the queue never exceeds one entry.
+ * Failed attempts are left to the clients to retry.
+ */
+public final class Combiner {
+
+  /** The longest time that an unanswered entry delays the next one. */
+  static final Duration STALL = Duration.ofMillis(20);
+
+  /** The maximum size of an entry's batches. A larger batch gets its own entry. */
+  static final int BYTES_MAX = 256 << 10;
+
+  private static final Duration DELAY_MAX = Duration.ofSeconds(1);
+
+  private final Log log;
+  private final BatchCodec codec;
+  private final Ticker ticker;
+  private final Timer timer;
+  private final Object lock = new Object();
+
+  @GuardedBy("lock")
+  private Group queued = new Group();
+
+  /** The last entry sent, until it completes. */
+  @GuardedBy("lock")
+  private @Nullable Group inFlight;
+
+  @GuardedBy("lock")
+  private long sentNanos;
+
+  @GuardedBy("lock")
+  private Timer.@Nullable Cancellable wakeUp;
+
+  @GuardedBy("lock")
+  private long wakeUpNanos;
+
+  public Combiner(Log log, BatchCodec codec, Ticker ticker, Timer timer) {
+    this.log = log;
+    this.codec = codec;
+    this.ticker = ticker;
+    this.timer = timer;
+  }
+
+  /** Makes single attempts, which may never complete. */
+  public interface Log {
+
+    CompletionStage<BatchReply> propose(Batch batch, int attempt);
+
+    /**
+     * Proposes two or more batches as one entry.
+     *
+     * @param encoded the batches, joined by {@link CombinedCodec}
+     * @return the replies that fit in the response, from the first on; none if the entry was not
+     *     appended because of its contents, for example because a member cannot read it
+     */
+    CompletionStage<List<BatchReply>> proposeAll(
+        List<Batch> batches, ByteString encoded, int attempt);
+  }
+
+  private record Request(
+      Batch batch, ByteString bytes, int attempt, CompletableFuture<BatchReply> reply) {
+
+    SessionId session() {
+      return batch.origin().orElseThrow().session();
+    }
+  }
+
+  /** The requests of one entry. */
+  private static final class Group {
+    final Map<SessionId, Request> requests = new LinkedHashMap<>();
+    int commands;
+    int bytes;
+    int attempt;
+    long dueNanos;
+
+    boolean hasRoomFor(Request request) {
+      return requests.size() < CombinedCodec.BATCHES_MAX
+          && commands + request.batch().commands().size() <= CombinedCodec.COMMANDS_MAX
+          && bytes + request.bytes().size() <= BYTES_MAX
+          && !requests.containsKey(request.session());
+    }
+
+    void add(Request request, long latestNanos) {
+      if (requests.isEmpty() || latestNanos - dueNanos < 0) {
+        dueNanos = latestNanos;
+      }
+      requests.put(request.session(), request);
+      commands += request.batch().commands().size();
+      bytes += request.bytes().size();
+      attempt = Math.max(attempt, request.attempt());
+    }
+  }
+
+  /** See {@link io.leasehold.store.LeaseStore#proposeCombined}. The delay is capped at a second. */
+  public CompletionStage<BatchReply> propose(Batch batch, int attempt, Duration maxDelay) {
+    byte[] bytes = codec.encode(batch);
+    try {
+      // A leader does not decode its own proposals, and an unreadable entry stops its followers.
+      Batch unused = codec.decode(ByteBuffer.wrap(bytes));
+    } catch (MalformedBatchException e) {
+      return CompletableFuture.failedFuture(
+          new ProposeException("the batch was rejected: " + e.getMessage(), true, e));
+    }
+    if (bytes.length > BYTES_MAX || !CombinedCodec.isCombinable(batch)) {
+      return attempt(() -> log.propose(batch, attempt));
+    }
+    Request request =
+        new Request(
+            batch, UnsafeByteOperations.unsafeWrap(bytes), attempt, new CompletableFuture<>());
+    Duration delay = maxDelay.compareTo(DELAY_MAX) > 0 ? DELAY_MAX : maxDelay;
+    Group full;
+    Group due;
+    synchronized (lock) {
+      full = queued.hasRoomFor(request) ? null : take();
+      queued.add(request, ticker.nanos() + (delay.isNegative() ? 0 : delay.toNanos()));
+      due = takeIfDue();
+    }
+    send(full);
+    send(due);
+    return request.reply();
+  }
+
+  /** Takes the queued entry, or ensures a wake-up by the time it is due. */
+  @GuardedBy("lock")
+  private @Nullable Group takeIfDue() {
+    if (queued.requests.isEmpty()) {
+      return null;
+    }
+    long now = ticker.nanos();
+    long wait =
+        Math.max(queued.dueNanos - now, inFlight == null ? 0 : sentNanos + STALL.toNanos() - now);
+    if (wait <= 0) {
+      return take();
+    }
+    // An earlier wake-up is kept, so that a busy member does not set a timer for each entry.
+    long at = now + wait;
+    if (wakeUp == null || at - wakeUpNanos < 0) {
+      if (wakeUp != null) {
+        wakeUp.cancel();
+      }
+      wakeUpNanos = at;
+      wakeUp = timer.schedule(Duration.ofNanos(wait), () -> wake(at));
+    }
+    return null;
+  }
+
+  @GuardedBy("lock")
+  private Group take() {
+    Group taken = queued;
+    queued = new Group();
+    inFlight = taken;
+    sentNanos = ticker.nanos();
+    return taken;
+  }
+
+  private void wake(long scheduledNanos) {
+    Group due;
+    synchronized (lock) {
+      if (wakeUpNanos == scheduledNanos) {
+        wakeUp = null;
+      }
+      due = takeIfDue();
+    }
+    send(due);
+  }
+
+  private void send(@Nullable Group group) {
+    if (group == null) {
+      return;
+    }
+    List<Request> requests = List.copyOf(group.requests.values());
+    attempt(() -> proposeEntry(requests, group.attempt))
+        .whenComplete(
+            (replies, failure) -> {
+              send(completed(group));
+              if (failure == null) {
+                deliver(requests, replies);
+              } else {
+                requests.forEach(each -> each.reply().completeExceptionally(failure));
+              }
+            });
+  }
+
+  private CompletionStage<List<BatchReply>> proposeEntry(List<Request> requests, int attempt) {
+    if (requests.size() == 1) {
+      return log.propose(requests.get(0).batch(), attempt).thenApply(List::of);
+    }
+    return log.proposeAll(
+        requests.stream().map(Request::batch).toList(),
+        CombinedCodec.join(requests.stream().map(Request::bytes).toList()),
+        attempt);
+  }
+
+  private @Nullable Group completed(Group group) {
+    synchronized (lock) {
+      if (inFlight == group) {
+        inFlight = null;
+      }
+      return takeIfDue();
+    }
+  }
+
+  private void deliver(List<Request> requests, List<BatchReply> replies) {
+    for (int i = 0; i < requests.size(); i++) {
+      if (i < replies.size()) {
+        requests.get(i).reply().complete(replies.get(i));
+      } else {
+        sendAlone(requests.get(i), !replies.isEmpty());
+      }
+    }
+  }
+
+  /** If the batch has been applied, this duplicate only fetches its reply. */
+  private void sendAlone(Request request, boolean applied) {
+    attempt(() -> log.propose(request.batch(), request.attempt()))
+        .whenComplete(
+            (reply, failure) -> {
+              if (failure == null) {
+                request.reply().complete(reply);
+              } else if (applied) {
+                request
+                    .reply()
+                    .completeExceptionally(
+                        new ProposeException(
+                            "the reply could not be fetched: try again", false, failure));
+              } else {
+                request.reply().completeExceptionally(failure);
+              }
+            });
+  }
+
+  private static <T> CompletionStage<T> attempt(Supplier<CompletionStage<T>> call) {
+    try {
+      return call.get();
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+}
