@@ -33,6 +33,7 @@ final class LeaseState implements AcquireOperation.Owner {
 
   private volatile @Nullable Grant grant;
   private volatile boolean expiresOnClose;
+  private volatile boolean keepsLostGrants;
   private @Nullable AcquireOperation operation;
   private CompletableFuture<Void> lastRelease = RELEASED;
 
@@ -56,6 +57,11 @@ final class LeaseState implements AcquireOperation.Owner {
   Subscription onLost(Consumer<LeaseLost> handler) {
     return client.losses().register(this, handler);
   }
+
+  /** See {@link ManualRelease}. Safe on any thread. */
+  void keepLostGrants() {
+ keepsLostGrants = true;
+}
 
   /** Leaves the lease to expire when the provider closes. Safe on any thread. */
   void expireOnClose() {
@@ -290,6 +296,9 @@ final class LeaseState implements AcquireOperation.Owner {
       return;
     }
     forget(lost);
+    if (keepsLostGrants) {
+ client.releaser().leaveToExpire(lost.token());
+}
     LeaseLost loss = new LeaseLost(name, owner, lost.token(), reason, message);
     client.lossLog().lost(loss);
     client.meters().lost(name, reason);

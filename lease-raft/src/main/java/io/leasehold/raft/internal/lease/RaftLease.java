@@ -79,6 +79,10 @@ final class RaftLease implements Lease {
     holder.expireOnClose();
   }
 
+  void keepLostGrants() {
+ holder.keepLostGrants();
+}
+
   @Override
   public boolean checkAlive() {
     Grant grant = holder.grant();
