@@ -32,7 +32,16 @@ enum ConfigKey {
   TLS_PASSWORD_FILE,
   TLS_TRUSTED_PASSWORD,
   TLS_TRUSTED_PASSWORD_FILE,
-  TLS_IDENTITY;
+  TLS_IDENTITY,
+  CLIENT_PORT,
+  CLIENT_BIND_HOST,
+  CLIENT_ADVERTISED_ADDRESS,
+  CLIENT_IDENTITY,
+  CLIENT_REVOKERS,
+  CLIENT_MAX_CONNECTIONS,
+  CLIENT_MAX_SESSIONS,
+  CLIENT_MAX_LEASES,
+  CONNECT;
 
   /** Finds a key by its name without the prefix, ignoring case and separators as Spring does. */
   static Optional<ConfigKey> find(String name) {
@@ -47,6 +56,26 @@ enum ConfigKey {
 
   boolean isTls() {
     return name().startsWith("TLS_");
+  }
+
+  boolean isClientPort() {
+    return name().startsWith("CLIENT_");
+  }
+
+  boolean appliesToRemoteClient() {
+    return switch (this) {
+      case CLUSTER,
+          CONNECT,
+          ID,
+          INSECURE_NETWORK,
+          MARGIN,
+          REQUEST_TIMEOUT,
+          SESSION_TTL,
+          CLOSE_TIMEOUT,
+          CALLS_MAX ->
+          true;
+      default -> isTls();
+    };
   }
 
   String property() {

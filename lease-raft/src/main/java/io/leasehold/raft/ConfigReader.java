@@ -4,8 +4,17 @@ import static io.leasehold.raft.ConfigKey.ALLOW_UNSUPPORTED_RATIS;
 import static io.leasehold.raft.ConfigKey.BIND_HOST;
 import static io.leasehold.raft.ConfigKey.BIND_PORT;
 import static io.leasehold.raft.ConfigKey.CALLS_MAX;
+import static io.leasehold.raft.ConfigKey.CLIENT_ADVERTISED_ADDRESS;
+import static io.leasehold.raft.ConfigKey.CLIENT_BIND_HOST;
+import static io.leasehold.raft.ConfigKey.CLIENT_IDENTITY;
+import static io.leasehold.raft.ConfigKey.CLIENT_MAX_CONNECTIONS;
+import static io.leasehold.raft.ConfigKey.CLIENT_MAX_LEASES;
+import static io.leasehold.raft.ConfigKey.CLIENT_MAX_SESSIONS;
+import static io.leasehold.raft.ConfigKey.CLIENT_PORT;
+import static io.leasehold.raft.ConfigKey.CLIENT_REVOKERS;
 import static io.leasehold.raft.ConfigKey.CLOSE_TIMEOUT;
 import static io.leasehold.raft.ConfigKey.CLUSTER;
+import static io.leasehold.raft.ConfigKey.CONNECT;
 import static io.leasehold.raft.ConfigKey.DIR;
 import static io.leasehold.raft.ConfigKey.ELECTION_TIMEOUT_MAX;
 import static io.leasehold.raft.ConfigKey.ELECTION_TIMEOUT_MIN;
@@ -28,6 +37,7 @@ import static io.leasehold.raft.ConfigKey.TLS_TRUSTED;
 import static io.leasehold.raft.ConfigKey.TLS_TRUSTED_PASSWORD;
 import static io.leasehold.raft.ConfigKey.TLS_TRUSTED_PASSWORD_FILE;
 
+import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
@@ -37,15 +47,20 @@ import io.leasehold.text.Quoted;
 import io.leasehold.time.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Builds a {@link RaftLeasesConfig} from text. Defaults and limits stay with the config records.
+ * Builds the configuration of a node or a remote client from text. Defaults and limits stay with
+ * the config classes.
  */
 final class ConfigReader {
 
@@ -56,11 +71,8 @@ final class ConfigReader {
   }
 
   RaftLeasesConfig read() {
-    boolean usesTls = Stream.of(ConfigKey.values()).filter(ConfigKey::isTls).anyMatch(values::has);
-    values.checkKeys(
-        usesTls
-            ? List.of(CLUSTER, ID, MEMBERS, DIR, TLS_KEY, TLS_TRUSTED)
-            : List.of(CLUSTER, ID, MEMBERS, DIR));
+    reject(key -> key == CONNECT, "a node", "RemoteLeasesConfig");
+    checkKeys(CLUSTER, ID, MEMBERS, DIR);
     RaftLeasesConfig config = defaults();
     config = config.withStore(store(config.store()));
     config = set(config, MARGIN, number(Double::valueOf), RaftLeasesConfig::withMargin);
@@ -69,7 +81,74 @@ final class ConfigReader {
     config = set(config, SESSION_TTL, DurationText::parse, RaftLeasesConfig::withSessionTtl);
     config = set(config, CLOSE_TIMEOUT, DurationText::parse, RaftLeasesConfig::withCloseTimeout);
     config = set(config, CALLS_MAX, number(Integer::valueOf), RaftLeasesConfig::withCallsMax);
-    return usesTls ? config.withTls(tls()) : config;
+    config = hasAny(ConfigKey::isTls) ? config.withTls(tls()) : config;
+    return values.has(CLIENT_PORT)
+        ? config.withStore(config.store().withClientPort(clientPort()))
+        : config;
+  }
+
+  RemoteLeasesConfig readRemote() {
+    reject(key -> !key.appliesToRemoteClient(), "a remote client", "RaftLeasesConfig");
+    checkKeys(CLUSTER, CONNECT);
+    String cluster = values.get(CLUSTER, text -> text).orElseThrow();
+    String seeds = values.get(CONNECT, text -> text).orElseThrow();
+    RemoteLeasesConfig config =
+        values.naming(List.of(CLUSTER, CONNECT), () -> RemoteLeasesConfig.of(cluster, seeds));
+    config = set(config, ID, text -> text, RemoteLeasesConfig::withName);
+    config = set(config, MARGIN, number(Double::valueOf), RemoteLeasesConfig::withMargin);
+    config =
+        set(config, REQUEST_TIMEOUT, DurationText::parse, RemoteLeasesConfig::withRequestTimeout);
+    config = set(config, SESSION_TTL, DurationText::parse, RemoteLeasesConfig::withSessionTtl);
+    config = set(config, CLOSE_TIMEOUT, DurationText::parse, RemoteLeasesConfig::withCloseTimeout);
+    config = set(config, CALLS_MAX, number(Integer::valueOf), RemoteLeasesConfig::withCallsMax);
+    config = isOn(INSECURE_NETWORK) ? config.withInsecureNetwork() : config;
+    return hasAny(ConfigKey::isTls) ? config.withTls(tls()) : config;
+  }
+
+  private boolean hasAny(Predicate<ConfigKey> group) {
+    return Stream.of(ConfigKey.values()).filter(group).anyMatch(values::has);
+  }
+
+  private void checkKeys(ConfigKey... always) {
+    List<ConfigKey> required = new ArrayList<>(List.of(always));
+    if (hasAny(ConfigKey::isTls)) {
+      required.addAll(List.of(TLS_KEY, TLS_TRUSTED));
+    }
+    if (hasAny(ConfigKey::isClientPort)) {
+      required.add(CLIENT_PORT);
+    }
+    values.checkKeys(required);
+  }
+
+  private void reject(Predicate<ConfigKey> group, String role, String alternative) {
+    List<String> names =
+        Stream.of(ConfigKey.values()).filter(group).filter(values::has).map(values::name).toList();
+    if (!names.isEmpty()) {
+      throw new IllegalArgumentException(
+          "settings that do not apply to %s: %s; remove them, or use %s"
+              .formatted(role, String.join(", ", names), alternative));
+    }
+  }
+
+  private ClientPortConfig clientPort() {
+    Function<String, Integer> integer = number(Integer::valueOf);
+    ClientPortConfig port =
+        values.get(CLIENT_PORT, integer.andThen(ClientPortConfig::of)).orElseThrow();
+    port = set(port, CLIENT_BIND_HOST, text -> text, ClientPortConfig::withBindHost);
+    port =
+        set(port, CLIENT_ADVERTISED_ADDRESS, text -> text, ClientPortConfig::withAdvertisedAddress);
+    port = set(port, CLIENT_IDENTITY, TlsIdentity::parse, ClientPortConfig::withIdentity);
+    port = set(port, CLIENT_REVOKERS, ConfigReader::names, ClientPortConfig::withRevokers);
+    port = set(port, CLIENT_MAX_CONNECTIONS, integer, ClientPortConfig::withMaxConnections);
+    port = set(port, CLIENT_MAX_SESSIONS, integer, ClientPortConfig::withMaxSessionsPerClient);
+    return set(port, CLIENT_MAX_LEASES, integer, ClientPortConfig::withMaxLeasesPerClient);
+  }
+
+  private static Set<String> names(String list) {
+    return Stream.of(list.split(",", -1))
+        .map(String::strip)
+        .filter(name -> !name.isEmpty())
+        .collect(Collectors.toSet());
   }
 
   private RaftLeasesConfig defaults() {

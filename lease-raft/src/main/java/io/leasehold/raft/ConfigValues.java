@@ -4,10 +4,12 @@ import io.leasehold.text.Padding;
 import io.leasehold.text.Quoted;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -26,7 +28,7 @@ final class ConfigValues {
   /** Settings of the integrations and the command line, which share the prefix. */
   private static final Pattern OTHER_COMPONENTS =
       Pattern.compile(
-          "(?i)enabled|meters.?by.?lease|token_file|(locks|shedlock|logging|pekko)[._].+");
+          "(?i)enabled|meters.?by.?lease|token_file|fencing_token|(locks|shedlock|logging|pekko)[._].+");
 
   /** Variables that Kubernetes injects for a Service named leasehold or leasehold-something. */
   private static final Pattern SERVICE_LINK =
@@ -36,6 +38,10 @@ final class ConfigValues {
   /** One member: {@code members[0]}, {@code MEMBERS_0} or {@code members.n1}. */
   private static final Pattern MEMBER =
       Pattern.compile("(?i)members(?:\\[\\d+]|_\\d+_?|\\.(?<id>.+))");
+
+  /** One element of another list: {@code connect[0]} or {@code CONNECT_0}. */
+  private static final Pattern ELEMENT =
+      Pattern.compile("(?i)(connect|client[._-]?revokers)(?:\\[\\d+]|_\\d+_?)");
 
   private final Function<ConfigKey, String> spelling;
   private final Map<ConfigKey, String> values = new EnumMap<>(ConfigKey.class);
@@ -47,6 +53,7 @@ final class ConfigValues {
   ConfigValues(Map<String, String> source, Function<ConfigKey, String> spelling) {
     this.spelling = spelling;
     StringJoiner members = new StringJoiner(",");
+    Map<ConfigKey, String> lists = new EnumMap<>(ConfigKey.class);
     for (Map.Entry<String, String> entry : new TreeMap<>(source).entrySet()) {
       Matcher prefixed = PREFIXED.matcher(entry.getKey());
       String value = Objects.requireNonNullElse(entry.getValue(), "");
@@ -56,14 +63,26 @@ final class ConfigValues {
         continue;
       }
       Matcher member = MEMBER.matcher(prefixed.group(1));
+      Matcher element = ELEMENT.matcher(prefixed.group(1));
       if (member.matches()) {
         members.add(member.group("id") == null ? value : member.group("id") + "=" + value);
+      } else if (element.matches()) {
+        lists.merge(ConfigKey.find(element.group(1)).orElseThrow(), value, (a, b) -> a + "," + b);
       } else {
         ConfigKey.find(prefixed.group(1))
             .ifPresentOrElse(key -> put(key, value), () -> unknown.add(entry.getKey()));
       }
     }
+    lists.forEach(this::put);
     put(ConfigKey.MEMBERS, members.toString());
+  }
+
+  /** Includes the defaults and the values that are not strings. */
+  static Map<String, String> asText(Properties properties) {
+    Map<String, String> text = new HashMap<>();
+    properties.stringPropertyNames().forEach(key -> text.put(key, properties.getProperty(key)));
+    properties.forEach((key, value) -> text.put(key.toString(), value.toString()));
+    return text;
   }
 
   private void put(ConfigKey key, String value) {

@@ -7,7 +7,6 @@ import io.leasehold.store.TlsFiles;
 import io.leasehold.time.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -80,10 +79,7 @@ public record RaftLeasesConfig(
 
   /** Like {@link #fromProperties(Map)}, including the defaults and values that are not strings. */
   public static RaftLeasesConfig fromProperties(Properties properties) {
-    Map<String, String> text = new HashMap<>();
-    properties.stringPropertyNames().forEach(key -> text.put(key, properties.getProperty(key)));
-    properties.forEach((key, value) -> text.put(key.toString(), value.toString()));
-    return fromProperties(text);
+    return fromProperties(ConfigValues.asText(properties));
   }
 
   /**

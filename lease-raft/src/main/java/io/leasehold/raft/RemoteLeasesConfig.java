@@ -8,7 +8,9 @@ import io.leasehold.store.TlsFiles;
 import io.leasehold.text.Quoted;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +58,36 @@ public final class RemoteLeasesConfig {
    */
   public static RemoteLeasesConfig ofAnyCluster(String seeds) {
     return create(null, seeds);
+  }
+
+  /**
+   * Builds a configuration from the {@code leasehold.*} keys that Spring Boot applications use.
+   * {@code leasehold.cluster} and {@code .connect}, the seeds, are required; {@code .id} is the
+   * client's name. Keys without the prefix are ignored, and a blank value counts as unset.
+   *
+   * @throws IllegalArgumentException naming the keys that are unknown, missing, invalid or for
+   *     nodes only
+   */
+  public static RemoteLeasesConfig fromProperties(Map<String, String> properties) {
+    return new ConfigReader(new ConfigValues(properties, ConfigKey::property)).readRemote();
+  }
+
+  /** Like {@link #fromProperties(Map)}, including the defaults and values that are not strings. */
+  public static RemoteLeasesConfig fromProperties(Properties properties) {
+    return fromProperties(ConfigValues.asText(properties));
+  }
+
+  /**
+   * Like {@link #fromProperties(Map)}, with environment variables such as {@code
+   * LEASEHOLD_CONNECT}.
+   */
+  public static RemoteLeasesConfig fromEnvironment() {
+    return fromEnvironment(System.getenv());
+  }
+
+  /** Like {@link #fromEnvironment()}, with the given variables. */
+  public static RemoteLeasesConfig fromEnvironment(Map<String, String> variables) {
+    return new ConfigReader(new ConfigValues(variables, ConfigKey::variable)).readRemote();
   }
 
   private static RemoteLeasesConfig create(@Nullable String cluster, String seeds) {

@@ -92,10 +92,13 @@ final class NodeCommand implements Callable<Integer> {
   @ArgGroup(exclusive = false)
   private @Nullable TlsOptions tls;
 
+  @ArgGroup(exclusive = false)
+  private @Nullable ClientPortOptions clientPort;
+
   @Option(
       names = "--insecure",
       description =
-          "Allow plaintext Raft traffic on non-loopback addresses. Anyone who can"
+          "Allow plaintext Raft and client traffic on non-loopback addresses. Anyone who can"
               + " reach them can revoke leases and change the membership.")
   private boolean insecure;
 
@@ -166,10 +169,12 @@ final class NodeCommand implements Callable<Integer> {
   }
 
   private StoreConfig withOverrides(StoreConfig store) {
-    return store
-        .withBindHost(bindHost == null ? store.bindHost() : bindHost)
-        .withBindPort(bindPort == null ? store.bindPort() : bindPort)
-        .withAllowUnsupportedRatis(allowUnsupportedRatis);
+    StoreConfig bound =
+        store
+            .withBindHost(bindHost == null ? store.bindHost() : bindHost)
+            .withBindPort(bindPort == null ? store.bindPort() : bindPort)
+            .withAllowUnsupportedRatis(allowUnsupportedRatis);
+    return clientPort == null ? bound : bound.withClientPort(clientPort.config());
   }
 
   private enum LogLevel {

@@ -60,8 +60,8 @@ final class LeaseState implements AcquireOperation.Owner {
 
   /** See {@link ManualRelease}. Safe on any thread. */
   void keepLostGrants() {
- keepsLostGrants = true;
-}
+    keepsLostGrants = true;
+  }
 
   /** Leaves the lease to expire when the provider closes. Safe on any thread. */
   void expireOnClose() {
@@ -297,8 +297,8 @@ final class LeaseState implements AcquireOperation.Owner {
     }
     forget(lost);
     if (keepsLostGrants) {
- client.releaser().leaveToExpire(lost.token());
-}
+      client.releaser().leaveToExpire(lost.token());
+    }
     LeaseLost loss = new LeaseLost(name, owner, lost.token(), reason, message);
     client.lossLog().lost(loss);
     client.meters().lost(name, reason);

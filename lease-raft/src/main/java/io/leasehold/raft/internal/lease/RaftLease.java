@@ -80,8 +80,8 @@ final class RaftLease implements Lease {
   }
 
   void keepLostGrants() {
- holder.keepLostGrants();
-}
+    holder.keepLostGrants();
+  }
 
   @Override
   public boolean checkAlive() {
