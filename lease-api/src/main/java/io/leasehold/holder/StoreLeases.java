@@ -72,7 +72,7 @@ public final class StoreLeases implements LeaseProvider {
   /**
    * {@inheritDoc}
    *
-   * @throws InvalidLeaseArgumentException if the settings enable reclaim
+   * @throws InvalidLeaseArgumentException if the settings enable reclaim or have a value
    */
   @Override
   public Lease lease(LeaseSettings settings) {
@@ -81,7 +81,10 @@ public final class StoreLeases implements LeaseProvider {
       throw new InvalidLeaseArgumentException(
           "reclaim", "must be false: this store cannot determine which process is newer");
     }
-    beforeClose.allow(settings.ttl());
+    if (!settings.value().isEmpty()) {
+throw new InvalidLeaseArgumentException("value", "must be empty: this store does not keep values; omit it or use the Raft store");
+}
+beforeClose.allow(settings.ttl());
     return client.call(() -> newHandle(settings));
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.memory;
 
+import io.leasehold.holder.NameFilter;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseIndeterminateException;
@@ -40,7 +41,14 @@ final class MemoryInspector implements LeaseInspector {
   }
 
   @Override
-  public CompletionStage<Optional<LeaseStatus>> find(String name) {
+  public CompletionStage<List<LeaseStatus>> listPrefix(String prefix, String after, int limit) {
+Arguments.check("prefix", LeaseLimits.faultInPrefix(prefix));
+LeaseInspector.checkPage(after, limit);
+return ask(() -> client.store().rules().page(prefix, after, limit).stream().map(this::status).toList(), () -> new LeaseUnavailableException(TIMED_OUT));
+}
+
+@Override
+public CompletionStage<Optional<LeaseStatus>> find(String name) {
     requireName(name);
     return ask(
         () -> client.store().rules().find(name).map(this::status),
@@ -49,13 +57,15 @@ final class MemoryInspector implements LeaseInspector {
 
   @Override
   public Subscription watch(String name, Consumer<LeaseEvent> observer) {
-    requireName(name);
-    return watch(Optional.of(name), observer);
+    return startWatch(NameFilter.name(name), observer);
   }
 
   @Override
   public Subscription watchAll(Consumer<LeaseEvent> observer) {
-    return watch(Optional.empty(), observer);
+    return watchPrefix("", observer); }
+
+@Override
+public Subscription watchPrefix(String prefix, Consumer<LeaseEvent> observer) { return startWatch(NameFilter.prefix(prefix), observer);
   }
 
   @Override
@@ -77,9 +87,9 @@ final class MemoryInspector implements LeaseInspector {
         () -> new LeaseIndeterminateException(TIMED_OUT));
   }
 
-  private Subscription watch(Optional<String> name, Consumer<LeaseEvent> observer) {
+  private Subscription startWatch(NameFilter filter, Consumer<LeaseEvent> observer) {
     Arguments.checkNotNull("observer", observer);
-    Watch watch = new Watch(client, name, observer);
+    Watch watch = new Watch(client, filter, observer);
     client.store().run(() -> client.add(watch));
     return watch;
   }
@@ -114,7 +124,7 @@ final class MemoryInspector implements LeaseInspector {
         Duration.ofNanos(lease.claim().ttlNanos()),
         Duration.ofNanos(Math.max(0, lease.expiryNanos() - client.nanos())),
         lease.queue().size(),
-        lease.revokedUntilNanos().isPresent());
+        lease.revokedUntilNanos().isPresent(), lease.claim().value());
   }
 
   private static void requireName(String name) {

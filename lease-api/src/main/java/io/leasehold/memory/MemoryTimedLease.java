@@ -39,7 +39,7 @@ final class MemoryTimedLease implements TimedLease {
     return send(
         () -> {
           Session opened = rules().open(client);
-          Requester claim = new Requester(opened, owner, duration.toNanos(), 1);
+          Requester claim = new Requester(opened, owner, duration.toNanos(), 1, "");
           boolean granted =
               rules().acquire(name, claim, false, false) instanceof StoreReply.Granted;
           if (granted) {

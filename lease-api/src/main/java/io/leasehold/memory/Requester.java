@@ -7,8 +7,9 @@ package io.leasehold.memory;
  * @param owner the owner name
  * @param ttlNanos the time from the session's last renewal to this claim's expiry
  * @param acquisitionId identifies the acquire within its session; strictly increasing
+ * @param value the grant's value, or empty
  */
-record Requester(Session session, String owner, long ttlNanos, long acquisitionId) {
+record Requester(Session session, String owner, long ttlNanos, long acquisitionId, String value) {
 
   boolean isOfSameHolderAs(Requester other) {
     return session == other.session && owner.equals(other.owner);

@@ -38,7 +38,6 @@ record StoreEvent(Kind kind, String name, Requester claim, long token, String me
         },
         name,
         claim.owner(),
-        claim.session().client().name(),
-        token);
+        claim.session().client().name(), token, kind == Kind.GRANTED ? claim.value() : "");
   }
 }

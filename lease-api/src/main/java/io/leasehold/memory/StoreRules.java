@@ -23,7 +23,7 @@ final class StoreRules {
 
   private final Ticker ticker;
   private final Consumer<StoreEvent> listener;
-  private final NavigableMap<String, StoredLease> leases = new TreeMap<>();
+  private final NavigableMap<String, StoredLease> leases = new TreeMap<>(StoreRules::compareNames);
   private long lastToken;
   private long lastOrdinal;
 
@@ -47,7 +47,26 @@ final class StoreRules {
     return List.copyOf(leases.values());
   }
 
-  Optional<StoredLease> find(String name) {
+  /** Returns the leases with a prefix whose names follow {@code after}. */
+List<StoredLease> page(String prefix, String after, int limit) {
+NavigableMap<String, StoredLease> tail = compareNames(prefix, after) > 0 ? leases.tailMap(prefix, true) : leases.tailMap(after, false);
+List<StoredLease> page = new ArrayList<>();
+for (StoredLease lease : tail.values()) {
+if (page.size() == limit || !lease.name().startsWith(prefix)) { break; }
+page.add(lease);
+}
+return page;
+}
+
+/** Compares by code point, which gives the order of UTF-8 bytes without encoding the names. */
+private static int compareNames(String one, String other) {
+for (int i = 0; i < Math.min(one.length(), other.length()); i++) {
+if (one.charAt(i) != other.charAt(i)) { return Integer.compare(one.codePointAt(i), other.codePointAt(i)); }
+}
+return Integer.compare(one.length(), other.length());
+}
+
+Optional<StoredLease> find(String name) {
     return Optional.ofNullable(leases.get(name));
   }
 
@@ -119,7 +138,7 @@ final class StoreRules {
   void expireAfter(StoredLease lease, long ttlNanos) {
     Requester old = lease.claim();
     old.session().renew(ticker.nanos());
-    Requester claim = new Requester(old.session(), old.owner(), ttlNanos, old.acquisitionId());
+    Requester claim = new Requester(old.session(), old.owner(), ttlNanos, old.acquisitionId(), old.value());
     leases.put(
         lease.name(),
         new StoredLease(lease.name(), claim, lease.token(), OptionalLong.empty(), lease.queue()));

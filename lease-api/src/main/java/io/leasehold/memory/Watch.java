@@ -1,5 +1,6 @@
 package io.leasehold.memory;
 
+import io.leasehold.holder.NameFilter;
 import io.leasehold.LeaseEvent;
 import io.leasehold.Subscription;
 import io.leasehold.concurrent.Strand;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
 final class Watch implements Subscription {
 
   private final LeaseClient client;
-  private final Optional<String> name;
+  private final NameFilter filter;
   private final Consumer<LeaseEvent> observer;
   private final Strand strand = new Strand();
 
@@ -26,12 +27,10 @@ final class Watch implements Subscription {
   private boolean behind;
   private volatile boolean open = true;
 
-  /**
-   * @param name the lease to watch; empty for all
-   */
-  Watch(LeaseClient client, Optional<String> name, Consumer<LeaseEvent> observer) {
+  
+  Watch(LeaseClient client, NameFilter filter, Consumer<LeaseEvent> observer) {
     this.client = client;
-    this.name = name;
+    this.filter = filter;
     this.observer = observer;
   }
 
@@ -46,9 +45,9 @@ final class Watch implements Subscription {
       return;
     }
     behind = false;
-    List<StoredLease> current = rules.all().stream().filter(lease -> sees(lease.name())).toList();
+    List<StoredLease> current = filter.exact() ? rules.find(filter.text()).stream().toList() : rules.page(filter.text(), "", Integer.MAX_VALUE);
     Set<String> free = new TreeSet<>(held);
-    name.ifPresent(free::add);
+    if (filter.exact()) { free.add(filter.text()); }
     current.forEach(lease -> free.remove(lease.name()));
     held.clear();
     free.forEach(it -> tell(new LeaseEvent(LeaseEvent.Kind.FREE, it, null, null, 0)));
@@ -60,12 +59,12 @@ final class Watch implements Subscription {
               lease.name(),
               lease.claim().owner(),
               lease.claim().session().client().name(),
-              lease.token()));
+              lease.token(), lease.claim().value()));
     }
   }
 
   void tell(StoreEvent event) {
-    if (event.kind() == StoreEvent.Kind.SKIPPED || !sees(event.name())) {
+    if (event.kind() == StoreEvent.Kind.SKIPPED || !filter.matches(event.name())) {
       return;
     }
     if (event.kind() == StoreEvent.Kind.GRANTED) {
@@ -74,9 +73,7 @@ final class Watch implements Subscription {
     tell(event.forObservers());
   }
 
-  private boolean sees(String lease) {
-    return name.isEmpty() || name.get().equals(lease);
-  }
+  
 
   private void tell(LeaseEvent event) {
     strand.add(

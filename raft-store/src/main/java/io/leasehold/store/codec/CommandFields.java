@@ -29,8 +29,10 @@ final class CommandFields {
    */
   static int format(Command command) {
     requireNonNull(command, "command");
-    boolean hasValue = command instanceof Command.Acquire acquire && !acquire.value().isEmpty();
-    return hasValue || command instanceof Command.AbandonSession ? 2 : 1;
+    if (command instanceof Command.Acquire acquire) {
+      return acquire.value().isEmpty() && acquire.reclaimFrom().isEmpty() ? 1 : 2;
+    }
+    return command instanceof Command.AbandonSession ? 2 : 1;
   }
 
   static CommandProto toProto(Command command) {
@@ -79,6 +81,9 @@ final class CommandFields {
     AcquireProto.Builder proto = AcquireProto.newBuilder();
     if (!acquire.value().isEmpty()) {
       proto.setValue(acquire.value());
+    }
+    if (!acquire.reclaimFrom().isEmpty()) {
+      proto.setReclaimFrom(acquire.reclaimFrom());
     }
     return proto
         .setName(acquire.name())
@@ -135,9 +140,11 @@ final class CommandFields {
     Fields.require(proto.hasQueued(), "queued");
     Fields.require(proto.hasReclaim(), "reclaim");
     Fields.requireBytes("value", proto.getValue(), LeaseLimits.VALUE_BYTES_MAX);
-    if (proto.hasValue() && proto.getValue().isEmpty()) {
+    Fields.requireChars("reclaim prefix", proto.getReclaimFrom(), Limits.NODE_CHARS_MAX);
+    if ((proto.hasValue() && proto.getValue().isEmpty())
+        || (proto.hasReclaimFrom() && proto.getReclaimFrom().isEmpty())) {
       // It would be appended as format 1, with a field that older members cannot read.
-      throw new MalformedFieldException("an empty value must be omitted");
+      throw new MalformedFieldException("an empty value or reclaim prefix must be omitted");
     }
     return new Command.Acquire(
         name,
@@ -146,7 +153,8 @@ final class CommandFields {
         proto.getAcquisitionId(),
         proto.getQueued(),
         proto.getReclaim(),
-        proto.getValue());
+        proto.getValue(),
+        proto.getReclaimFrom());
   }
 
   private static Command confirm(ConfirmProto proto) {

@@ -37,6 +37,8 @@ public sealed interface Command {
    * @param queued whether to queue if the lease is held
    * @param reclaim whether to take over immediately from the same owner in an older session
    * @param value the text to store with the grant, or empty. A value requires entry format 2
+   * @param reclaimFrom restricts reclaim to holders whose node name has this prefix. Requires entry
+   *     format 2 unless empty
    */
   record Acquire(
       String name,
@@ -45,12 +47,14 @@ public sealed interface Command {
       long acquisitionId,
       boolean queued,
       boolean reclaim,
-      String value)
+      String value,
+      String reclaimFrom)
       implements Command {
     public Acquire {
       requireNonNull(name, "name");
       requireNonNull(owner, "owner");
       requireNonNull(value, "value");
+      requireNonNull(reclaimFrom, "reclaimFrom");
     }
 
     /** Creates a request without a value. */
@@ -61,7 +65,12 @@ public sealed interface Command {
         long acquisitionId,
         boolean queued,
         boolean reclaim) {
-      this(name, owner, ttlNanos, acquisitionId, queued, reclaim, "");
+      this(name, owner, ttlNanos, acquisitionId, queued, reclaim, "", "");
+    }
+
+    /** Returns a copy with the given {@code reclaim} and {@code reclaimFrom}. */
+    public Acquire withReclaim(boolean newReclaim, String from) {
+      return new Acquire(name, owner, ttlNanos, acquisitionId, queued, newReclaim, value, from);
     }
   }
 

@@ -91,12 +91,13 @@ final class Grants {
             to.ttlNanos(),
             to.acquisitionId(),
             OptionalLong.empty(),
-            queue);
+            queue,
+            to.value());
     draft.put(lease);
     draft.putClaim(lease.claim());
     mixIntoDigest(to.holder().session(), token);
     emit(
-        new Event.Granted(name, to.holder(), token, to.ttlNanos(), to.acquisitionId()),
+        new Event.Granted(name, to.holder(), token, to.ttlNanos(), to.acquisitionId(), to.value()),
         byOwnCommand);
     return token;
   }
@@ -154,12 +155,14 @@ final class Grants {
   /** Notifies watchers, and the affected session unless a command's reply reports the event. */
   private void emit(Event event, boolean byOwnCommand) {
     draft.add(event);
+    // The holder knows its value, so replies and pending events do not grow by it.
+    Event own = event instanceof Event.Granted granted ? granted.withoutValue() : event;
     SessionId concerned = event.holder().session();
     List<Event> news = replyNews.get(concerned);
     if (news == null) {
-      addPendingEvent(concerned, event);
+      addPendingEvent(concerned, own);
     } else if (!byOwnCommand) {
-      news.add(event);
+      news.add(own);
     }
   }
 

@@ -57,6 +57,15 @@ public record HeldLease(
     return revokedExpiryNanos.orElse(renewedNanos + ttlNanos);
   }
 
+  /** Returns the total length of the holder's and the waiters' values. */
+  public int valueChars() {
+    int chars = value.length();
+    for (Waiter waiter : queue) {
+      chars += waiter.value().length();
+    }
+    return chars;
+  }
+
   boolean isOf(SessionId session) {
     return holder.session().equals(session);
   }

@@ -118,7 +118,9 @@ final class LeaseRules {
     } else if (grants.isDue(lease)) {
       boolean isWaitedFor = lease.queue().stream().anyMatch(grants::isLiving);
       grants.end(lease, isWaitedFor ? expired(lease) : takenOver(lease, requester), false);
-    } else if (command.reclaim() && isReclaimable(lease, requester, session)) {
+    } else if (command.reclaim()
+        && lease.holder().node().startsWith(command.reclaimFrom())
+        && isReclaimable(lease, requester, session)) {
       grants.takeOver(lease, requester);
     }
   }

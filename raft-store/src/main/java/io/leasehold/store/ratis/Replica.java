@@ -165,7 +165,9 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
-    return serving(() -> parts.proposer.propose(batch, attempt));
+    return ValueFallback.propose(
+        batch,
+        copy -> serving(() -> parts.proposer.propose(copy, copy.equals(batch) ? attempt : 0)));
   }
 
   @Override

@@ -16,7 +16,10 @@ final class LeaseCache {
 
   static final int LEASES_MAX = 4_096;
 
-  /** Leases with longer queues are not cached: they are large and mostly written. */
+  /**
+   * Leases with longer queues are not cached: they are large and mostly written. Values count as
+   * waiters of the same size.
+   */
   static final int WAITERS_MAX = 16;
 
   private final Map<String, Optional<HeldLease>> leases =
@@ -55,7 +58,7 @@ final class LeaseCache {
   }
 
   private void keep(String name, Optional<HeldLease> lease) {
-    if (lease.isPresent() && lease.get().queue().size() > WAITERS_MAX) {
+    if (lease.isPresent() && WriteBuffer.extraWeight(lease.get()) > WAITERS_MAX) {
       leases.remove(name);
     } else {
       leases.put(name, lease);

@@ -37,8 +37,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class RocksLeaseTable implements LeaseView, AutoCloseable {
 
-  /** The format of the table that this version writes, and the newest that it reads. */
-  public static final int FORMAT = 1;
+  /**
+   * The newest table format. A table has format 1 until it stores its first value, so older
+   * versions either read all of it or ask for an upgrade.
+   */
+  public static final int FORMAT = 2;
 
   private static final Logger LOG = LoggerFactory.getLogger(RocksLeaseTable.class);
   private static final RowCodec ROWS = new RowCodec();
@@ -79,6 +82,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   private long rowsSinceFlush;
 
   private volatile RowCodec.Applied applied;
+  private volatile int format;
   private StoreState state;
 
   private RocksLeaseTable(Database database, Rows rows) {
@@ -86,6 +90,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
     this.rows = rows;
     this.applied = rows.applied().orElse(NOTHING);
     this.state = rows.state();
+    this.format = rows.format().orElse(1);
     this.written = applied.index();
   }
 
@@ -115,11 +120,14 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   private static void requireReadable(Database database, Rows rows) {
     Optional<Integer> format = rows.format();
     if (format.isEmpty() && rows.applied().isEmpty()) {
-      byte[] value = ByteBuffer.allocate(Integer.BYTES).putInt(FORMAT).array();
-      database.write(batch -> batch.put(KeyLayout.FORMAT, value));
+      database.write(batch -> batch.put(KeyLayout.FORMAT, formatRow(1)));
     } else {
       requireKnownFormat(database, format);
     }
+  }
+
+  private static byte[] formatRow(int format) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(format).array();
   }
 
   private static void requireKnownFormat(Database database, Optional<Integer> format) {
@@ -210,6 +218,9 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
       requireIntact();
       broken = true;
       buffer.add(changes, cache::isKnownFree);
+      if (format < FORMAT && storesValue(changes)) {
+        format = FORMAT;
+      }
       List<SessionId> shrinking = floors.record(changes);
       applied = after;
       broken = false;
@@ -231,6 +242,15 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
     if (isFlushDue()) {
       flushSoon();
     }
+  }
+
+  private static boolean storesValue(List<Change> changes) {
+    for (Change change : changes) {
+      if (change instanceof Change.PutLease put && put.lease().valueChars() > 0) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean isFlushDue() {
@@ -261,6 +281,9 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
     database.write(
         batch -> {
           changes.fill(batch);
+          if (format > 1) {
+            batch.put(KeyLayout.FORMAT, formatRow(format));
+          }
           batch.put(KeyLayout.APPLIED, ROWS.encode(upTo));
         });
     rowsSinceFlush += buffer.weight();

@@ -31,6 +31,7 @@ final class WriteBuffer {
 
   private static final RowCodec ROWS = new RowCodec();
   private static final ReplyCodec REPLIES = new ReplyCodec();
+  private static final int CHARS_PER_TYPICAL_ROW = 256;
 
   private final Map<String, Row<HeldLease>> leases = new HashMap<>();
   private final Map<Claim, Row<Boolean>> claims = new HashMap<>();
@@ -61,6 +62,11 @@ final class WriteBuffer {
   /** Returns the approximate size, in typical rows. */
   int weight() {
     return weight;
+  }
+
+  /** Returns the size of a lease's waiters and values, in typical rows. */
+  static int extraWeight(HeldLease lease) {
+    return lease.queue().size() + lease.valueChars() / CHARS_PER_TYPICAL_ROW;
   }
 
   /** Returns the buffered lease, or reads it if it has no buffered change. */
@@ -103,7 +109,7 @@ final class WriteBuffer {
       state = put.state();
     } else if (change instanceof Change.PutLease put) {
       HeldLease lease = put.lease();
-      put(leases, lease.name(), lease, !isKnownFree.test(lease.name()), lease.queue().size());
+      put(leases, lease.name(), lease, !isKnownFree.test(lease.name()), extraWeight(lease));
     } else if (change instanceof Change.RemoveLease remove) {
       remove(leases, remove.name(), !isKnownFree.test(remove.name()));
     } else if (change instanceof Change.PutClaim put) {

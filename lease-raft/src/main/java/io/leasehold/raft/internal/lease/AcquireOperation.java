@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.lease;
 
+import java.time.Duration;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.LeaseException;
@@ -30,7 +31,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class AcquireOperation implements QueuedAcquire.Outcome {
 
-  private final ClientContext client;
+  /** The leader learns the version of a member that has just started within about a second. */
+private static final int FORMAT_RETRIES = 5;
+
+private static final Duration FORMAT_RETRY_DELAY = Duration.ofMillis(200);
+
+private final ClientContext client;
   private final Owner holder;
   private final LeaseSettings settings;
   private final AcquireCallers callers;
@@ -39,6 +45,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
 
   private State state = State.CONFIRMING;
   private int triesLeft;
+private int formatRetries;
 
   /** The callers present at the last request. A refusal applies only to them. */
   private Set<AcquireCaller> requesters = Set.of();
@@ -184,7 +191,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
                 settings.ttl().toNanos(),
                 id,
                 waits,
-                settings.reclaim()),
+                settings.reclaim(), settings.value(), ""),
             answer -> {
               if (state == State.REQUESTING && acquisitionId == id) {
                 answered(answer);
@@ -209,7 +216,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
       queued(index);
     } else if (reply instanceof Reply.HeldByOther) {
       heldByOther();
-    } else if (reply instanceof Reply.Refused refused) {
+    } else if (reply instanceof Reply.NotHeld) { unsupported(); } else if (reply instanceof Reply.Refused refused) {
       client.meters().limitReached(Limit.STORE);
       fail(failures.refused(refused.reason()));
     } else {
@@ -217,7 +224,17 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     }
   }
 
-  private void heldByOther() {
+  /** The store applied a no-op instead of the request, whose format an older member cannot read. */
+private void unsupported() {
+if (formatRetries++ < FORMAT_RETRIES && releases.isEmpty()) {
+nextTry = client.runtime().after(FORMAT_RETRY_DELAY, this::sendRequest);
+return;
+}
+String feature = settings.value().isEmpty() ? "reclaim by a remote client" : "a value";
+fail(failures.refused(feature + " needs log format 2, which not every member is known to read; upgrade and start all members, or acquire without it"));
+}
+
+private void heldByOther() {
     triesLeft--;
     if (!releases.isEmpty()) {
       refuseRequesters();

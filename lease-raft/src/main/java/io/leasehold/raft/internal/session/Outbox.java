@@ -14,7 +14,10 @@ import java.util.function.Consumer;
  */
 final class Outbox {
 
-  private final Deque<PendingCommand> first = new ArrayDeque<>();
+  /** Batches are limited to 2 MiB. The largest batch without values takes 1.6 MB, and a char takes up to three bytes. */
+private static final int VALUE_CHARS_PER_BATCH = 128 << 10;
+
+private final Deque<PendingCommand> first = new ArrayDeque<>();
   private final Deque<PendingCommand> last = new ArrayDeque<>();
 
   int size() {
@@ -44,10 +47,11 @@ final class Outbox {
   /** Removes and returns the next commands, dropping withdrawn ones. */
   List<PendingCommand> next(int most) {
     List<PendingCommand> calls = new ArrayList<>(Math.min(most, size()));
-    while (calls.size() < most && !isEmpty()) {
+    int valueChars = 0;
+while (calls.size() < most && valueChars < VALUE_CHARS_PER_BATCH && !isEmpty()) {
       PendingCommand call = (first.isEmpty() ? last : first).remove();
       if (!call.isWithdrawn()) {
-        calls.add(call);
+        calls.add(call); if (call.command() instanceof Command.Acquire acquire) { valueChars += acquire.value().length(); }
       }
     }
     return calls;

@@ -1,0 +1,63 @@
+package io.leasehold.store.ratis;
+
+import io.leasehold.concurrent.Futures;
+import io.leasehold.store.ProposeException;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Keeps an acquire that needs entry format 2 from blocking its session in a cluster with older
+ * members.
+ *
+ * <p>If the leader rejects the format, the batch is proposed again with a no-op in place of each
+ * such acquire. Both copies have the same sequence number, so at most one is applied, even if an
+ * earlier attempt is still outstanding. The reply shows which: only the no-op yields {@code
+ * NotHeld}.
+ */
+final class ValueFallback {
+
+  private ValueFallback() {}
+
+  static CompletionStage<BatchReply> propose(
+      Batch batch, Function<Batch, CompletionStage<BatchReply>> attempt) {
+    CompletionStage<BatchReply> reply = attempt.apply(batch);
+    for (Command command : batch.commands()) {
+      if (needsFormat2(command)) {
+        return reply.exceptionallyCompose(
+            failure ->
+                isFormatRejection(failure)
+                    ? attempt.apply(inFormat1(batch))
+                    : CompletableFuture.failedFuture(failure));
+      }
+    }
+    return reply;
+  }
+
+  private static boolean needsFormat2(Command command) {
+    return command instanceof Command.Acquire acquire
+        && !(acquire.value().isEmpty() && acquire.reclaimFrom().isEmpty());
+  }
+
+  /**
+   * Only the message identifies the cause. The second one comes from a leader that runs b6c38a8.
+   */
+  private static boolean isFormatRejection(Throwable failure) {
+    Throwable cause = Futures.unwrap(failure);
+    String message = String.valueOf(cause.getMessage());
+    return cause instanceof ProposeException rejection
+        && rejection.certainlyNotApplied()
+        && (message.contains("not every member supports")
+            || message.contains("has fields unknown to this version"));
+  }
+
+  private static Batch inFormat1(Batch batch) {
+    Command noOp = new Command.Confirm("unsupported", 0); // no grant has token 0
+    return new Batch(
+        batch.origin(),
+        batch.commands().stream().map(each -> needsFormat2(each) ? noOp : each).toList());
+  }
+}
