@@ -29,20 +29,27 @@ final class LeasesCommand implements Callable<Integer> {
   @Mixin private NodeAddress node;
 
   @Mixin private JsonOutput json;
+  @Mixin private NamePrefix prefix;
 
   @SuppressWarnings("NullAway.Init") // picocli fills the fields
   LeasesCommand() {}
 
   @Override
   public Integer call() {
-    List<LeaseRow> leases = NodeClient.await(node.client().list());
+    String start = prefix.checked(spec);
+    List<LeaseRow> leases =
+        NodeClient.await(start.isEmpty() ? node.client().list() : node.client().listPrefix(start));
     PrintWriter out = spec.commandLine().getOut();
     if (json.isWanted()) {
       leases.forEach(lease -> out.println(Wire.text(lease)));
     } else {
-      Table table = new Table("LEASE", "OWNER", "NODE", "TOKEN", "TTL", "REMAINING", "WAITERS", "");
+      String value = leases.stream().anyMatch(lease -> lease.value() != null) ? "VALUE" : "";
+      Table table =
+          new Table("LEASE", "OWNER", "NODE", "TOKEN", "TTL", "REMAINING", "WAITERS", "", value);
       leases.forEach(lease -> table.add(cells(lease)));
-      out.print(leases.isEmpty() ? "No lease is held.\n" : table.text(Ink.of(spec.commandLine())));
+      String none =
+          start.isEmpty() ? "No lease is held.\n" : "No lease with this prefix is held.\n";
+      out.print(leases.isEmpty() ? none : table.text(Ink.of(spec.commandLine())));
     }
     out.flush();
     return 0;
@@ -60,7 +67,8 @@ final class LeasesCommand implements Callable<Integer> {
               : DurationNotation.of(Duration.ofMillis(lease.ttlMillis()))),
       Table.Cell.plain(seconds(lease.remainingMillis())),
       Table.Cell.plain(Integer.toString(lease.waiters())),
-      new Table.Cell(lease.revoked() ? "revoked, not confirmed yet" : "", Style.fg_yellow)
+      new Table.Cell(lease.revoked() ? "revoked, not confirmed yet" : "", Style.fg_yellow),
+      Table.Cell.plain(lease.value() == null ? "" : Quoted.line(lease.value()))
     };
   }
 

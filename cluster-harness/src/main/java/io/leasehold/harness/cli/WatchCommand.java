@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi.Style;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -38,6 +39,7 @@ final class WatchCommand implements Callable<Integer> {
   @Mixin private NodeAddress node;
 
   @Mixin private JsonOutput json;
+  @Mixin private NamePrefix prefix;
 
   @Parameters(
       arity = "0..1",
@@ -52,8 +54,13 @@ final class WatchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    String start = prefix.checked(spec);
+    if (name != null && !start.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "NAME and --prefix exclude each other; give one of them");
+    }
     try {
-      NodeClient.await(node.client().events(this::print));
+      NodeClient.await(node.client().events(start, this::print));
     } catch (IllegalStateException e) {
       if (isOutputClosed) {
         return 0; // as `watch | head -1` does

@@ -147,8 +147,7 @@ public final class NodeClient {
 
   /** Lists all held leases. Each page is read at a separate moment. */
   public CompletableFuture<List<LeaseRow>> list() {
-    return list("", PAGE_SIZE)
-        .thenCompose(first -> collect(first, new ArrayList<>()))
+    return listPrefix("")
         .exceptionallyCompose(
             failure ->
                 sorted(failure).status() == 400 // An older node rejects the paging parameters.
@@ -162,14 +161,31 @@ public final class NodeClient {
    * @param after the last name of the previous page; empty for the first page
    */
   public CompletableFuture<List<LeaseRow>> list(String after, int limit) {
-    return rows("/leases?limit=" + limit + (after.isEmpty() ? "" : "&after=" + encoded(after)));
+    return page("", after, limit);
   }
 
-  private CompletableFuture<List<LeaseRow>> collect(List<LeaseRow> page, List<LeaseRow> all) {
+  /** Lists the held leases whose names start with a prefix, page by page. */
+  public CompletableFuture<List<LeaseRow>> listPrefix(String prefix) {
+    return page(prefix, "", PAGE_SIZE)
+        .thenCompose(first -> collect(prefix, first, new ArrayList<>()));
+  }
+
+  private CompletableFuture<List<LeaseRow>> page(String prefix, String after, int limit) {
+    return rows(
+        "/leases?limit=" + limit + optional("&after=", after) + optional("&prefix=", prefix));
+  }
+
+  private static String optional(String parameter, String text) {
+    return text.isEmpty() ? "" : parameter + encoded(text);
+  }
+
+  private CompletableFuture<List<LeaseRow>> collect(
+      String prefix, List<LeaseRow> page, List<LeaseRow> all) {
     all.addAll(page);
     return page.size() < PAGE_SIZE
         ? CompletableFuture.completedFuture(List.copyOf(all))
-        : list(page.get(page.size() - 1).name(), PAGE_SIZE).thenCompose(next -> collect(next, all));
+        : page(prefix, page.get(page.size() - 1).name(), PAGE_SIZE)
+            .thenCompose(next -> collect(prefix, next, all));
   }
 
   private CompletableFuture<List<LeaseRow>> rows(String path) {
@@ -278,8 +294,15 @@ public final class NodeClient {
    * one event at a time.
    */
   public CompletableFuture<Void> events(Consumer<EventView> reader) {
+    return events("", reader);
+  }
+
+  /** Like {@link #events(Consumer)}, for leader changes and the leases with a name prefix. */
+  public CompletableFuture<Void> events(String prefix, Consumer<EventView> reader) {
     HttpRequest request =
-        HttpRequest.newBuilder(uri("/events")).header("Accept", "text/event-stream").build();
+        HttpRequest.newBuilder(uri("/events" + optional("?prefix=", prefix)))
+            .header("Accept", "text/event-stream")
+            .build();
     CompletableFuture<Void> ended = new CompletableFuture<>();
     EventLines lines =
         new EventLines(
@@ -296,7 +319,13 @@ public final class NodeClient {
                     NodeCallException.refused(
                         response.statusCode(),
                         new ErrorView(
-                            "unavailable", null, at + " did not return an event stream")));
+                            "unavailable",
+                            null,
+                            at
+                                + " did not return an event stream"
+                                + (response.statusCode() == 400 && !prefix.isEmpty()
+                                    ? "; upgrade that node to watch a prefix"
+                                    : ""))));
               } else {
                 ended.complete(null);
               }

@@ -41,7 +41,7 @@ final class EventFeed {
 
   /** Opens a stream for a caller; it ends when the caller hangs up or the feed closes. */
   void open(Exchange exchange) {
-    exchange.query();
+    String prefix = LeaseRoutes.checkedPrefix(exchange.query("prefix"));
     if (readers.size() >= READERS_MAX) {
       throw Refusal.unavailable(
           "this node serves at most " + READERS_MAX + " event streams at a time");
@@ -57,12 +57,13 @@ final class EventFeed {
       leader = now.leader();
     }
     stream.offer(EventView.leader(leader.orElse(null), now.term()));
-    Subscription changes = inspector.watchAll(event -> stream.offer(EventView.of(event)));
+    Subscription changes =
+        inspector.watchPrefix(prefix, event -> stream.offer(EventView.of(event)));
     if (!looking) {
       looking = true;
       lookAgainLater();
     }
-    readers.put(exchange, new Reader(stream, changes));
+    readers.put(exchange, new Reader(stream, changes, prefix));
     exchange.whenGone(() -> forget(exchange));
   }
 
@@ -111,7 +112,11 @@ final class EventFeed {
   }
 
   private void tell(EventView event) {
-    readers.values().forEach(reader -> reader.stream.offer(event));
+    for (Reader reader : readers.values()) {
+      if (event.name() == null || event.name().startsWith(reader.prefix)) {
+        reader.stream.offer(event);
+      }
+    }
   }
 
   private void forget(Exchange exchange) {
@@ -121,5 +126,5 @@ final class EventFeed {
     }
   }
 
-  private record Reader(EventStream stream, Subscription changes) {}
+  private record Reader(EventStream stream, Subscription changes, String prefix) {}
 }

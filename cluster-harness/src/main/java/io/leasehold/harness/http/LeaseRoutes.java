@@ -38,11 +38,12 @@ final class LeaseRoutes {
   }
 
   void acquire(Exchange exchange) {
-    RequestFields fields = exchange.fields("owner", "ttl", "wait", "reclaim");
+    RequestFields fields = exchange.fields("owner", "ttl", "wait", "reclaim", "value");
     LeaseSettings settings =
         LeaseSettings.of(exchange.name(), fields.text("owner"), fields.duration("ttl"))
             .withAcquireRetries(1) // how patient a caller is, its "wait" says
-            .withReclaim(fields.flag("reclaim", false));
+            .withReclaim(fields.flag("reclaim", false))
+            .withValue(fields.text("value", ""));
     Duration wait = fields.duration("wait", Duration.ZERO);
     if (wait.compareTo(WAIT_MAX) > 0) {
       throw Refusal.invalid(
@@ -102,11 +103,12 @@ final class LeaseRoutes {
   }
 
   void list(Exchange exchange) {
-    Map<String, String> query = exchange.query("after", "limit");
+    Map<String, String> query = exchange.query("prefix", "after", "limit");
     exchange.then(
         query.isEmpty()
             ? inspector.list()
-            : inspector.list(
+            : inspector.listPrefix(
+                checkedPrefix(query),
                 query.getOrDefault("after", ""),
                 checkedLimit(query.getOrDefault("limit", DEFAULT_PAGE_SIZE))),
         (leases, failure) -> {
@@ -196,6 +198,12 @@ final class LeaseRoutes {
     String name = exchange.name();
     refuse("name", LeaseLimits.faultInName(name));
     return name;
+  }
+
+  static String checkedPrefix(Map<String, String> query) {
+    String prefix = query.getOrDefault("prefix", "");
+    refuse("prefix", LeaseLimits.faultInPrefix(prefix));
+    return prefix;
   }
 
   private static String checkedOwner(String owner) {

@@ -5,6 +5,7 @@ import io.leasehold.harness.wire.HealthView;
 import io.leasehold.harness.wire.SnapshotAnswer;
 import io.leasehold.harness.wire.StatusView;
 import io.leasehold.harness.wire.TransferAnswer;
+import io.leasehold.raft.NodeHealth;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.Member;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -12,6 +13,7 @@ import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -165,6 +167,15 @@ final class NodeRoutes {
 
   /** 200 when this node can serve, with what is wrong all the same; 503 when it cannot, and why. */
   void health(Exchange exchange) {
+    probe(exchange, NodeHealth::serves);
+  }
+
+  /** The liveness probe: 503 only if this node needs a restart. */
+  void live(Exchange exchange) {
+    probe(exchange, found -> !found.needsRestart());
+  }
+
+  private void probe(Exchange exchange, Predicate<NodeHealth> passes) {
     exchange.query();
     exchange.then(
         member.health(),
@@ -172,7 +183,7 @@ final class NodeRoutes {
           if (failure != null || found == null) {
             exchange.refuse(Refusal.missing(failure));
           } else {
-            exchange.answer(found.serves() ? 200 : 503, HealthView.of(found));
+            exchange.answer(passes.test(found) ? 200 : 503, HealthView.of(found));
           }
         });
   }

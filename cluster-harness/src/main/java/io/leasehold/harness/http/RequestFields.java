@@ -62,6 +62,11 @@ public final class RequestFields {
     return text;
   }
 
+  /** An optional text. */
+  public String text(String field, String otherwise) {
+    return object.hasNonNull(field) ? text(field) : otherwise;
+  }
+
   /** A duration that must be there. */
   public Duration duration(String field) {
     JsonNode value = object.path(field);

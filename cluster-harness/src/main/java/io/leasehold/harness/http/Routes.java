@@ -46,6 +46,7 @@ final class Routes {
         case "digest" -> Map.of(HttpMethod.GET, node::digest);
         case "metrics" -> Map.of(HttpMethod.GET, node::metrics);
         case "health" -> Map.of(HttpMethod.GET, node::health);
+        case "live" -> Map.of(HttpMethod.GET, node::live);
         case "transfer" -> Map.of(HttpMethod.POST, node::transfer);
         case "members" -> Map.of(HttpMethod.POST, node::addMember);
         case "snapshot" -> Map.of(HttpMethod.POST, node::snapshot);

@@ -13,10 +13,11 @@ public final class EventText {
     String who = line(event.owner()) + " on " + line(event.node());
     String lease = "\"" + line(event.name()) + "\"";
     String token = ", token " + event.fencingToken();
+    String value = event.value() == null ? "" : ", value \"" + line(event.value()) + "\"";
     return switch (event.event()) {
-      case "current" -> lease + " is held by " + who + token;
+      case "current" -> lease + " is held by " + who + token + value;
       case "free" -> lease + " is free";
-      case "granted" -> lease + " granted to " + who + token;
+      case "granted" -> lease + " granted to " + who + token + value;
       case "released" -> lease + " released by " + who + token;
       case "expired" -> lease + " expired: " + who + " did not renew in time" + token;
       case "taken-over" -> lease + " taken over from " + who + token;

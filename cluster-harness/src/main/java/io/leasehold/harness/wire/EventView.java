@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader the leader's id
  * @param term the Raft term of a leader event
  * @param missed how many events were left out
+ * @param value the holder's value in a {@code current} or {@code granted} event
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record EventView(
@@ -35,7 +36,23 @@ public record EventView(
     @Nullable String message,
     @Nullable String leader,
     @Nullable Long term,
-    @Nullable Long missed) {
+    @Nullable Long missed,
+    @Nullable String value) {
+
+  /** An event without a value. */
+  public EventView(
+      String event,
+      @Nullable String name,
+      @Nullable String owner,
+      @Nullable String node,
+      @Nullable Long fencingToken,
+      @Nullable String reason,
+      @Nullable String message,
+      @Nullable String leader,
+      @Nullable Long term,
+      @Nullable Long missed) {
+    this(event, name, owner, node, fencingToken, reason, message, leader, term, missed, null);
+  }
 
   /** A change, or the state at the beginning. */
   public static EventView of(LeaseEvent event) {
@@ -49,7 +66,8 @@ public record EventView(
         null,
         null,
         null,
-        null);
+        null,
+        event.value().isEmpty() ? null : event.value());
   }
 
   /** A loss that an owner on this node was told of. */

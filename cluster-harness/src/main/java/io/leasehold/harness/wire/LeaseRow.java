@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param remainingMillis time until its expiry if no renewal comes; null when it is free
  * @param waiters how many are queued
  * @param revoked true when an operator has revoked it and it is not free yet; left out otherwise
+ * @param value the holder's value; left out if there is none
  */
 public record LeaseRow(
     String name,
@@ -22,7 +23,20 @@ public record LeaseRow(
     @Nullable Long ttlMillis,
     @Nullable Long remainingMillis,
     int waiters,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean revoked) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean revoked,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String value) {
+
+  /** A row without a value. */
+  public LeaseRow(
+      String name,
+      @Nullable HolderView holder,
+      @Nullable Long fencingToken,
+      @Nullable Long ttlMillis,
+      @Nullable Long remainingMillis,
+      int waiters,
+      boolean revoked) {
+    this(name, holder, fencingToken, ttlMillis, remainingMillis, waiters, revoked, null);
+  }
 
   /** The row of a lease that nobody holds. */
   public static LeaseRow free(String name) {
@@ -38,6 +52,7 @@ public record LeaseRow(
         status.ttl().toMillis(),
         status.remaining().toMillis(),
         status.waiters(),
-        status.revoked());
+        status.revoked(),
+        status.value().isEmpty() ? null : status.value());
   }
 }

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.regex.Pattern;
 
 /** JSON in and out. Safe for many threads. */
 public final class Wire {
@@ -30,12 +31,20 @@ public final class Wire {
         .setStreamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(50).build());
   }
 
+  /**
+   * Control characters and line separators that JSON allows unescaped, but that terminals and line
+   * readers act on.
+   */
+  private static final Pattern CONTROLS = Pattern.compile("[\\x7f-\\x9f\\x{2028}\\x{2029}]");
+
   private Wire() {}
 
   /** Writes a value on one line. */
   public static String text(Object value) {
     try {
-      return MAPPER.writeValueAsString(value);
+      return CONTROLS
+          .matcher(MAPPER.writeValueAsString(value))
+          .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException("cannot write JSON for " + value.getClass(), e);
     }
