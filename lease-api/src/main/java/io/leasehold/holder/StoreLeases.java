@@ -82,9 +82,10 @@ public final class StoreLeases implements LeaseProvider {
           "reclaim", "must be false: this store cannot determine which process is newer");
     }
     if (!settings.value().isEmpty()) {
-throw new InvalidLeaseArgumentException("value", "must be empty: this store does not keep values; omit it or use the Raft store");
-}
-beforeClose.allow(settings.ttl());
+      throw new InvalidLeaseArgumentException(
+          "value", "must be empty: this store does not keep values; omit it or use the Raft store");
+    }
+    beforeClose.allow(settings.ttl());
     return client.call(() -> newHandle(settings));
   }
 

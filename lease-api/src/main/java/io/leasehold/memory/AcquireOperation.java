@@ -166,7 +166,12 @@ final class AcquireOperation {
     attemptsLeft--;
     acquisitionId = client.nextAcquisitionId();
     Requester claim =
-        new Requester(client.session(), settings.owner(), settings.ttl().toNanos(), acquisitionId, settings.value());
+        new Requester(
+            client.session(),
+            settings.owner(),
+            settings.ttl().toNanos(),
+            acquisitionId,
+            settings.value());
     boolean queued = hasWaiter();
     request =
         client.send(

@@ -1,6 +1,5 @@
 package io.leasehold.memory;
 
-import io.leasehold.holder.NameFilter;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseIndeterminateException;
@@ -10,6 +9,7 @@ import io.leasehold.LeaseStatus;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.holder.Arguments;
+import io.leasehold.holder.NameFilter;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -42,13 +42,15 @@ final class MemoryInspector implements LeaseInspector {
 
   @Override
   public CompletionStage<List<LeaseStatus>> listPrefix(String prefix, String after, int limit) {
-Arguments.check("prefix", LeaseLimits.faultInPrefix(prefix));
-LeaseInspector.checkPage(after, limit);
-return ask(() -> client.store().rules().page(prefix, after, limit).stream().map(this::status).toList(), () -> new LeaseUnavailableException(TIMED_OUT));
-}
+    Arguments.check("prefix", LeaseLimits.faultInPrefix(prefix));
+    LeaseInspector.checkPage(after, limit);
+    return ask(
+        () -> client.store().rules().page(prefix, after, limit).stream().map(this::status).toList(),
+        () -> new LeaseUnavailableException(TIMED_OUT));
+  }
 
-@Override
-public CompletionStage<Optional<LeaseStatus>> find(String name) {
+  @Override
+  public CompletionStage<Optional<LeaseStatus>> find(String name) {
     requireName(name);
     return ask(
         () -> client.store().rules().find(name).map(this::status),
@@ -62,10 +64,12 @@ public CompletionStage<Optional<LeaseStatus>> find(String name) {
 
   @Override
   public Subscription watchAll(Consumer<LeaseEvent> observer) {
-    return watchPrefix("", observer); }
+    return watchPrefix("", observer);
+  }
 
-@Override
-public Subscription watchPrefix(String prefix, Consumer<LeaseEvent> observer) { return startWatch(NameFilter.prefix(prefix), observer);
+  @Override
+  public Subscription watchPrefix(String prefix, Consumer<LeaseEvent> observer) {
+    return startWatch(NameFilter.prefix(prefix), observer);
   }
 
   @Override
@@ -124,7 +128,8 @@ public Subscription watchPrefix(String prefix, Consumer<LeaseEvent> observer) { 
         Duration.ofNanos(lease.claim().ttlNanos()),
         Duration.ofNanos(Math.max(0, lease.expiryNanos() - client.nanos())),
         lease.queue().size(),
-        lease.revokedUntilNanos().isPresent(), lease.claim().value());
+        lease.revokedUntilNanos().isPresent(),
+        lease.claim().value());
   }
 
   private static void requireName(String name) {

@@ -38,6 +38,8 @@ record StoreEvent(Kind kind, String name, Requester claim, long token, String me
         },
         name,
         claim.owner(),
-        claim.session().client().name(), token, kind == Kind.GRANTED ? claim.value() : "");
+        claim.session().client().name(),
+        token,
+        kind == Kind.GRANTED ? claim.value() : "");
   }
 }

@@ -48,25 +48,32 @@ final class StoreRules {
   }
 
   /** Returns the leases with a prefix whose names follow {@code after}. */
-List<StoredLease> page(String prefix, String after, int limit) {
-NavigableMap<String, StoredLease> tail = compareNames(prefix, after) > 0 ? leases.tailMap(prefix, true) : leases.tailMap(after, false);
-List<StoredLease> page = new ArrayList<>();
-for (StoredLease lease : tail.values()) {
-if (page.size() == limit || !lease.name().startsWith(prefix)) { break; }
-page.add(lease);
-}
-return page;
-}
+  List<StoredLease> page(String prefix, String after, int limit) {
+    NavigableMap<String, StoredLease> tail =
+        compareNames(prefix, after) > 0
+            ? leases.tailMap(prefix, true)
+            : leases.tailMap(after, false);
+    List<StoredLease> page = new ArrayList<>();
+    for (StoredLease lease : tail.values()) {
+      if (page.size() == limit || !lease.name().startsWith(prefix)) {
+        break;
+      }
+      page.add(lease);
+    }
+    return page;
+  }
 
-/** Compares by code point, which gives the order of UTF-8 bytes without encoding the names. */
-private static int compareNames(String one, String other) {
-for (int i = 0; i < Math.min(one.length(), other.length()); i++) {
-if (one.charAt(i) != other.charAt(i)) { return Integer.compare(one.codePointAt(i), other.codePointAt(i)); }
-}
-return Integer.compare(one.length(), other.length());
-}
+  /** Compares by code point, which gives the order of UTF-8 bytes without encoding the names. */
+  private static int compareNames(String one, String other) {
+    for (int i = 0; i < Math.min(one.length(), other.length()); i++) {
+      if (one.charAt(i) != other.charAt(i)) {
+        return Integer.compare(one.codePointAt(i), other.codePointAt(i));
+      }
+    }
+    return Integer.compare(one.length(), other.length());
+  }
 
-Optional<StoredLease> find(String name) {
+  Optional<StoredLease> find(String name) {
     return Optional.ofNullable(leases.get(name));
   }
 
@@ -138,7 +145,8 @@ Optional<StoredLease> find(String name) {
   void expireAfter(StoredLease lease, long ttlNanos) {
     Requester old = lease.claim();
     old.session().renew(ticker.nanos());
-    Requester claim = new Requester(old.session(), old.owner(), ttlNanos, old.acquisitionId(), old.value());
+    Requester claim =
+        new Requester(old.session(), old.owner(), ttlNanos, old.acquisitionId(), old.value());
     leases.put(
         lease.name(),
         new StoredLease(lease.name(), claim, lease.token(), OptionalLong.empty(), lease.queue()));

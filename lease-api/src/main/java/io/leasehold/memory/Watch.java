@@ -1,11 +1,10 @@
 package io.leasehold.memory;
 
-import io.leasehold.holder.NameFilter;
 import io.leasehold.LeaseEvent;
 import io.leasehold.Subscription;
 import io.leasehold.concurrent.Strand;
+import io.leasehold.holder.NameFilter;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -27,7 +26,6 @@ final class Watch implements Subscription {
   private boolean behind;
   private volatile boolean open = true;
 
-  
   Watch(LeaseClient client, NameFilter filter, Consumer<LeaseEvent> observer) {
     this.client = client;
     this.filter = filter;
@@ -45,9 +43,14 @@ final class Watch implements Subscription {
       return;
     }
     behind = false;
-    List<StoredLease> current = filter.exact() ? rules.find(filter.text()).stream().toList() : rules.page(filter.text(), "", Integer.MAX_VALUE);
+    List<StoredLease> current =
+        filter.exact()
+            ? rules.find(filter.text()).stream().toList()
+            : rules.page(filter.text(), "", Integer.MAX_VALUE);
     Set<String> free = new TreeSet<>(held);
-    if (filter.exact()) { free.add(filter.text()); }
+    if (filter.exact()) {
+      free.add(filter.text());
+    }
     current.forEach(lease -> free.remove(lease.name()));
     held.clear();
     free.forEach(it -> tell(new LeaseEvent(LeaseEvent.Kind.FREE, it, null, null, 0)));
@@ -59,7 +62,8 @@ final class Watch implements Subscription {
               lease.name(),
               lease.claim().owner(),
               lease.claim().session().client().name(),
-              lease.token(), lease.claim().value()));
+              lease.token(),
+              lease.claim().value()));
     }
   }
 
@@ -72,8 +76,6 @@ final class Watch implements Subscription {
     }
     tell(event.forObservers());
   }
-
-  
 
   private void tell(LeaseEvent event) {
     strand.add(

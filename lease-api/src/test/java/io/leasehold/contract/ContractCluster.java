@@ -33,6 +33,8 @@ public interface ContractCluster extends AutoCloseable {
     BLOCKING_CALLBACKS,
     /** {@link io.leasehold.LeaseSettings#reclaim()} is supported. */
     RECLAIM,
+    /** A grant stores the value of its settings. */
+    VALUES,
     /** Waiters have queue entries in the store, which expire unless renewed. */
     QUEUE_PLACES,
     /** Tokens increase across the whole store, not only per lease. */

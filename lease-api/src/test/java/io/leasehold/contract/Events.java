@@ -28,6 +28,11 @@ public final class Events implements AutoCloseable {
     return new Events(inspector::watchAll);
   }
 
+  /** Records the events of the leases with a name prefix. */
+  public static Events ofPrefix(LeaseInspector inspector, String prefix) {
+    return new Events(observer -> inspector.watchPrefix(prefix, observer));
+  }
+
   /** Returns how much was seen. */
   public int count() {
     return seen.size();

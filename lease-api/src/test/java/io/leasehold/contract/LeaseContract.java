@@ -46,6 +46,7 @@ public abstract class LeaseContract
         CloseRules,
         ReclaimRules,
         InspectorRules,
+        ElectionRules,
         RevokeRules,
         InputRules {
 

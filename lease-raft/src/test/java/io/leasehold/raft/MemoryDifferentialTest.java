@@ -3,6 +3,7 @@ package io.leasehold.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
+import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the same random calls on the in-memory provider and on the production client and core, and
- * compares all results, tokens, losses and listings after each step.
+ * compares all results, tokens, values, losses, events and listings after each step.
  */
 final class MemoryDifferentialTest {
 
@@ -75,6 +76,9 @@ final class MemoryDifferentialTest {
               HolderSide.Patience.USUAL);
       raft.addNode(client::lease, client.inspector());
     }
+    memory.watch();
+    raft.watch();
+    time.advance(STEP);
     Random random = new Random(seed);
     for (int step = 0; step < STEPS; step++) {
       Action action = Action.values()[random.nextInt(Action.values().length)];
@@ -114,10 +118,25 @@ final class MemoryDifferentialTest {
         Lease lease =
             leases.apply(
                 LeaseSettings.of("lease-" + i % 2, "owner-" + handles.size(), TTL)
-                    .withAcquireRetries(1));
+                    .withAcquireRetries(1)
+                    .withValue(i % 3 == 0 ? "" : "value-" + handles.size()));
         lease.onLost(lost -> observed.add(lost.owner() + " lost: " + lost.reason()));
         handles.add(lease);
       }
+    }
+
+    void watch() {
+      inspectors
+          .get(0)
+          .watchPrefix(
+              "lease-1",
+              event -> {
+                if (event.kind() == LeaseEvent.Kind.GRANTED) {
+                  observed.add(
+                      "granted %s, token %s, value %s"
+                          .formatted(event.name(), event.fencingToken(), event.value()));
+                }
+              });
     }
 
     void perform(Action action, int handle) {
@@ -151,12 +170,18 @@ final class MemoryDifferentialTest {
     /** Returns the current state and the outcomes since the last call. */
     List<String> observe() {
       CompletableFuture<List<LeaseStatus>> listing = inspectors.get(1).list().toCompletableFuture();
+      inspectors
+          .get(0)
+          .listPrefix("lease-0", "", 2)
+          .thenAccept(
+              page -> observed.add("page " + page.stream().map(LeaseStatus::value).toList()));
       time.runDue();
       assertThat(listing).isCompleted();
       for (LeaseStatus row : listing.join()) {
         observed.add(
-            "%s: %s, token %s, %s waiting"
-                .formatted(row.name(), row.owner(), row.fencingToken(), row.waiters()));
+            "%s: %s, token %s, %s waiting, value %s"
+                .formatted(
+                    row.name(), row.owner(), row.fencingToken(), row.waiters(), row.value()));
       }
       handles.forEach(
           lease -> observed.add(lease.settings().owner() + ": " + lease.fencingToken()));

@@ -1,6 +1,5 @@
 package io.leasehold.raft.internal.lease;
 
-import java.time.Duration;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.LeaseException;
@@ -14,6 +13,7 @@ import io.leasehold.raft.meters.ClientMetrics.Limit;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import io.leasehold.time.Timer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
 final class AcquireOperation implements QueuedAcquire.Outcome {
 
   /** The leader learns the version of a member that has just started within about a second. */
-private static final int FORMAT_RETRIES = 5;
+  private static final int FORMAT_RETRIES = 5;
 
-private static final Duration FORMAT_RETRY_DELAY = Duration.ofMillis(200);
+  private static final Duration FORMAT_RETRY_DELAY = Duration.ofMillis(200);
 
-private final ClientContext client;
+  private final ClientContext client;
   private final Owner holder;
   private final LeaseSettings settings;
   private final AcquireCallers callers;
@@ -45,7 +45,7 @@ private final ClientContext client;
 
   private State state = State.CONFIRMING;
   private int triesLeft;
-private int formatRetries;
+  private int formatRetries;
 
   /** The callers present at the last request. A refusal applies only to them. */
   private Set<AcquireCaller> requesters = Set.of();
@@ -191,7 +191,9 @@ private int formatRetries;
                 settings.ttl().toNanos(),
                 id,
                 waits,
-                settings.reclaim(), settings.value(), ""),
+                settings.reclaim(),
+                settings.value(),
+                ""),
             answer -> {
               if (state == State.REQUESTING && acquisitionId == id) {
                 answered(answer);
@@ -216,7 +218,9 @@ private int formatRetries;
       queued(index);
     } else if (reply instanceof Reply.HeldByOther) {
       heldByOther();
-    } else if (reply instanceof Reply.NotHeld) { unsupported(); } else if (reply instanceof Reply.Refused refused) {
+    } else if (reply instanceof Reply.NotHeld) {
+      unsupported();
+    } else if (reply instanceof Reply.Refused refused) {
       client.meters().limitReached(Limit.STORE);
       fail(failures.refused(refused.reason()));
     } else {
@@ -225,16 +229,19 @@ private int formatRetries;
   }
 
   /** The store applied a no-op instead of the request, whose format an older member cannot read. */
-private void unsupported() {
-if (formatRetries++ < FORMAT_RETRIES && releases.isEmpty()) {
-nextTry = client.runtime().after(FORMAT_RETRY_DELAY, this::sendRequest);
-return;
-}
-String feature = settings.value().isEmpty() ? "reclaim by a remote client" : "a value";
-fail(failures.refused(feature + " needs log format 2, which not every member is known to read; upgrade and start all members, or acquire without it"));
-}
+  private void unsupported() {
+    if (formatRetries++ < FORMAT_RETRIES && releases.isEmpty()) {
+      nextTry = client.runtime().after(FORMAT_RETRY_DELAY, this::sendRequest);
+      return;
+    }
+    String feature = settings.value().isEmpty() ? "reclaim by a remote client" : "a value";
+    fail(
+        failures.refused(
+            feature
+                + " needs log format 2, which not every member is known to read; upgrade and start all members, or acquire without it"));
+  }
 
-private void heldByOther() {
+  private void heldByOther() {
     triesLeft--;
     if (!releases.isEmpty()) {
       refuseRequesters();

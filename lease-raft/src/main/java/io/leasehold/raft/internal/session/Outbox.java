@@ -14,10 +14,13 @@ import java.util.function.Consumer;
  */
 final class Outbox {
 
-  /** Batches are limited to 2 MiB. The largest batch without values takes 1.6 MB, and a char takes up to three bytes. */
-private static final int VALUE_CHARS_PER_BATCH = 128 << 10;
+  /**
+   * Batches are limited to 2 MiB. The largest batch without values takes 1.6 MB, and a char takes
+   * up to three bytes.
+   */
+  private static final int VALUE_CHARS_PER_BATCH = 128 << 10;
 
-private final Deque<PendingCommand> first = new ArrayDeque<>();
+  private final Deque<PendingCommand> first = new ArrayDeque<>();
   private final Deque<PendingCommand> last = new ArrayDeque<>();
 
   int size() {
@@ -48,10 +51,13 @@ private final Deque<PendingCommand> first = new ArrayDeque<>();
   List<PendingCommand> next(int most) {
     List<PendingCommand> calls = new ArrayList<>(Math.min(most, size()));
     int valueChars = 0;
-while (calls.size() < most && valueChars < VALUE_CHARS_PER_BATCH && !isEmpty()) {
+    while (calls.size() < most && valueChars < VALUE_CHARS_PER_BATCH && !isEmpty()) {
       PendingCommand call = (first.isEmpty() ? last : first).remove();
       if (!call.isWithdrawn()) {
-        calls.add(call); if (call.command() instanceof Command.Acquire acquire) { valueChars += acquire.value().length(); }
+        calls.add(call);
+        if (call.command() instanceof Command.Acquire acquire) {
+          valueChars += acquire.value().length();
+        }
       }
     }
     return calls;
