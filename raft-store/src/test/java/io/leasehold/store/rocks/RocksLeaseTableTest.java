@@ -251,12 +251,12 @@ final class RocksLeaseTableTest {
   @Test
   void aTableOfANewerVersionIsRefused() {
     RocksLeaseTable.open(folder).close();
-    put(KeyLayout.FORMAT, new byte[] {0, 0, 0, 2});
+    put(KeyLayout.FORMAT, new byte[] {0, 0, 0, 3});
 
     assertThatThrownBy(() -> RocksLeaseTable.open(folder))
         .isInstanceOf(TableException.class)
         .hasMessage(
-            "the table in %s was written by a newer version (format 2, this node reads 1):"
+            "the table in %s was written by a newer version (format 3, this node reads 2):"
                 + " upgrade this node",
             folder);
   }
