@@ -149,7 +149,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <excludePackageNames>io.leasehold.store.codec:io.leasehold.store.codec.proto:io.leasehold.store.folder:io.leasehold.store.guard:io.leasehold.store.members:io.leasehold.store.meters:io.leasehold.store.ratis:io.leasehold.store.rocks:io.leasehold.store.disk:io.leasehold.store.workaround</excludePackageNames>
+          <excludePackageNames>io.leasehold.store.clients:io.leasehold.store.codec:io.leasehold.store.codec.proto:io.leasehold.store.folder:io.leasehold.store.guard:io.leasehold.store.members:io.leasehold.store.meters:io.leasehold.store.ratis:io.leasehold.store.rocks:io.leasehold.store.disk:io.leasehold.store.workaround</excludePackageNames>
         </configuration>
       </plugin>
       <plugin>

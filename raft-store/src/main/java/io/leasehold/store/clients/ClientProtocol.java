@@ -22,7 +22,7 @@ public final class ClientProtocol {
   public static final int RESPONSE_BYTES_MAX = 8 << 20;
 
   /** The most rows in the response to one read. */
-  public static final int ROWS_MAX = 20_000;
+  public static final int ROWS_MAX = 10_000;
 
   /** The most unanswered proposals of a stream and, separately, the most unanswered reads. */
   public static final int IN_FLIGHT_MAX = 1_024;

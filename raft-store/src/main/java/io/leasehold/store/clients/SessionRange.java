@@ -12,6 +12,8 @@ import java.security.NoSuchAlgorithmException;
  */
 public record SessionRange(long high, int middle) {
 
+  public static final int PREFIX_BYTES = Long.BYTES + Integer.BYTES;
+
   public static SessionRange derive(byte[] secret) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");

@@ -11,12 +11,8 @@ import io.leasehold.store.core.Claim;
 import io.leasehold.store.core.ClaimPage;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.HeldLease;
-import io.leasehold.store.core.Holder;
-import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.store.core.Waiter;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -26,10 +22,6 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * exception for a malformed message.
  */
 public final class ClientCodec {
-
-  /** Clients receive only the length of a queue. */
-  private static final Waiter UNDISCLOSED =
-      new Waiter(new Holder(new SessionId(0, 0), "", ""), 0, 0);
 
   private static final RowCodec ROWS = new RowCodec();
 
@@ -42,12 +34,12 @@ public final class ClientCodec {
   public static LeasePage toProto(long index, List<LeaseReading> leases) {
     LeasePage.Builder page = LeasePage.newBuilder().setIndex(index);
     for (LeaseReading reading : leases) {
-      HeldLease lease = reading.lease();
+      HeldLease lease = reading.withoutQueue().lease();
       page.addLeases(
           LeasePage.Lease.newBuilder()
               .setName(lease.name())
-              .setRow(ByteString.copyFrom(ROWS.encode(withQueue(lease, List.of()))))
-              .setWaiters(lease.queue().size())
+              .setRow(ByteString.copyFrom(ROWS.encode(lease)))
+              .setWaiters(reading.waiters())
               .setRemainingNanos(reading.remainingNanos()));
     }
     return page.build();
@@ -63,27 +55,14 @@ public final class ClientCodec {
     return events.getEventsList().stream().map(EventFields::event).toList();
   }
 
-  /** Decodes a page. Each queue has the right length, but its waiters are placeholders. */
+  /** Decodes a page, whose leases omit their queues. */
   public static List<LeaseReading> leases(LeasePage page) {
     return page.getLeasesList().stream().map(ClientCodec::reading).toList();
   }
 
   private static LeaseReading reading(LeasePage.Lease proto) {
     HeldLease lease = ROWS.lease(proto.getName(), proto.getRow().toByteArray());
-    int waiters = Math.min(proto.getWaiters(), Limits.DEFAULT.waitersPerLease());
-    return new LeaseReading(
-        withQueue(lease, Collections.nCopies(waiters, UNDISCLOSED)), proto.getRemainingNanos());
-  }
-
-  private static HeldLease withQueue(HeldLease lease, List<Waiter> queue) {
-    return new HeldLease(
-        lease.name(),
-        lease.holder(),
-        lease.token(),
-        lease.ttlNanos(),
-        lease.acquisitionId(),
-        lease.revokedExpiryNanos(),
-        queue);
+    return new LeaseReading(lease, proto.getRemainingNanos(), proto.getWaiters());
   }
 
   public static Read.Claims claimsQuery(SessionId session, Optional<Claim> after, int limit) {

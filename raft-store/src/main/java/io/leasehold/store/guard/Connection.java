@@ -40,10 +40,14 @@ final class Connection {
     return !isEvicted;
   }
 
-  /** Closes the connection, bypassing gRPC's handler, which would wait for a graceful shutdown. */
   void evict(PeerRefusal kind, String why) {
     isEvicted = true;
     refused(kind, why);
+    close();
+  }
+
+  /** Closes the connection, bypassing gRPC's handler, which would wait for a graceful shutdown. */
+  void close() {
     ChannelHandlerContext outermost = channel.pipeline().firstContext();
     if (outermost != null) { // null if already closed
       var unused = outermost.close();

@@ -19,8 +19,8 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
- * Rejects and logs invalid connections to the Raft port before any request is read. gRPC alone has
- * no connection limit, and closes bad connections either silently or with a stack trace.
+ * Rejects and logs invalid connections to a member's port before any request is read. gRPC alone
+ * has no connection limit, and closes bad connections either silently or with a stack trace.
  * Thread-safe.
  */
 public final class ConnectionFilter {
@@ -46,6 +46,9 @@ public final class ConnectionFilter {
   /** Fits the largest messages of many members at once, yet only part of any heap. */
   private static final long UNFINISHED_BYTES_MAX = 32 << 20;
 
+  /** Lets clients beyond the limit connect far enough to be told about it. */
+  private static final int SPARE_CLIENT_CONNECTIONS = 200;
+
   private final Optional<SslContext> tls;
   private final RefusalLog refusals;
   private final ConnectionLimits<Connection> limits;
@@ -58,9 +61,28 @@ public final class ConnectionFilter {
    */
   public ConnectionFilter(
       String node, Optional<MemberTls> tls, RefusalLog refusals, Ticker ticker) {
-    this.tls = tls.map(MemberTls::forBeingCalled);
+    this(node, tls.map(MemberTls::forBeingCalled), CONNECTIONS, refusals, ticker);
+  }
+
+  /**
+   * Returns a filter for the client port, on which all clients may reconnect at once from one host.
+   */
+  public static ConnectionFilter forClients(
+      String node, Optional<MemberTls> tls, int clientsMax, RefusalLog refusals, Ticker ticker) {
+    int all = clientsMax + SPARE_CLIENT_CONNECTIONS;
+    var bounds = new ConnectionLimits.Bounds(all, CONNECTIONS.moment(), all, all);
+    return new ConnectionFilter(node, tls.map(MemberTls::forClients), bounds, refusals, ticker);
+  }
+
+  private ConnectionFilter(
+      String node,
+      Optional<SslContext> tls,
+      ConnectionLimits.Bounds bounds,
+      RefusalLog refusals,
+      Ticker ticker) {
+    this.tls = tls;
     this.refusals = refusals;
-    this.limits = new ConnectionLimits<>(CONNECTIONS, ticker);
+    this.limits = new ConnectionLimits<>(bounds, ticker);
     this.memory = new OutOfMemoryLog(node, ticker);
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import java.net.InetAddress;
@@ -24,6 +25,12 @@ public final class PlaintextCheck {
       return Optional.of(
           "node %s would listen without TLS on %s, which is not a loopback address: %s"
               .formatted(config.nodeId(), config.bindHost(), REMEDY));
+    }
+    Optional<String> clientHost = config.clientPort().flatMap(ClientPortConfig::bindHost);
+    if (clientHost.filter(host -> !isUnknown(host) && !isLoopback(host)).isPresent()) {
+      return Optional.of(
+          "node %s would serve clients without TLS on %s, which is not a loopback address: %s"
+              .formatted(config.nodeId(), clientHost.orElseThrow(), REMEDY));
     }
     return config.members().stream().flatMap(member -> of(config, member).stream()).findFirst();
   }

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,7 @@ public final class RefusalLog {
 
   private final String node;
   private final Ticker ticker;
+  private final Function<PeerRefusal, String> meaning;
   private final Map<PeerRefusal, LongAdder> counts = new ConcurrentHashMap<>();
   private final Object lock = new Object();
 
@@ -35,6 +37,25 @@ public final class RefusalLog {
   private record Source(PeerRefusal kind, String from) {}
 
   public RefusalLog(String node, Ticker ticker) {
+    this(node, ticker, PeerRefusal::meaning);
+  }
+
+  /** Returns a log for the client port. */
+  public static RefusalLog forClients(String node, Ticker ticker) {
+    return new RefusalLog(
+        node,
+        ticker,
+        kind ->
+            switch (kind) {
+              case PLAIN_TEXT -> "the client uses plaintext; configure TLS on it";
+              case UNREADABLE -> "the peer does not use the client protocol; check its address";
+              case NOT_OFFERED -> "the client port does not permit the request";
+              default -> "on the client port, " + kind.meaning();
+            });
+  }
+
+  private RefusalLog(String node, Ticker ticker, Function<PeerRefusal, String> meaning) {
+    this.meaning = meaning;
     this.node = node;
     this.ticker = ticker;
   }
@@ -68,7 +89,7 @@ public final class RefusalLog {
           "node {} rejected {}: {} ({}); repeats from this address are counted but not logged for a minute",
           node,
           from,
-          kind.meaning(),
+          meaning.apply(kind),
           Quoted.line(detail));
     }
   }

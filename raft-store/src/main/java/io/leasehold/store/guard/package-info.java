@@ -1,6 +1,6 @@
 /**
- * Protects the Raft port. {@link io.leasehold.store.guard.ConnectionFilter} applies TLS and limits
- * to connections, and {@link io.leasehold.store.guard.CallerGuard} authorizes requests.
+ * Protects a member's ports. {@link io.leasehold.store.guard.ConnectionFilter} applies TLS and
+ * limits to connections, and {@link io.leasehold.store.guard.CallerGuard} authorizes requests.
  */
 @Internal
 @NullMarked

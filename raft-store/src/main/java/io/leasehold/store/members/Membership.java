@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
@@ -46,6 +47,7 @@ public final class Membership implements AutoCloseable {
   private final PeerDiscovery search;
   private final MemberWatch watch;
   private final EntryFormats formats;
+  private final Map<String, Optional<String>> clientAddresses = new ConcurrentHashMap<>();
   private String toldMembers = "";
   private volatile long askedNanos;
   private volatile boolean wasLeader;
@@ -111,7 +113,29 @@ public final class Membership implements AutoCloseable {
 
   private PeerInfo peerInfo(long changedAt, Optional<RaftGroup> group) {
     return new PeerInfo(
-        folder.identity().peer(), EntryCodec.FORMAT, config.listener(), changedAt, group);
+        folder.identity().peer(),
+        EntryCodec.FORMAT,
+        config.listener(),
+        changedAt,
+        group,
+        ownClientAddress());
+  }
+
+  private Optional<String> ownClientAddress() {
+    Member self = config.self();
+    return config
+        .clientPort()
+        .map(
+            port ->
+                port.advertisedAddress()
+                    .orElseGet(() -> new Member(self.id(), self.host(), port.port()).address()));
+  }
+
+  /** Returns the address of a member's client port, as last reported. */
+  public Optional<String> clientAddress(String member) {
+    return member.equals(config.nodeId())
+        ? ownClientAddress()
+        : clientAddresses.getOrDefault(member, Optional.empty());
   }
 
   /** Omits this node until it is added, so that peers do not mistake it for a member. */
@@ -226,10 +250,28 @@ public final class Membership implements AutoCloseable {
       askFormats();
     }
     wasLeader = isLeader;
+    askNewClientAddresses();
     if (ticker.nanos() - askedNanos < ASK_PAUSE.toNanos()) {
       return;
     }
     var unused = ask();
+  }
+
+  /** Asks each member once before the regular round, so that the first clients can fail over. */
+  private void askNewClientAddresses() {
+    if (config.clientPort().isPresent() && local.leader().isPresent()) {
+      roster
+          .links()
+          .forEach(
+              (member, link) -> {
+                if (clientAddresses.putIfAbsent(member, Optional.empty()) == null) {
+                  var unused =
+                      link.fetchInfo(ANSWER_LIMIT)
+                          .thenAccept(
+                              answer -> clientAddresses.put(member, answer.clientAddress()));
+                }
+              });
+    }
   }
 
   /** A new leader needs the formats before the next regular round, which also reports failures. */
@@ -247,6 +289,7 @@ public final class Membership implements AutoCloseable {
   public CompletableFuture<Void> ask() {
     askedNanos = ticker.nanos();
     formats.forgetNonMembers();
+    clientAddresses.keySet().retainAll(roster.others());
     watch.asked(roster.others());
     return CompletableFuture.allOf(
         roster.links().entrySet().stream()
@@ -269,6 +312,7 @@ public final class Membership implements AutoCloseable {
 
   private void hear(String member, PeerInfo answer) {
     formats.record(answer);
+    clientAddresses.put(member, answer.clientAddress());
     watch.answered(member, answer, folder.identity().groupId());
     boolean isOurs = answer.groupId().equals(Optional.of(folder.identity().groupId()));
     if (isOurs

@@ -12,9 +12,24 @@ import org.apache.ratis.protocol.RaftPeerId;
  * @param listener whether it was started as a listener
  * @param changedAt the log index of its latest membership; negative if there is none
  * @param group its Raft group and known members; empty during discovery
+ * @param clientAddress the advertised address of its client port, if it has one
  */
 record PeerInfo(
-    RaftPeerId peer, int entryFormat, boolean listener, long changedAt, Optional<RaftGroup> group) {
+    RaftPeerId peer,
+    int entryFormat,
+    boolean listener,
+    long changedAt,
+    Optional<RaftGroup> group,
+    Optional<String> clientAddress) {
+
+  PeerInfo(
+      RaftPeerId peer,
+      int entryFormat,
+      boolean listener,
+      long changedAt,
+      Optional<RaftGroup> group) {
+    this(peer, entryFormat, listener, changedAt, group, Optional.empty());
+  }
 
   Optional<RaftGroupId> groupId() {
     return group.map(RaftGroup::getGroupId);

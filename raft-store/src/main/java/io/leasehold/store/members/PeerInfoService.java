@@ -96,6 +96,7 @@ final class PeerInfoService {
                         .setAddress(peer.getAddress()));
               }
             });
+    peerInfo.clientAddress().ifPresent(proto::setClientAddress);
     return proto.build();
   }
 
@@ -136,7 +137,10 @@ final class PeerInfoService {
         proto.getEntryFormat(),
         proto.getListener(),
         proto.getChangedAt(),
-        proto.hasGroup() ? Optional.of(group(proto)) : Optional.empty());
+        proto.hasGroup() ? Optional.of(group(proto)) : Optional.empty(),
+        proto.hasClientAddress()
+            ? Optional.of(Member.at("any", proto.getClientAddress()).address())
+            : Optional.empty());
   }
 
   /** Rejects invalid member names, so that they never reach a log or terminal. */

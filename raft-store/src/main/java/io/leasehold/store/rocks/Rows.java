@@ -119,6 +119,13 @@ final class Rows {
     return sessions;
   }
 
+  List<SessionId> sessionIds(SessionId like, int prefixBytes) {
+    List<SessionId> ids = new ArrayList<>();
+    byte[] prefix = Arrays.copyOf(KeyLayout.session(like), KeyLayout.SESSIONS.length + prefixBytes);
+    database.scan(view, prefix, (key, value) -> ids.add(KeyLayout.sessionId(key)));
+    return ids;
+  }
+
   List<ExpiryView.Revoked> revoked() {
     List<ExpiryView.Revoked> revoked = new ArrayList<>();
     database.scan(

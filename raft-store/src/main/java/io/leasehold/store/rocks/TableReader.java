@@ -99,6 +99,11 @@ public final class TableReader implements ExpiryView, AutoCloseable {
     return ClaimPage.of(rows.claims(session, from, Long.MAX_VALUE, limit), limit, rows::lease);
   }
 
+  /** Returns the sessions whose ids start with the same bytes as the given id. */
+  public List<SessionId> sessionIds(SessionId like, int prefixBytes) {
+    return rows.sessionIds(like, prefixBytes);
+  }
+
   /** Returns one lease; empty when it is free. */
   public Optional<LeaseReading> find(String name) {
     return rows.lease(name).map(lease -> reading(lease, rows.session(lease.holder().session())));

@@ -1,0 +1,36 @@
+package io.leasehold.store.clients;
+
+import io.leasehold.Subscription;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.StoreStatus;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.StoreState;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The replica behind a client port. Thread-safe. */
+public interface Backend {
+
+  /** See {@link LeaseStore#proposeCombined}. */
+  CompletionStage<BatchReply> propose(Batch batch, int attempt, Duration maxDelay);
+
+  CompletionStage<LeaseStore.Reading> readAt(long index);
+
+  Subscription watch(LeaseStore.Watcher watcher);
+
+  StoreStatus status();
+
+  /** Returns the table's totals without I/O. */
+  StoreState state();
+
+  /** Returns a member's advertised client address, if it has reported one. */
+  Optional<String> clientAddress(String member);
+
+  /** Counts a client's rows in the local table. Blocks on disk I/O. */
+  Usage usage(SessionRange client);
+
+  /** A client's sessions and their claims at a log index. */
+  record Usage(long index, int sessions, int claims) {}
+}

@@ -1,0 +1,242 @@
+package io.leasehold.store.clients;
+
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.Member;
+import io.leasehold.store.StoreStatus;
+import io.leasehold.store.codec.ClientCodec;
+import io.leasehold.store.codec.proto.ClientProtos.Events;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.codec.proto.ClientProtos.Topology;
+import io.leasehold.store.codec.proto.ClientProtos.Welcome;
+import io.leasehold.store.codec.proto.EventProto;
+import io.leasehold.store.core.Event;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connected clients, to which it pushes the replica's events and the topology. The watcher
+ * methods and {@link #size} are thread-safe; the rest is confined to the port's thread.
+ */
+final class ClientHub implements LeaseStore.Watcher {
+
+  /** Leader changes are pushed immediately; the rest of the topology is polled. */
+  static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+  /** If more events await the port's thread, clients are told of a gap instead. */
+  static final int UNROUTED_MAX = 50_000;
+
+  final Outbound.Backlog backlog = new Outbound.Backlog();
+  final WatchIndex<Outbound> watches = new WatchIndex<>();
+
+  private final PortContext port;
+  private final Map<SessionRange, Outbound> clients = new ConcurrentHashMap<>();
+  private final AtomicInteger unrouted = new AtomicInteger();
+  private final AtomicLong skippedIndex = new AtomicLong();
+  private long reportedGap;
+  private Topology topology = Topology.getDefaultInstance();
+  private Timer.Cancellable poll = () -> {};
+  private @Nullable Status stopped;
+
+  ClientHub(PortContext port) {
+    this.port = port;
+  }
+
+  int size() {
+    return clients.size();
+  }
+
+  /** Registers a client, or ends its stream and returns empty. */
+  Optional<Welcome.Builder> join(SessionRange client, Outbound out) {
+    if (stopped != null) {
+      out.close(stopped);
+      return Optional.empty();
+    }
+    if (clients.size() >= port.config().maxConnections() && !clients.containsKey(client)) {
+      out.reject(
+          Status.RESOURCE_EXHAUSTED,
+          "member %s has its limit of %s clients; use another member, or raise the client port's maxConnections"
+              .formatted(port.store().nodeId(), port.config().maxConnections()));
+      return Optional.empty();
+    }
+    refresh();
+    Outbound older = clients.put(client, out);
+    if (older != null) {
+      older.close(
+          Status.ABORTED.withDescription(
+              "the client has opened a newer connection to this member"));
+    }
+    // Read after registering, because events are discarded while there is no client.
+    long index = Math.max(0, port.backend().status().appliedIndex());
+    return Optional.of(
+        Welcome.newBuilder()
+            .setMember(port.store().nodeId())
+            .setIndex(index)
+            .setTopology(topology));
+  }
+
+  void leave(SessionRange client, Outbound out) {
+    clients.remove(client, out);
+    watches.removeAll(out);
+  }
+
+  @Override
+  public void applied(long index, List<Event> events) {
+    if (clients.isEmpty()) {
+      return;
+    }
+    boolean queued = false;
+    try {
+      if (unrouted.getAndAdd(events.size()) < UNROUTED_MAX) {
+        port.loop().execute(() -> route(index, events));
+        queued = true;
+      }
+    } finally {
+      if (!queued) {
+        unrouted.addAndGet(-events.size());
+        skip(index);
+      }
+    }
+  }
+
+  /** Allocates nothing, since the cause may be an exhausted heap. */
+  private void skip(long index) {
+    long known = skippedIndex.get();
+    while (known < index && !skippedIndex.compareAndSet(known, index)) {
+      known = skippedIndex.get();
+    }
+  }
+
+  private void route(long index, List<Event> events) {
+    unrouted.addAndGet(-events.size());
+    try {
+      reportGap();
+      if (index > reportedGap) {
+        select(events).forEach((out, selected) -> out.send(push(index, selected)));
+      }
+    } catch (RuntimeException | Error e) {
+      skip(index);
+      throw e;
+    }
+  }
+
+  private Map<Outbound, Events.Builder> select(List<Event> events) {
+    Map<Outbound, Events.Builder> selected = new HashMap<>();
+    Set<Outbound> recipients = new HashSet<>();
+    for (Event event : events) {
+      Outbound holder = clients.get(SessionRange.of(event.holder().session()));
+      if (holder != null) {
+        recipients.add(holder);
+      }
+      if (!event.name().isEmpty()) {
+        watches.collect(event.name(), recipients);
+      }
+      if (!recipients.isEmpty()) {
+        EventProto proto = ClientCodec.toProto(event);
+        recipients.forEach(
+            out -> selected.computeIfAbsent(out, any -> Events.newBuilder()).addEvents(proto));
+        recipients.clear();
+      }
+    }
+    return selected;
+  }
+
+  private static Response push(long index, Events.Builder events) {
+    Response push = Response.newBuilder().setEvents(events.setIndex(index)).build();
+    return push.getSerializedSize() > Outbound.CLIENT_BYTES_MAX ? gap(index) : push;
+  }
+
+  private static Response gap(long index) {
+    return Response.newBuilder().setGapIndex(index).build();
+  }
+
+  /** Tells all clients of skipped events. Must precede later events and read responses. */
+  void reportGap() {
+    long skipped = skippedIndex.get();
+    if (skipped > reportedGap) {
+      broadcast(gap(skipped));
+      reportedGap = skipped;
+    }
+  }
+
+  @Override
+  public void replaced(long index) {
+    skip(index);
+    port.loop().execute(this::reportGap);
+  }
+
+  @Override
+  public void leaderChanged(Optional<String> leader) {
+    port.loop().execute(() -> refresh(leader.isPresent()));
+  }
+
+  @Override
+  public void stopped(String why) {
+    Status status =
+        Status.UNAVAILABLE.withDescription(
+            "member %s has stopped: %s".formatted(port.store().nodeId(), why));
+    port.loop()
+        .execute(
+            () -> {
+              stopped = status;
+              clients.values().forEach(out -> out.close(status));
+            });
+  }
+
+  private void refresh() {
+    refresh(false);
+  }
+
+  /**
+   * @param leaderReady pushes even an unchanged topology, which ends the clients' backoff
+   */
+  private void refresh(boolean leaderReady) {
+    poll.cancel();
+    poll =
+        port.timer()
+            .schedule(
+                POLL_INTERVAL,
+                () -> {
+                  if (!clients.isEmpty()) {
+                    refresh();
+                  }
+                });
+    reportGap();
+    Topology current = topology(port.backend().status());
+    if (leaderReady || !current.equals(topology)) {
+      broadcast(Response.newBuilder().setTopology(current).build());
+      topology = current;
+    }
+  }
+
+  private Topology topology(StoreStatus status) {
+    Topology.Builder current = Topology.newBuilder();
+    for (Member member : status.members()) {
+      port.backend()
+          .clientAddress(member.id())
+          .ifPresent(
+              address -> current.addMembersBuilder().setMember(member.id()).setAddress(address));
+    }
+    status
+        .leader()
+        .ifPresentOrElse(
+            current::setLeader,
+            () -> current.setNotReady("member " + status.node() + " knows no leader"));
+    status.failure().or(status::waitsFor).ifPresent(current::setNotReady);
+    return current.build();
+  }
+
+  private void broadcast(Response push) {
+    clients.values().forEach(out -> out.send(push));
+  }
+}

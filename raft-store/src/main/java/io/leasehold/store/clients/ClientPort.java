@@ -1,0 +1,153 @@
+package io.leasehold.store.clients;
+
+import io.leasehold.Subscription;
+import io.leasehold.store.ClientPortConfig;
+import io.leasehold.store.PeerRefusal;
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreStartException;
+import io.leasehold.store.guard.Caller;
+import io.leasehold.store.guard.ConnectionFilter;
+import io.leasehold.store.guard.MemberTls;
+import io.leasehold.store.guard.RefusalLog;
+import io.leasehold.text.Quoted;
+import io.leasehold.time.Ticker;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
+import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The gRPC server for remote clients. Thread-safe. */
+public final class ClientPort implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClientPort.class);
+
+  /** Bounds the received data that a stream has not processed yet. */
+  private static final int WINDOW_BYTES = 64 << 10;
+
+  /** Applies to connections without a stream, and to both steps of the keepalive. */
+  private static final long IDLE_SECONDS = 20;
+
+  private static final long DRAIN_MILLIS = 200;
+
+  private final RefusalLog refusals;
+  private final PortThreads threads;
+  private final ClientHub hub;
+  private final Server server;
+  private final Subscription events;
+  private volatile boolean closed;
+
+  private ClientPort(
+      StoreConfig store,
+      InetSocketAddress address,
+      Backend backend,
+      Optional<MemberTls> tls,
+      Ticker ticker) {
+    ClientPortConfig config = store.clientPort().orElseThrow();
+    this.refusals = RefusalLog.forClients(store.nodeId(), ticker);
+    this.threads = new PortThreads(store.nodeId(), tls.isPresent());
+    PortContext port =
+        new PortContext(
+            store,
+            config,
+            backend,
+            threads,
+            threads,
+            threads.reader,
+            threads.counter,
+            new AtomicLong());
+    this.hub = new ClientHub(port);
+    ServerServiceDefinition service =
+        ServerServiceDefinition.builder(ClientProtocol.SERVICE)
+            .addMethod(
+                ClientProtocol.CONNECT,
+                (call, headers) -> new ClientStream(port, hub, call, Caller.of(call, store)))
+            .build();
+    this.server =
+        ConnectionFilter.forClients(store.nodeId(), tls, config.maxConnections(), refusals, ticker)
+            .applyTo(NettyServerBuilder.forAddress(address))
+            .channelType(NioServerSocketChannel.class)
+            .bossEventLoopGroup(threads.loop)
+            .workerEventLoopGroup(threads.io)
+            .executor(threads)
+            .withOption(ChannelOption.SO_REUSEADDR, true)
+            .maxConcurrentCallsPerConnection(1)
+            .maxInboundMessageSize(ClientProtocol.REQUEST_BYTES_MAX)
+            .flowControlWindow(WINDOW_BYTES)
+            .maxConnectionIdle(IDLE_SECONDS, TimeUnit.SECONDS)
+            .keepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS)
+            .keepAliveTimeout(IDLE_SECONDS, TimeUnit.SECONDS)
+            .permitKeepAliveTime(1, TimeUnit.SECONDS)
+            .addService(service)
+            .build();
+    this.events = backend.watch(hub);
+  }
+
+  /**
+   * Opens the configured client port.
+   *
+   * @throws StoreStartException if the address cannot be bound
+   */
+  public static ClientPort start(
+      StoreConfig store, Backend backend, Optional<MemberTls> tls, Ticker ticker) {
+    ClientPortConfig config = store.clientPort().orElseThrow();
+    String host = config.bindHost().orElse(store.bindHost());
+    ClientPort port =
+        new ClientPort(store, new InetSocketAddress(host, config.port()), backend, tls, ticker);
+    try {
+      port.server.start();
+    } catch (IOException e) {
+      port.close();
+      throw new StoreStartException(
+          "node %s cannot open its client port %s on %s (%s): stop the process using the port, or configure another address"
+              .formatted(
+                  store.nodeId(), config.port(), Quoted.line(host), Throwables.getRootCause(e)),
+          e);
+    }
+    LOG.info("node {} serves clients on {}, port {}", store.nodeId(), host, config.port());
+    return port;
+  }
+
+  public int connected() {
+    return hub.size();
+  }
+
+  /** Returns the number of rejected connections, requests and commands. */
+  public long rejections() {
+    return Stream.of(PeerRefusal.values()).mapToLong(refusals::count).sum();
+  }
+
+  /** Throws {@link IllegalStateException} if a thread of the open port has ended. */
+  public void checkThreads() {
+    if (threads.hasEnded() && !closed) {
+      throw new IllegalStateException("an event loop of the client port has ended");
+    }
+  }
+
+  /** Tells the clients to use another member, and closes their connections. */
+  @Override
+  public void close() {
+    closed = true;
+    events.close();
+    hub.stopped("it is shutting down");
+    try {
+      if (!threads.hasEnded()) { // gRPC would wait for the loop forever
+        server.shutdown().awaitTermination(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+        server.shutdownNow().awaitTermination(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      threads.close();
+    }
+  }
+}

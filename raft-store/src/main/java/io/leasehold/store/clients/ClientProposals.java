@@ -1,0 +1,140 @@
+package io.leasehold.store.clients;
+
+import io.leasehold.store.ProposeException;
+import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.codec.MalformedBatchException;
+import io.leasehold.store.codec.ReplyCodec;
+import io.leasehold.store.codec.proto.ClientProtos.Failure;
+import io.leasehold.store.codec.proto.ClientProtos.Propose;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Limits;
+import io.leasehold.store.core.StoreState;
+import io.leasehold.time.DurationText;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+
+/** Authorizes and proposes one client's batches. Confined to the port's thread. */
+final class ClientProposals {
+
+  /** An attempt may never complete if the leader is partitioned. */
+  static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private static final long DELAY_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+  private static final BatchCodec BATCHES = new BatchCodec(Limits.DEFAULT);
+  private static final ReplyCodec REPLIES = new ReplyCodec();
+
+  private final PortContext port;
+  private final CommandPolicy policy;
+  private final Consumer<String> rejected;
+  private final ClientQuota quota;
+
+  /** The restricted form of each batch in flight, which a retry reuses without a second charge. */
+  private final Map<Batch, Batch> inFlight = new HashMap<>();
+
+  private CompletableFuture<Void> count = CompletableFuture.completedFuture(null);
+
+  ClientProposals(PortContext port, CommandPolicy policy, Consumer<String> rejected) {
+    this.port = port;
+    this.policy = policy;
+    this.rejected = rejected;
+    this.quota = new ClientQuota(port.config());
+  }
+
+  /** Completes on the port's thread. */
+  CompletableFuture<Response.Builder> propose(Propose request) {
+    Batch batch;
+    try {
+      batch = BATCHES.decode(request.getBatch().asReadOnlyByteBuffer());
+    } catch (MalformedBatchException e) {
+      return CompletableFuture.completedFuture(
+          Failures.of(Failure.Code.INVALID, String.valueOf(e.getMessage())));
+    }
+    Optional<String> fault = policy.faultIn(batch);
+    if (fault.isPresent()) {
+      return CompletableFuture.completedFuture(Failures.of(Failure.Code.DENIED, fault.get()));
+    }
+    int attempt = Math.max(0, request.getAttempt());
+    Duration delay =
+        Duration.ofNanos(Math.max(0, Math.min(request.getMaxDelayNanos(), DELAY_NANOS_MAX)));
+    CompletableFuture<BatchReply> reply =
+        quota.fits(batch)
+            ? admit(batch, attempt, delay)
+            : recount().thenCompose(counted -> admit(batch, attempt, delay));
+    return reply
+        .thenApply(applied -> REPLIES.encode(policy.explain(batch, applied, rejected)))
+        .thenApply(bytes -> Response.newBuilder().setReply(UnsafeByteOperations.unsafeWrap(bytes)));
+  }
+
+  private CompletableFuture<Void> recount() {
+    if (count.isDone()) {
+      quota.counting();
+      count =
+          onLoop(
+                  port.backend()
+                      .readAt(quota.index())
+                      .thenApplyAsync(
+                          reached -> port.backend().usage(policy.sessions()), port.counter()))
+              .thenAccept(quota::counted);
+    }
+    return count;
+  }
+
+  private CompletableFuture<BatchReply> admit(Batch batch, int attempt, Duration delay) {
+    Batch charged = inFlight.get(batch);
+    if (charged != null) {
+      return onLoop(port.backend().propose(charged, attempt, delay));
+    }
+    StoreState store = port.backend().state();
+    if (quota.exceedsSessions(batch, store)) {
+      rejected.accept(
+          "client %s has its limit of %s sessions, or the store has %s; use fewer timed leases, or raise the client port's maxSessionsPerClient"
+              .formatted(
+                  policy.node(),
+                  port.config().maxSessionsPerClient(),
+                  ClientQuota.STORE_SESSIONS_MAX));
+      return CompletableFuture.completedFuture(
+          new BatchReply(BatchReply.Status.REFUSED, quota.index(), List.of(), false, List.of(), 0));
+    }
+    Batch restricted = policy.restrict(batch, quota.claimsLeft(store));
+    quota.proposed(restricted);
+    inFlight.put(batch, restricted);
+    return onLoop(port.backend().propose(restricted, attempt, delay))
+        .whenComplete(
+            (reply, failure) -> {
+              inFlight.remove(batch);
+              quota.completed(restricted, reply);
+            });
+  }
+
+  /** Moves a result to the port's thread, or fails there after the timeout. */
+  private <T> CompletableFuture<T> onLoop(CompletionStage<T> stage) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    Timer.Cancellable timeout =
+        port.timer().schedule(TIMEOUT, () -> result.completeExceptionally(timedOut()));
+    var unused =
+        stage.handleAsync(
+            (value, failure) -> {
+              timeout.cancel();
+              return failure == null
+                  ? result.complete(value)
+                  : result.completeExceptionally(failure);
+            },
+            port.loop());
+    return result;
+  }
+
+  private static ProposeException timedOut() {
+    return new ProposeException(
+        "the batch was not confirmed within " + DurationText.of(TIMEOUT), false, null);
+  }
+}

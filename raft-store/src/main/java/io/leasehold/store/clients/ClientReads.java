@@ -1,0 +1,138 @@
+package io.leasehold.store.clients;
+
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.codec.ClientCodec;
+import io.leasehold.store.codec.proto.ClientProtos.Failure;
+import io.leasehold.store.codec.proto.ClientProtos.Read;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.core.Claim;
+import io.leasehold.store.core.SessionId;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Serves one client's reads. Its queries run one at a time, and only while it consumes responses,
+ * so clients share the reader thread fairly. Confined to the port's thread.
+ */
+final class ClientReads {
+
+  /** Leaves room for the response id. */
+  private static final int BYTES_MAX = ClientProtocol.RESPONSE_BYTES_MAX - 16;
+
+  private final PortContext port;
+  private final SessionRange sessions;
+  private final Outbound out;
+  private final Queue<Query> queries = new ArrayDeque<>();
+  private boolean running;
+
+  private record Query(Read read, LeaseStore.Reading table, Consumer<Response.Builder> respond) {}
+
+  ClientReads(PortContext port, SessionRange sessions, Outbound out) {
+    this.port = port;
+    this.sessions = sessions;
+    this.out = out;
+  }
+
+  /** Responds in a new task of the port's thread, and thus after the events up to the index. */
+  void read(Read read, Consumer<Response.Builder> respond) {
+    var unused =
+        port.backend()
+            .readAt(read.getIndex())
+            .whenCompleteAsync(
+                (table, failure) -> {
+                  if (failure != null) {
+                    respond.accept(Failures.of(failure));
+                  } else if (read.getQueryCase() == Read.QueryCase.QUERY_NOT_SET) {
+                    respond.accept(Response.newBuilder());
+                  } else {
+                    queries.add(new Query(read, table, respond));
+                    resume();
+                  }
+                },
+                port.loop());
+  }
+
+  /** Starts the next query if possible, or discards all of them once the stream has ended. */
+  void resume() {
+    while (out.isClosed() && !queries.isEmpty()) {
+      queries
+          .remove()
+          .respond()
+          .accept(Failures.of(Failure.Code.UNAVAILABLE, "the stream has ended"));
+    }
+    if (running || queries.isEmpty() || !out.isDrained()) {
+      return;
+    }
+    running = true;
+    Query next = queries.remove();
+    var unused =
+        CompletableFuture.supplyAsync(() -> run(next.read(), next.table()), port.reader())
+            .exceptionally(Failures::of)
+            .thenAcceptAsync(
+                response -> {
+                  running = false;
+                  next.respond().accept(response);
+                  resume();
+                },
+                port.loop());
+  }
+
+  private Response.Builder run(Read read, LeaseStore.Reading table) {
+    Response.Builder response =
+        switch (read.getQueryCase()) {
+          case FIND -> leases(table.find(read.getFind()));
+          case PAGE -> page(read.getPage(), table);
+          case CLAIMS -> claims(read.getClaims(), table);
+          case ALL -> leases(table.page("", "", ClientProtocol.ROWS_MAX + 1));
+          case QUERY_NOT_SET -> throw new IllegalArgumentException("the read has no query");
+        };
+    return response.build().getSerializedSize() > BYTES_MAX ? tooLarge() : response;
+  }
+
+  private static Response.Builder page(Read.Page page, LeaseStore.Reading table) {
+    return faultInLimit(page.getLimit())
+        .orElseGet(() -> leases(table.page(page.getPrefix(), page.getAfter(), page.getLimit())));
+  }
+
+  private Response.Builder claims(Read.Claims query, LeaseStore.Reading table) {
+    SessionId session = new SessionId(query.getSession().getHigh(), query.getSession().getLow());
+    if (!sessions.contains(session)) {
+      return Failures.of(Failure.Code.DENIED, "a client may read only its own sessions");
+    }
+    Optional<Claim> after =
+        query.hasAfter()
+            ? Optional.of(ClientCodec.claim(session, query.getAfter()))
+            : Optional.empty();
+    return faultInLimit(query.getLimit())
+        .orElseGet(
+            () ->
+                Response.newBuilder()
+                    .setClaims(
+                        ClientCodec.toProto(table.claims(session, after, query.getLimit()))));
+  }
+
+  private static Optional<Response.Builder> faultInLimit(int limit) {
+    return limit >= 1 && limit <= ClientProtocol.ROWS_MAX
+        ? Optional.empty()
+        : Optional.of(
+            Failures.of(
+                Failure.Code.INVALID,
+                "the page size must be 1 to %s: %s".formatted(ClientProtocol.ROWS_MAX, limit)));
+  }
+
+  private static Response.Builder leases(LeaseStore.Moment moment) {
+    return moment.leases().size() > ClientProtocol.ROWS_MAX
+        ? tooLarge()
+        : Response.newBuilder().setLeases(ClientCodec.toProto(moment.index(), moment.leases()));
+  }
+
+  private static Response.Builder tooLarge() {
+    return Failures.of(
+        Failure.Code.LIMIT,
+        "the result exceeds %s leases or %s MiB; read it in smaller pages"
+            .formatted(ClientProtocol.ROWS_MAX, ClientProtocol.RESPONSE_BYTES_MAX >> 20));
+  }
+}

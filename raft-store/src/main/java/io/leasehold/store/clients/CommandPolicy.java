@@ -1,0 +1,111 @@
+package io.leasehold.store.clients;
+
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Reply;
+import io.leasehold.store.core.SessionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Decides which of a client's commands reach the log. Immutable.
+ *
+ * <p>A command beyond the client's rights or limits is replaced by one that the state machine
+ * always refuses. The rest of the batch still renews the session, and a retry through a member that
+ * would decide differently gets the stored reply.
+ */
+record CommandPolicy(
+    SessionRange sessions, String identity, String name, boolean mayRevoke, int leasesMax) {
+
+  private static final Command SUBSTITUTE = new Command.ExpireSession(new SessionId(0, 0));
+
+  /** Reasons are replicated data, so this text never changes. */
+  private static final Reply SUBSTITUTE_REPLY =
+      new Reply.Refused("only the store itself may expire");
+
+  private static final Set<Class<?>> ALLOWED =
+      Set.of(
+          Command.OpenSession.class,
+          Command.CloseSession.class,
+          Command.AbandonSession.class,
+          Command.Acquire.class,
+          Command.Confirm.class,
+          Command.Release.class,
+          Command.Leave.class,
+          Command.Reconcile.class,
+          Command.Revoke.class);
+
+  String node() {
+    return ClientProtocol.node(identity, name);
+  }
+
+  /** Returns the reason for rejecting a batch that no correct client sends. */
+  Optional<String> faultIn(Batch batch) {
+    if (batch.origin().filter(origin -> sessions.contains(origin.session())).isEmpty()) {
+      return Optional.of("a client may use only its own sessions");
+    }
+    int reconciles = 0;
+    for (Command command : batch.commands()) {
+      if (!ALLOWED.contains(command.getClass())) {
+        return Optional.of("a client may not send " + command.getClass().getSimpleName());
+      }
+      if (command instanceof Command.Reconcile && ++reconciles > 1) {
+        return Optional.of("a batch may contain only one Reconcile");
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the batch to propose, with at most {@code claimsLeft} acquires. */
+  Batch restrict(Batch batch, int claimsLeft) {
+    List<Command> commands = new ArrayList<>(batch.commands().size());
+    int acquires = 0;
+    for (Command command : batch.commands()) {
+      if (command instanceof Command.Acquire acquire) {
+        commands.add(++acquires <= claimsLeft ? scoped(acquire) : SUBSTITUTE);
+      } else if (command instanceof Command.OpenSession open) {
+        commands.add(new Command.OpenSession(node(), open.ttlNanos()));
+      } else {
+        commands.add(command instanceof Command.Revoke && !mayRevoke ? SUBSTITUTE : command);
+      }
+    }
+    return new Batch(batch.origin(), commands);
+  }
+
+  /** An unrestricted reclaim would revoke the lease of any holder whose owner name is known. */
+  private Command scoped(Command.Acquire acquire) {
+    return acquire.reclaim()
+        ? acquire.withReclaim(true, ClientProtocol.node(identity, ""))
+        : acquire;
+  }
+
+  /** Replaces the replies to substitutes with the actual reasons, and reports each. */
+  BatchReply explain(Batch requested, BatchReply reply, Consumer<String> rejected) {
+    if (!reply.replies().contains(SUBSTITUTE_REPLY)
+        || reply.replies().size() != requested.commands().size()) {
+      return reply;
+    }
+    List<Reply> replies = new ArrayList<>(reply.replies());
+    for (int i = 0; i < replies.size(); i++) {
+      if (replies.get(i).equals(SUBSTITUTE_REPLY)) {
+        String reason = reason(requested.commands().get(i));
+        replies.set(i, new Reply.Refused(reason));
+        rejected.accept(reason);
+      }
+    }
+    return new BatchReply(
+        reply.status(), reply.index(), reply.news(), reply.newsLost(), replies, reply.heldDigest());
+  }
+
+  private String reason(Command command) {
+    return command instanceof Command.Revoke
+        ? "client %s has no right to revoke; add its identity, or * without TLS, to the client port's revokers"
+            .formatted(node())
+        : "client %s holds or waits for its limit of %s leases, or the store is nearly full; release some, or raise the client port's maxLeasesPerClient"
+            .formatted(node(), leasesMax);
+  }
+}

@@ -1,0 +1,36 @@
+package io.leasehold.store.clients;
+
+import io.leasehold.store.ProposeException;
+import io.leasehold.store.codec.proto.ClientProtos.Failure;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
+import java.util.concurrent.CompletionException;
+
+/** Builds the responses to failed requests. */
+final class Failures {
+
+  private Failures() {}
+
+  /** For a request that had no effect. */
+  static Response.Builder of(Failure.Code code, String message) {
+    return response(code, message, true);
+  }
+
+  /** For a failure of the store. */
+  static Response.Builder of(Throwable failure) {
+    if (failure instanceof CompletionException && failure.getCause() != null) {
+      return of(failure.getCause());
+    }
+    return failure instanceof ProposeException known
+        ? response(
+            Failure.Code.UNAVAILABLE,
+            String.valueOf(known.getMessage()),
+            known.certainlyNotApplied())
+        : response(Failure.Code.UNAVAILABLE, "the member failed with " + failure, false);
+  }
+
+  private static Response.Builder response(Failure.Code code, String message, boolean notApplied) {
+    return Response.newBuilder()
+        .setFailure(
+            Failure.newBuilder().setCode(code).setMessage(message).setNotApplied(notApplied));
+  }
+}

@@ -1,0 +1,46 @@
+package io.leasehold.store.clients;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Limits one client's unanswered requests of one kind. Confined to the port's thread. */
+final class PendingRequests {
+
+  private static final long CLIENT_BYTES_MAX = 8 << 20;
+  static final long TOTAL_BYTES_MAX = 32 << 20;
+
+  /** Available regardless of the total, so that other clients cannot prevent a renewal. */
+  private static final long RESERVED_BYTES = 8 << 10;
+
+  private final AtomicLong total;
+  private int count;
+  private long bytes;
+
+  PendingRequests(AtomicLong total) {
+    this.total = total;
+  }
+
+  /** Admits a request of this encoded size unless it exceeds a limit. */
+  boolean tryAdd(int size) {
+    long cost = cost(size);
+    if (count >= ClientProtocol.IN_FLIGHT_MAX
+        || bytes + cost > CLIENT_BYTES_MAX
+        || (bytes + cost > RESERVED_BYTES && total.get() + cost > TOTAL_BYTES_MAX)) {
+      return false;
+    }
+    count++;
+    bytes += cost;
+    total.addAndGet(cost);
+    return true;
+  }
+
+  void remove(int size) {
+    count--;
+    bytes -= cost(size);
+    total.addAndGet(-cost(size));
+  }
+
+  /** Allows for the futures and for the decoded and re-encoded copies. */
+  private static long cost(int size) {
+    return 1_024 + 4L * size;
+  }
+}

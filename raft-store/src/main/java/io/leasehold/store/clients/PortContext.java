@@ -1,0 +1,25 @@
+package io.leasehold.store.clients;
+
+import io.leasehold.store.ClientPortConfig;
+import io.leasehold.store.StoreConfig;
+import io.leasehold.time.Timer;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The parts of a port that its streams share.
+ *
+ * @param loop the port's thread, to which all stream state is confined
+ * @param reader runs queries
+ * @param counter counts usage, separately so that large queries do not delay acquires
+ * @param pendingBytes the estimated memory of all unanswered requests
+ */
+record PortContext(
+    StoreConfig store,
+    ClientPortConfig config,
+    Backend backend,
+    Executor loop,
+    Timer timer,
+    Executor reader,
+    Executor counter,
+    AtomicLong pendingBytes) {}

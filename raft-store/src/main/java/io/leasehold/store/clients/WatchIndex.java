@@ -1,0 +1,84 @@
+package io.leasehold.store.clients;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Finds the watchers of a lease with one lookup for its name and one per distinct prefix length.
+ * Not thread-safe.
+ *
+ * @param <C> a client
+ */
+final class WatchIndex<C> {
+
+  static final int TOTAL_MAX = 50_000;
+
+  private final Map<String, Set<C>> byName = new HashMap<>();
+  private final Map<String, Set<C>> byPrefix = new HashMap<>();
+  private final NavigableMap<Integer, Integer> prefixLengths = new TreeMap<>();
+  private final Map<C, Set<Key>> byClient = new HashMap<>();
+  private int total;
+
+  private record Key(String name, boolean prefix) {}
+
+  /** Returns false if a limit is reached. */
+  boolean add(C client, String name, boolean prefix) {
+    Set<Key> own = byClient.computeIfAbsent(client, any -> new HashSet<>());
+    Key key = new Key(name, prefix);
+    if (own.contains(key)) {
+      return true;
+    }
+    if (own.size() >= ClientProtocol.WATCHES_MAX || total >= TOTAL_MAX) {
+      return false;
+    }
+    own.add(key);
+    total++;
+    (prefix ? byPrefix : byName).computeIfAbsent(name, any -> new HashSet<>(2)).add(client);
+    if (prefix) {
+      prefixLengths.merge(name.length(), 1, Integer::sum);
+    }
+    return true;
+  }
+
+  void remove(C client, String name, boolean prefix) {
+    Set<Key> own = byClient.get(client);
+    Key key = new Key(name, prefix);
+    if (own != null && own.remove(key)) {
+      unlink(client, key);
+    }
+  }
+
+  void removeAll(C client) {
+    Set<Key> own = byClient.remove(client);
+    if (own != null) {
+      own.forEach(key -> unlink(client, key));
+    }
+  }
+
+  private void unlink(C client, Key key) {
+    total--;
+    (key.prefix() ? byPrefix : byName)
+        .computeIfPresent(
+            key.name(),
+            (name, clients) -> clients.remove(client) && clients.isEmpty() ? null : clients);
+    if (key.prefix()) {
+      prefixLengths.computeIfPresent(
+          key.name().length(), (length, count) -> count == 1 ? null : count - 1);
+    }
+  }
+
+  /** Adds the watchers of a lease to a set. */
+  void collect(String name, Set<C> into) {
+    if (total == 0) {
+      return;
+    }
+    into.addAll(byName.getOrDefault(name, Set.of()));
+    for (int length : prefixLengths.headMap(name.length(), true).keySet()) {
+      into.addAll(byPrefix.getOrDefault(name.substring(0, length), Set.of()));
+    }
+  }
+}
