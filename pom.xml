@@ -33,6 +33,7 @@
     <module>lease-api/bom</module>
     <module>raft-store</module>
     <module>lease-raft</module>
+    <module>lease-raft/client</module>
     <module>cluster-harness</module>
     <module>bench</module>
   </modules>
@@ -69,6 +70,8 @@
     <ratis.version>3.3.0</ratis.version>
     <!-- The version of the protobuf runtime that Ratis relocates. -->
     <ratis-protobuf.version>3.25.9</ratis-protobuf.version>
+    <!-- The version that Ratis depends on; lease-client names it directly. -->
+    <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <selenium.version>4.52.0</selenium.version>
     <shedlock-test-support.version>6.6.1</shedlock-test-support.version>
@@ -467,6 +470,7 @@
                 <exclude>io.leasehold.raft.internal</exclude>
                 <exclude>io.leasehold.raft.meters</exclude>
                 <exclude>io.leasehold.shaded</exclude>
+                <exclude>io.leasehold.store.clients</exclude>
                 <exclude>io.leasehold.store.codec</exclude>
                 <exclude>io.leasehold.store.disk</exclude>
                 <exclude>io.leasehold.store.folder</exclude>

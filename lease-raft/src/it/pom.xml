@@ -11,6 +11,7 @@
   <modules>
     <module>test-support</module>
     <module>plain</module>
+    <module>client</module>
     <module>oldest</module>
     <module>conflicts</module>
     <module>modular</module>
