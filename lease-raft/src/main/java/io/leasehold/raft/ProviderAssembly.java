@@ -7,11 +7,10 @@ import io.leasehold.raft.internal.runtime.FallbackExecutor;
 import io.leasehold.raft.internal.runtime.ShutdownHook;
 import io.leasehold.raft.internal.runtime.SystemClocks;
 import io.leasehold.raft.internal.session.ClientSettings;
-import io.leasehold.raft.internal.session.RandomSessionIds;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.store.core.SessionId;
 import io.leasehold.time.ExecutorTimer;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -19,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Starts a provider's threads and collects the resources that it must close. Not thread-safe. */
@@ -80,17 +80,12 @@ final class ProviderAssembly {
   ClientProvider startProvider(
       Transport transport,
       ClientRuntime runtime,
+      Supplier<SessionId> newSessionIds,
       ClientSettings settings,
       ClientMetrics metrics,
       boolean shutdownHook) {
     ClientProvider provider =
-        new ClientProvider(
-            transport,
-            runtime,
-            RandomSessionIds.create(new SecureRandom()),
-            settings,
-            metrics,
-            opened);
+        new ClientProvider(transport, runtime, newSessionIds, settings, metrics, opened);
     SystemClocks.detectSuspends(runtime.timer(), provider.client()::distrustClock)
         .ifPresent(this::closeFirst);
     if (shutdownHook) {

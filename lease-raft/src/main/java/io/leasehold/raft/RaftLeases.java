@@ -16,6 +16,7 @@ import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.JvmExitBlocker;
 import io.leasehold.raft.internal.runtime.SystemClocks;
 import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.raft.internal.session.RandomSessionIds;
 import io.leasehold.raft.internal.transport.LocalTransport;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.raft.meters.NodeMeters;
@@ -33,6 +34,7 @@ import io.leasehold.store.TableDigest;
 import io.leasehold.store.core.SessionId;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -389,7 +391,12 @@ public final class RaftLeases implements LeaseProvider {
       return new RaftLeases(
           store,
           assembly.startProvider(
-              new LocalTransport(store), runtime, config.clientSettings(), metrics, shutdownHook));
+              new LocalTransport(store),
+              runtime,
+              RandomSessionIds.create(new SecureRandom()),
+              config.clientSettings(),
+              metrics,
+              shutdownHook));
     }
 
     private ClientMetrics measure(StoreNode store, ProviderAssembly assembly) {

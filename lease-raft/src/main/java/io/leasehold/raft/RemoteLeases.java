@@ -8,10 +8,20 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
+import io.leasehold.raft.internal.network.GrpcNetwork;
+import io.leasehold.raft.internal.remote.ConnectionStatus;
+import io.leasehold.raft.internal.remote.RemoteTransport;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.raft.meters.RemoteMeters;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.security.SecureRandom;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +38,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteLeases implements LeaseProvider {
 
-  private final String name;
+  private final RemoteTransport transport;
   private final ClientProvider provider;
   private final QuorumProbe quorum;
 
-  RemoteLeases(String name, ClientProvider provider) {
-    this.name = name;
+  RemoteLeases(RemoteTransport transport, ClientProvider provider) {
+    this.transport = transport;
     this.provider = provider;
     this.quorum =
         new QuorumProbe(provider::readWithQuorum, provider.runtime().timer(), QuorumProbe.LIMIT);
@@ -56,7 +66,7 @@ public final class RemoteLeases implements LeaseProvider {
 
   /** Returns the configured name, or else {@code $HOSTNAME} or "client" with a random suffix. */
   public String name() {
-    return name;
+    return transport.node();
   }
 
   @Override
@@ -87,12 +97,15 @@ public final class RemoteLeases implements LeaseProvider {
   public CompletionStage<ClientHealth> health() {
     return provider
         .runtime()
-        .relay(
-            quorum
-                .probe()
-                .thenApply(
-                    problem -> new ClientHealth(Optional.empty(), Optional.empty(), problem)),
-            UnaryOperator.identity());
+        .relay(quorum.probe().thenApply(this::healthAfter), UnaryOperator.identity());
+  }
+
+  private ClientHealth healthAfter(Optional<String> probeFailure) {
+    ConnectionStatus status = transport.status();
+    return new ClientHealth(
+        status.member(),
+        status.leader(),
+        probeFailure.map(failure -> transport.notReadyReason().orElse(failure)));
   }
 
   @Override
@@ -101,7 +114,6 @@ public final class RemoteLeases implements LeaseProvider {
   }
 
   /** Configures and starts a client. Not thread-safe. */
-  @SuppressWarnings({"UnusedVariable", "DoNotCallSuggester"}) // until the transport exists
   public static final class Builder {
 
     private final RemoteLeasesConfig config;
@@ -140,7 +152,50 @@ public final class RemoteLeases implements LeaseProvider {
 
     /** Starts the client; see {@link RemoteLeases#connect}. */
     public RemoteLeases connect() {
-      throw new UnsupportedOperationException("No transport yet for " + config.seeds());
+      SecureRandom random = new SecureRandom();
+      String name = config.name().orElseGet(() -> generateName(random));
+      return ProviderAssembly.run(name, assembly -> assemble(name, random, assembly));
+    }
+
+    private RemoteLeases assemble(String name, SecureRandom random, ProviderAssembly assembly) {
+      GrpcNetwork network =
+          new GrpcNetwork(name, config.cluster(), config.tls(), config.insecureNetwork());
+      assembly.closeLast(network);
+      AtomicReference<Consumer<Throwable>> abort = new AtomicReference<>(error -> {});
+      ClientRuntime runtime =
+          assembly.startRuntime(callbacks, error -> requireNonNull(abort.get()).accept(error));
+      RemoteTransport transport =
+          new RemoteTransport(network, runtime, config.remoteSettings(name), random);
+      abort.set(transport::abort);
+      assembly.closeFirst(transport);
+      ClientMetrics metrics = measure(transport, assembly);
+      return new RemoteLeases(
+          transport,
+          assembly.startProvider(
+              transport,
+              runtime,
+              transport::newSessionId,
+              config.clientSettings(),
+              metrics,
+              shutdownHook));
+    }
+
+    private ClientMetrics measure(RemoteTransport transport, ProviderAssembly assembly) {
+      if (meters == null) {
+        return ClientMetrics.NONE;
+      }
+      RemoteMeters measured = new RemoteMeters(meters, config.cluster(), transport.node());
+      assembly.closeFirst(measured);
+      return measured.register(
+          () -> transport.status().member().isPresent(), transport::connections, metersByLease);
+    }
+
+    /** Asking the JVM for the host name could block on the name service. */
+    private static String generateName(SecureRandom random) {
+      String host = System.getenv().getOrDefault("HOSTNAME", "");
+      return (host.matches("[A-Za-z0-9._-]{1,100}") ? host : "client")
+          + "-"
+          + HexFormat.of().toHexDigits(random.nextInt());
     }
   }
 }

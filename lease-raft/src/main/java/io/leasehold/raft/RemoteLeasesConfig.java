@@ -3,6 +3,7 @@ package io.leasehold.raft;
 import static io.leasehold.raft.RaftLeasesConfig.require;
 
 import io.leasehold.raft.internal.remote.Address;
+import io.leasehold.raft.internal.remote.RemoteSettings;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.text.Quoted;
@@ -19,22 +20,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteLeasesConfig {
 
-  private final @Nullable String cluster;
+  private final String cluster;
   private final List<Address> seeds;
+  private final boolean discovery;
   private final @Nullable String name;
   private final @Nullable TlsFiles tls;
   private final boolean insecureNetwork;
   private final ClientSettings settings;
 
   private RemoteLeasesConfig(
-      @Nullable String cluster,
+      String cluster,
       List<Address> seeds,
+      boolean discovery,
       @Nullable String name,
       @Nullable TlsFiles tls,
       boolean insecureNetwork,
       ClientSettings settings) {
     this.cluster = cluster;
     this.seeds = seeds;
+    this.discovery = discovery;
     this.name = name;
     this.tls = tls;
     this.insecureNetwork = insecureNetwork;
@@ -49,15 +53,15 @@ public final class RemoteLeasesConfig {
    *     addresses in brackets. A host may have several addresses or be a load balancer
    */
   public static RemoteLeasesConfig of(String cluster, String seeds) {
-    return create(checkName("cluster", cluster), seeds);
-  }
-
-  /**
-   * Like {@link #of}, but uses the cluster of the first member that responds. Meant for tools: with
-   * a wrong address, this client would not exclude the holders in the intended cluster.
-   */
-  public static RemoteLeasesConfig ofAnyCluster(String seeds) {
-    return create(null, seeds);
+    require("seeds", seeds);
+    return new RemoteLeasesConfig(
+        checkName("cluster", cluster),
+        Address.parseAll(seeds),
+        true,
+        null,
+        null,
+        false,
+        RaftLeasesConfig.DEFAULTS);
   }
 
   /**
@@ -90,12 +94,6 @@ public final class RemoteLeasesConfig {
     return new ConfigReader(new ConfigValues(variables, ConfigKey::variable)).readRemote();
   }
 
-  private static RemoteLeasesConfig create(@Nullable String cluster, String seeds) {
-    require("seeds", seeds);
-    return new RemoteLeasesConfig(
-        cluster, Address.parseAll(seeds), null, null, false, RaftLeasesConfig.DEFAULTS);
-  }
-
   private static String checkName(String field, String value) {
     require(field, value);
     if (!value.matches("[A-Za-z0-9._-]{1,128}")) {
@@ -107,14 +105,27 @@ public final class RemoteLeasesConfig {
     return value;
   }
 
-  /** Returns the cluster name; empty if any cluster is accepted. */
-  public Optional<String> cluster() {
-    return Optional.ofNullable(cluster);
+  /** Returns the cluster name. */
+  public String cluster() {
+    return cluster;
   }
 
   /** Returns each seed as {@code host:port}. */
   public List<String> seeds() {
     return seeds.stream().map(Address::toString).toList();
+  }
+
+  /** Returns whether the client also uses the addresses that members advertise; true by default. */
+  public boolean discovers() {
+    return discovery;
+  }
+
+  /**
+   * Returns a copy that connects only to the seeds, for example through a load balancer or a
+   * tunnel.
+   */
+  public RemoteLeasesConfig withoutDiscovery() {
+    return new RemoteLeasesConfig(cluster, seeds, false, name, tls, insecureNetwork, settings);
   }
 
   /** Returns the client's name; empty if one is generated when it connects. */
@@ -125,7 +136,7 @@ public final class RemoteLeasesConfig {
   /** Returns a copy with a name for the inspector, logs and meters. It need not be unique. */
   public RemoteLeasesConfig withName(String newName) {
     return new RemoteLeasesConfig(
-        cluster, seeds, checkName("name", newName), tls, insecureNetwork, settings);
+        cluster, seeds, discovery, checkName("name", newName), tls, insecureNetwork, settings);
   }
 
   /** Returns the TLS files; empty for plaintext. */
@@ -138,11 +149,8 @@ public final class RemoteLeasesConfig {
    */
   public RemoteLeasesConfig withTls(TlsFiles files) {
     require("tls", files);
-    if (cluster == null) {
-      throw new IllegalArgumentException(
-          "TLS needs the cluster name to verify the members' certificates; set the cluster");
-    }
-    return new RemoteLeasesConfig(cluster, seeds, name, files, insecureNetwork, settings);
+    return new RemoteLeasesConfig(
+        cluster, seeds, discovery, name, files, insecureNetwork, settings);
   }
 
   /** Returns whether plaintext is allowed beyond loopback. */
@@ -152,7 +160,7 @@ public final class RemoteLeasesConfig {
 
   /** Returns a copy that allows plaintext beyond loopback, for a trusted network. */
   public RemoteLeasesConfig withInsecureNetwork() {
-    return new RemoteLeasesConfig(cluster, seeds, name, tls, true, settings);
+    return new RemoteLeasesConfig(cluster, seeds, discovery, name, tls, true, settings);
   }
 
   /** See {@link RaftLeasesConfig#margin()}, which has the same default. */
@@ -216,14 +224,15 @@ public final class RemoteLeasesConfig {
     return new RemoteLeasesConfig(
         cluster,
         seeds,
+        discovery,
         name,
         tls,
         insecureNetwork,
         new ClientSettings(margin, requestTimeout, sessionTtl, closeTimeout, callsMax));
   }
 
-  List<Address> seedAddresses() {
-    return seeds;
+  RemoteSettings remoteSettings(String clientName) {
+    return new RemoteSettings(cluster, clientName, seeds, discovery, requestTimeout());
   }
 
   ClientSettings clientSettings() {

@@ -23,11 +23,23 @@ final class ArrowsTest {
   @ArchTest
   static final ArchRule holderKnowsTheStoreByItsSeam =
       noClasses()
+          .that()
+          .resideOutsideOfPackages("..internal.remote", "..internal.network")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("org.apache.ratis..", "org.rocksdb..", "com.google.protobuf..")
           .because("renewal, deadlines and losses are tested against a store of plain objects")
           .allowEmptyShould(true);
+
+  @ArchTest
+  static final ArchRule remoteTransportHasNoIo =
+      noClasses()
+          .that()
+          .resideInAPackage("..internal.remote")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("..io.grpc..", "..io.netty..", "java.net..", "java.nio.file..")
+          .because("failover is tested in virtual time");
 
   /**
    * A method reference such as {@code System::nanoTime}, given where collaborators are wired, is
@@ -62,6 +74,10 @@ final class ArrowsTest {
           .definedBy("io.leasehold.raft.spring")
           .layer("raft")
           .definedBy("io.leasehold.raft")
+          .layer("network")
+          .definedBy("io.leasehold.raft.internal.network")
+          .layer("remote")
+          .definedBy("io.leasehold.raft.internal.remote")
           .layer("lease")
           .definedBy("io.leasehold.raft.internal.lease")
           .layer("session")
@@ -78,14 +94,18 @@ final class ArrowsTest {
           .mayNotBeAccessedByAnyLayer()
           .whereLayer("raft")
           .mayOnlyBeAccessedByLayers("spring")
+          .whereLayer("network")
+          .mayOnlyBeAccessedByLayers("raft")
+          .whereLayer("remote")
+          .mayOnlyBeAccessedByLayers("raft", "network")
           .whereLayer("lease")
           .mayOnlyBeAccessedByLayers("raft")
           .whereLayer("session")
-          .mayOnlyBeAccessedByLayers("raft", "lease")
+          .mayOnlyBeAccessedByLayers("raft", "remote", "lease")
           .whereLayer("transport")
-          .mayOnlyBeAccessedByLayers("raft", "lease", "session")
+          .mayOnlyBeAccessedByLayers("raft", "remote", "lease", "session")
           .whereLayer("runtime")
-          .mayOnlyBeAccessedByLayers("raft", "lease", "session", "transport");
+          .mayOnlyBeAccessedByLayers("raft", "remote", "lease", "session", "transport");
 
   @ArchTest
   static final ArchRule clientReachesTheStoreOnlyThroughTheTransport =

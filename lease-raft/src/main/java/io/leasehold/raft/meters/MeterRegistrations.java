@@ -94,6 +94,12 @@ final class MeterRegistrations implements AutoCloseable {
             (meter.unit().isEmpty() ? builder : builder.baseUnit(meter.unit())).register(registry));
   }
 
+  /** Takes over a registered meter and the object that it polls. */
+  void add(Meter meter, Object source) {
+    meters.add(meter);
+    suppliers.add(source);
+  }
+
   private <M extends Meter> M track(M meter) {
     meters.add(meter);
     return meter;

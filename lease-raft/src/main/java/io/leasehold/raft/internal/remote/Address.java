@@ -33,7 +33,7 @@ public record Address(String host, int port) {
     return addresses;
   }
 
-  private static Address parse(String text) {
+  static Address parse(String text) {
     Matcher matcher = FORM.matcher(text);
     if (!matcher.matches()) {
       throw malformed(causeOfMismatch(text), text);

@@ -308,7 +308,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
 
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
-    CompletionStage<BatchReply> reply = transport.propose(batch, attempt);
+    CompletionStage<BatchReply> reply = transport.propose(batch, attempt, schedule.intervalNanos());
     return reconciliation.isLarge() && !isClosing()
         ? reply.thenCompose(reconciliation::awaitJournal)
         : reply;

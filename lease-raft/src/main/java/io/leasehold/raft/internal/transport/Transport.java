@@ -28,6 +28,14 @@ public interface Transport {
   CompletionStage<BatchReply> propose(Batch batch, int attempt);
 
   /**
+   * Like {@link #propose(Batch, int)}, for a session with renewals. Their interval limits how long
+   * the transport may delay a batch or wait for a failed member.
+   */
+  default CompletionStage<BatchReply> propose(Batch batch, int attempt, long renewalIntervalNanos) {
+    return propose(batch, attempt);
+  }
+
+  /**
    * Subscribes to the events of this client's session in log order; others may be included. A gap
    * must be reported as {@link LeaseStore.Watcher#replaced}.
    */
@@ -60,7 +68,7 @@ public interface Transport {
 
     CompletionStage<LeaseStore.Moment> page(String prefix, String after, int limit);
 
-    /** Reads all leases at a single log index. */
+    /** Reads all leases. A remote view reads a long list in chunks, at increasing indexes. */
     CompletionStage<LeaseStore.Moment> all();
 
     CompletionStage<ClaimPage> claims(SessionId session, Optional<Claim> after, int limit);

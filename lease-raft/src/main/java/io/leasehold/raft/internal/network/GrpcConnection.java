@@ -1,0 +1,63 @@
+package io.leasehold.raft.internal.network;
+
+import static java.util.Objects.requireNonNull;
+
+import io.leasehold.raft.internal.remote.Network;
+import io.leasehold.store.clients.ClientProtocol;
+import io.leasehold.store.codec.proto.ClientProtos.Request;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/** One gRPC stream on its own channel. It may be closed before it has started. Thread-safe. */
+final class GrpcConnection extends ClientCall.Listener<Response> implements Network.Connection {
+
+  private final Network.Listener listener;
+  private final boolean tls;
+  private final CompletableFuture<ManagedChannel> channel = new CompletableFuture<>();
+  private volatile @Nullable ClientCall<Request, Response> call;
+  private volatile boolean established;
+
+  GrpcConnection(Network.Listener listener, boolean tls) {
+    this.listener = listener;
+    this.tls = tls;
+  }
+
+  void start(ManagedChannel opened, Request hello) {
+    channel.complete(opened);
+    ClientCall<Request, Response> started =
+        opened.newCall(ClientProtocol.CONNECT, CallOptions.DEFAULT);
+    call = started;
+    started.start(this, new Metadata());
+    started.sendMessage(hello);
+    started.request(1); // last, so that no later request is sent concurrently with the hello
+  }
+
+  @Override
+  public void send(Request request) {
+    requireNonNull(call).sendMessage(request);
+  }
+
+  @Override
+  public void close() {
+    var unused = channel.thenAccept(ManagedChannel::shutdownNow);
+  }
+
+  @Override
+  public void onMessage(Response response) {
+    established = true;
+    listener.onResponse(response);
+    requireNonNull(call).request(1);
+  }
+
+  @Override
+  public void onClose(Status status, Metadata trailers) {
+    listener.onClosed(
+        established ? ConnectFailures.detail(status) : ConnectFailures.explain(status, tls));
+  }
+}

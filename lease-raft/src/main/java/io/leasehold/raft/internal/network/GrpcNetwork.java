@@ -1,0 +1,141 @@
+package io.leasehold.raft.internal.network;
+
+import io.leasehold.concurrent.Threads;
+import io.leasehold.raft.internal.remote.Address;
+import io.leasehold.raft.internal.remote.Network;
+import io.leasehold.store.TlsFiles;
+import io.leasehold.store.clients.ClientProtocol;
+import io.leasehold.store.codec.proto.ClientProtos.Request;
+import io.leasehold.store.guard.ClientTls;
+import io.leasehold.store.workaround.GrpcLogging;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.thirdparty.io.netty.util.NetUtil;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects with gRPC, on the event loops that all its channels in a class loader share. Name
+ * lookups and reads of TLS files run on short-lived threads. Thread-safe.
+ */
+public final class GrpcNetwork implements Network, AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(GrpcNetwork.class);
+
+  private final String cluster;
+  private final Optional<TlsFiles> tls;
+  private final boolean insecureNetwork;
+  private final ExecutorService blocking;
+  private volatile @Nullable SslContext sslContext;
+
+  /**
+   * @throws IllegalArgumentException if the TLS files cannot be used
+   */
+  public GrpcNetwork(String name, String cluster, Optional<TlsFiles> tls, boolean insecureNetwork) {
+    this.cluster = cluster;
+    this.tls = tls;
+    this.insecureNetwork = insecureNetwork;
+    GrpcLogging.hideStartupMessage();
+    try {
+      loadTls();
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          "The client's TLS files cannot be used: " + e.getMessage(), e);
+    }
+    // The search limits the tasks to one per name and address.
+    blocking =
+        new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            1,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            Threads.daemons("lease-connect-" + name),
+            new ThreadPoolExecutor.DiscardPolicy());
+  }
+
+  private void loadTls() throws IOException {
+    if (tls.isPresent()) {
+      sslContext = ClientTls.load(cluster, tls.get());
+    }
+  }
+
+  @Override
+  public CompletionStage<List<Address>> resolve(Address address) {
+    return NetUtil.isValidIpV4Address(address.host())
+        ? CompletableFuture.completedFuture(List.of(address))
+        : CompletableFuture.supplyAsync(() -> lookUp(address), blocking);
+  }
+
+  private static List<Address> lookUp(Address address) {
+    try {
+      return Stream.of(InetAddress.getAllByName(address.host()))
+          .map(ip -> new Address(ip.getHostAddress(), address.port()))
+          .distinct()
+          .toList();
+    } catch (UnknownHostException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public Connection open(Address address, Request hello, Listener listener) {
+    GrpcConnection connection = new GrpcConnection(listener, tls.isPresent());
+    blocking.execute(
+        () -> {
+          try {
+            connection.start(channel(address), hello);
+          } catch (IOException e) {
+            listener.onClosed(String.valueOf(e.getMessage()));
+          } catch (RuntimeException | LinkageError e) {
+            listener.onClosed("gRPC cannot start: " + e);
+          }
+        });
+    return connection;
+  }
+
+  private ManagedChannel channel(Address address) throws IOException {
+    InetAddress ip = InetAddress.getByName(address.host());
+    if (tls.isEmpty() && !insecureNetwork && !ip.isLoopbackAddress()) {
+      throw new IOException(
+          "plaintext is allowed only on loopback; give the client TLS files (withTls; --tls-key; leasehold.tls.key), or allow plaintext on a trusted network (withInsecureNetwork; --insecure; leasehold.insecure-network)");
+    }
+    try {
+      loadTls();
+    } catch (IOException e) {
+      LOG.warn(
+          "The client's TLS files cannot be reloaded; using their previous contents: {}",
+          e.getMessage());
+    }
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forAddress(new InetSocketAddress(ip, address.port()))
+            .proxyDetector(target -> null)
+            .disableRetry()
+            .directExecutor()
+            .offloadExecutor(Runnable::run)
+            .maxInboundMessageSize(ClientProtocol.RESPONSE_BYTES_MAX);
+    return (sslContext == null ? builder.usePlaintext() : builder.sslContext(sslContext)).build();
+  }
+
+  /** Ends this object's threads. The transport closes the connections. */
+  @Override
+  public void close() {
+    blocking.shutdown();
+  }
+}

@@ -1,0 +1,53 @@
+package io.leasehold.raft.internal.remote;
+
+import io.leasehold.store.codec.proto.ClientProtos.Topology;
+import io.leasehold.text.Quoted;
+import java.util.Optional;
+
+/**
+ * A client's local view of its connection.
+ *
+ * @param problem why batches cannot be committed, if known
+ */
+public record ConnectionStatus(
+    Optional<String> member, Optional<String> leader, Optional<String> problem) {
+
+  static ConnectionStatus disconnected(String problem) {
+    return new ConnectionStatus(Optional.empty(), Optional.empty(), Optional.of(problem));
+  }
+
+  static ConnectionStatus of(StreamMonitor monitor) {
+    MemberStream stream = monitor.stream();
+    return new ConnectionStatus(
+        Optional.of(stream.member()),
+        leaderIn(stream.topology()),
+        problemOf(monitor)
+            .map(
+                problem ->
+                    "member "
+                        + Quoted.line(stream.member())
+                        + " at "
+                        + stream.address()
+                        + " "
+                        + problem));
+  }
+
+  static Optional<String> leaderIn(Topology topology) {
+    return Optional.of(topology.getLeader()).filter(id -> !id.isEmpty());
+  }
+
+  private static Optional<String> problemOf(StreamMonitor monitor) {
+    if (monitor.isSilent()) {
+      return Optional.of(
+          "does not respond, and no other has been reached; check the network and the members");
+    }
+    if (monitor.stream().isReady()) {
+      return Optional.empty();
+    }
+    String reason = monitor.stream().topology().getNotReady();
+    return Optional.of(
+        reason.isEmpty()
+            ? "knows no leader; check that a majority of the members is running and reachable"
+            : "is not ready: " + Quoted.line(reason));
+  }
+}

@@ -1,0 +1,140 @@
+package io.leasehold.raft.internal.remote;
+
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.store.codec.proto.ClientProtos.Endpoint;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The seeds, the advertised addresses and their last known IP addresses. Confined to the strand.
+ */
+final class MemberAddresses {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MemberAddresses.class);
+
+  private final Network network;
+  private final ClientRuntime runtime;
+  private final RemoteSettings settings;
+  private final Random random;
+  private final Map<String, Address> advertised = new TreeMap<>();
+  private final Map<Address, List<Address>> resolved = new HashMap<>();
+  private final Set<Address> resolving = new HashSet<>();
+  private Runnable onResolved = () -> {};
+
+  MemberAddresses(
+      Network network, ClientRuntime runtime, RemoteSettings settings, RandomGenerator random) {
+    this.network = network;
+    this.runtime = runtime;
+    this.settings = settings;
+    this.random = new Random(random.nextLong());
+  }
+
+  /** Records the addresses that a stream's member advertises. */
+  void update(MemberStream source) {
+    if (!settings.discovery()) {
+      return;
+    }
+    if (source.isReady()) {
+      advertised.clear(); // any other member may know only part of the cluster
+    }
+    for (Endpoint endpoint : source.topology().getMembersList()) {
+      try {
+        advertised.put(endpoint.getMember(), Address.parse(endpoint.getAddress()));
+      } catch (IllegalArgumentException e) {
+        LOG.debug("Ignoring an advertised address", e);
+      }
+    }
+    resolved.keySet().retainAll(names());
+  }
+
+  private Set<Address> names() {
+    Set<Address> names = new LinkedHashSet<>(settings.seeds());
+    names.addAll(advertised.values());
+    return names;
+  }
+
+  /**
+   * Resolves all names again. A name keeps its previous addresses if the lookup fails.
+   *
+   * @param done runs when all lookups have ended, unless a later call replaces it
+   */
+  void refresh(Runnable done, BiConsumer<Address, String> onFailure) {
+    onResolved = done;
+    for (Address name : names()) {
+      if (resolving.add(name)) {
+        var unused =
+            network
+                .resolve(name)
+                .whenComplete(
+                    (found, failure) -> runtime.run(() -> lookupEnded(name, found, onFailure)));
+      }
+    }
+  }
+
+  private void lookupEnded(
+      Address name, @Nullable List<Address> found, BiConsumer<Address, String> onFailure) {
+    if (found == null) {
+      onFailure.accept(
+          name, "the host name does not resolve; check its spelling and the name service");
+    } else {
+      resolved.put(name, found);
+    }
+    resolving.remove(name);
+    if (resolving.isEmpty()) {
+      onResolved.run();
+    }
+  }
+
+  /** Returns the IP addresses that a member advertises. */
+  List<Address> of(String member) {
+    return resolved.getOrDefault(advertised.get(member), List.of());
+  }
+
+  /** Like {@link #of}, but empty if members share the address, as with a load balancer. */
+  List<Address> exclusiveTo(String member) {
+    return Collections.frequency(advertised.values(), advertised.get(member)) == 1
+        ? of(member)
+        : List.of();
+  }
+
+  /**
+   * Returns all IP addresses in the order to try. Seeds come first, because advertised addresses
+   * may be unreachable from here.
+   *
+   * @param failed the stream to replace. Its address comes last, or last among the seeds if it may
+   *     be a load balancer
+   */
+  List<Address> inOrder(@Nullable MemberStream failed) {
+    Set<Address> order = new LinkedHashSet<>(shuffled(settings.seeds()));
+    if (failed != null && order.remove(failed.address())) {
+      order.add(failed.address());
+    }
+    order.addAll(shuffled(advertised.values()));
+    if (failed != null) {
+      of(failed.member()).forEach(order::remove);
+      order.addAll(of(failed.member()));
+    }
+    return new ArrayList<>(order);
+  }
+
+  private List<Address> shuffled(Collection<Address> names) {
+    List<Address> all = new ArrayList<>();
+    names.forEach(name -> all.addAll(resolved.getOrDefault(name, List.of())));
+    Collections.shuffle(all, random);
+    return all;
+  }
+}

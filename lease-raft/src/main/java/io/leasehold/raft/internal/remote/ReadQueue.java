@@ -1,0 +1,140 @@
+package io.leasehold.raft.internal.remote;
+
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.store.ProposeException;
+import io.leasehold.store.codec.proto.ClientProtos.Failure;
+import io.leasehold.store.codec.proto.ClientProtos.Read;
+import io.leasehold.store.codec.proto.ClientProtos.Request;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.text.Quoted;
+import io.leasehold.time.DurationText;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends reads a few at a time, so that their responses neither exceed the member's backlog limit
+ * nor delay renewals. A read is repeated on the next stream until it times out. Confined to the
+ * strand, except for {@link #submit}.
+ */
+final class ReadQueue {
+
+  /** The rows that unanswered reads may return: two pages, or 100 small reads. */
+  private static final int ROWS_IN_FLIGHT_MAX = 1_000;
+
+  private static final int ROWS_PER_READ_MIN = 10;
+
+  private final ClientRuntime runtime;
+  private final MemberSelector selector;
+  private final Subscriptions subscriptions;
+  private final Duration timeout;
+  private final Set<PendingRead<?>> unsent = new LinkedHashSet<>();
+  private int rowsInFlight;
+  private @Nullable String stopReason;
+
+  ReadQueue(
+      ClientRuntime runtime,
+      MemberSelector selector,
+      Subscriptions subscriptions,
+      Duration timeout) {
+    this.runtime = runtime;
+    this.selector = selector;
+    this.subscriptions = subscriptions;
+    this.timeout = timeout;
+  }
+
+  /** Returns a stage that completes on the strand, or fails with {@link ProposeException}. */
+  <T> CompletionStage<T> submit(Read.Builder query, Function<Response, T> decode) {
+    PendingRead<T> read = new PendingRead<>(query, decode);
+    runtime.run(read::start);
+    return read.result;
+  }
+
+  void flush() {
+    StreamMonitor member = selector.current();
+    while (member != null && !unsent.isEmpty() && rowsInFlight < ROWS_IN_FLIGHT_MAX) {
+      PendingRead<?> next = unsent.iterator().next();
+      unsent.remove(next);
+      next.send(member);
+    }
+  }
+
+  /** Fails all reads. Call after the stream has been closed. */
+  void stop(String why) {
+    stopReason = why;
+    List.copyOf(unsent).forEach(read -> read.fail(why));
+  }
+
+  private final class PendingRead<T> {
+    final CompletableFuture<T> result = new CompletableFuture<>();
+    private final Read.Builder query;
+    private final Function<Response, T> decode;
+    private final int rows;
+    private Timer.Cancellable expiry = () -> {};
+
+    PendingRead(Read.Builder query, Function<Response, T> decode) {
+      this.query = query;
+      this.decode = decode;
+      this.rows =
+          Math.max(ROWS_PER_READ_MIN, query.getPage().getLimit() + query.getClaims().getLimit());
+    }
+
+    void start() {
+      if (stopReason != null) {
+        fail(stopReason);
+        return;
+      }
+      expiry = runtime.after(timeout, this::timedOut);
+      unsent.add(this);
+      flush();
+    }
+
+    void send(StreamMonitor member) {
+      rowsInFlight += rows;
+      query.setIndex(Math.max(query.getIndex(), subscriptions.seenIndex()));
+      member.stream()
+          .send(Request.newBuilder().setRead(query), response -> onResponse(member, response));
+      member.requestSent();
+    }
+
+    private void onResponse(StreamMonitor member, Response response) {
+      if (!response.hasFailure()) {
+        T value = decode.apply(response);
+        subscriptions.observed(response.getLeases().getIndex());
+        member.readEnded(true);
+        expiry.cancel();
+        result.complete(value);
+      } else if (!member.stream().isClosed()) {
+        member.readEnded(response.getFailure().getCode() != Failure.Code.UNAVAILABLE);
+        fail(Quoted.line(response.getFailure().getMessage()));
+      } else if (!result.isDone()) {
+        unsent.add(this);
+      }
+      rowsInFlight -= rows;
+      flush();
+    }
+
+    private void timedOut() {
+      fail(
+          "no response within %s: %s"
+              .formatted(
+                  DurationText.of(timeout),
+                  selector
+                      .status()
+                      .problem()
+                      .orElse("the member is slow or behind the leader; try again")));
+    }
+
+    void fail(String why) {
+      expiry.cancel();
+      unsent.remove(this);
+      result.completeExceptionally(new ProposeException(why, true, null));
+    }
+  }
+}

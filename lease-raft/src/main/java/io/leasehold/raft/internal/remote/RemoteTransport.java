@@ -1,0 +1,246 @@
+package io.leasehold.raft.internal.remote;
+
+import io.leasehold.Subscription;
+import io.leasehold.holder.NameFilter;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.transport.Transport;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.ProposeException;
+import io.leasehold.store.clients.ClientProtocol;
+import io.leasehold.store.clients.SessionRange;
+import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.codec.ReplyCodec;
+import io.leasehold.store.codec.proto.ClientProtos.Failure;
+import io.leasehold.store.codec.proto.ClientProtos.Hello;
+import io.leasehold.store.codec.proto.ClientProtos.Propose;
+import io.leasehold.store.codec.proto.ClientProtos.Read;
+import io.leasehold.store.codec.proto.ClientProtos.Request;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Limits;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.text.Quoted;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.random.RandomGenerator;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a client to a cluster through one member's client port at a time. A change of member is
+ * reported as a gap in the events. Thread-safe: all work runs on the client's strand.
+ */
+public final class RemoteTransport implements Transport, AutoCloseable {
+
+  private static final long RENEWAL_DELAY_NANOS_MAX = 100_000_000L;
+
+  /** The renewal interval divided by the time that a renewal may wait for others. */
+  private static final int RENEWAL_DELAY_DIVISOR = 32;
+
+  private final ClientRuntime runtime;
+  private final String name;
+  private final SessionRange sessions;
+  private final AtomicInteger sessionCounter;
+  private final AtomicInteger connections = new AtomicInteger();
+  private final BatchCodec batches = new BatchCodec(Limits.DEFAULT);
+  private final ReplyCodec replies = new ReplyCodec();
+  private final Subscriptions subscriptions = new Subscriptions();
+  private final FailoverTiming timing;
+  private final MemberSelector selector;
+  private final ReadQueue reads;
+  private volatile @Nullable String lastRejection;
+  private volatile @Nullable String stopReason;
+  private volatile @Nullable Throwable fatalError;
+
+  /**
+   * Starts to connect.
+   *
+   * @param random the source of jitter and of the secret that protects this client's sessions
+   */
+  public RemoteTransport(
+      Network network, ClientRuntime runtime, RemoteSettings settings, RandomGenerator random) {
+    this.runtime = runtime;
+    this.name = settings.name();
+    byte[] secret = new byte[ClientProtocol.SECRET_BYTES];
+    random.nextBytes(secret);
+    sessions = SessionRange.derive(secret);
+    sessionCounter = new AtomicInteger(random.nextInt()); // timed leases need 64 random low bits
+    Hello hello =
+        Hello.newBuilder()
+            .setCluster(settings.cluster())
+            .setName(name)
+            .setSecret(ByteString.copyFrom(secret))
+            .build();
+    timing = new FailoverTiming(random);
+    selector =
+        new MemberSelector(network, runtime, settings, hello, timing, random, new SelectedStream());
+    reads = new ReadQueue(runtime, selector, subscriptions, settings.readTimeout());
+    runtime.run(selector::connect);
+  }
+
+  /** Returns an unused id from the range that members accept from this client. */
+  public SessionId newSessionId() {
+    return sessions.id(sessionCounter.getAndIncrement());
+  }
+
+  /** Returns how often this client has connected or moved to a member. */
+  public int connections() {
+    return connections.get();
+  }
+
+  public ConnectionStatus status() {
+    String stopped = stopReason;
+    return stopped == null ? selector.status() : ConnectionStatus.disconnected(stopped);
+  }
+
+  @Override
+  public String node() {
+    return name;
+  }
+
+  @Override
+  public Optional<String> notReadyReason() {
+    return status().problem().or(() -> Optional.ofNullable(lastRejection));
+  }
+
+  @Override
+  public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
+    CompletableFuture<BatchReply> result = new CompletableFuture<>();
+    runtime.run(() -> send(batch, attempt, 0, result));
+    return result;
+  }
+
+  @Override
+  public CompletionStage<BatchReply> propose(Batch batch, int attempt, long renewalIntervalNanos) {
+    long delayNanos =
+        attempt == 0 && batch.commands().isEmpty()
+            ? Math.min(RENEWAL_DELAY_NANOS_MAX, renewalIntervalNanos / RENEWAL_DELAY_DIVISOR)
+            : 0;
+    CompletableFuture<BatchReply> result = new CompletableFuture<>();
+    runtime.run(
+        () -> {
+          timing.setRenewalInterval(renewalIntervalNanos);
+          send(batch, attempt, delayNanos, result);
+        });
+    return result;
+  }
+
+  private void send(
+      Batch batch, int attempt, long delayNanos, CompletableFuture<BatchReply> result) {
+    if (fatalError != null) {
+      stop("this client stopped after " + fatalError + "; restart the process");
+    }
+    StreamMonitor member = selector.current();
+    if (member == null || member.isSilent()) { // retries must not pile up in a dead connection
+      result.completeExceptionally(new ProposeException("no member is reachable", true, null));
+      return;
+    }
+    Propose.Builder propose =
+        Propose.newBuilder()
+            .setBatch(UnsafeByteOperations.unsafeWrap(batches.encode(batch)))
+            .setAttempt(attempt)
+            .setMaxDelayNanos(delayNanos);
+    long seenIndex = subscriptions.seenIndex();
+    member.proposed();
+    member.stream()
+        .send(
+            Request.newBuilder().setPropose(propose),
+            response -> {
+              if (response.hasFailure()) {
+                result.completeExceptionally(onFailure(response.getFailure()));
+              } else {
+                result.complete(onReply(response.getReply(), seenIndex));
+              }
+            });
+  }
+
+  private ProposeException onFailure(Failure failure) {
+    String message = Quoted.line(failure.getMessage());
+    if (failure.getCode() != Failure.Code.UNAVAILABLE) {
+      lastRejection = message;
+    }
+    return new ProposeException(message, failure.getNotApplied(), null);
+  }
+
+  private BatchReply onReply(ByteString encoded, long seenBeforeSend) {
+    BatchReply reply = replies.decode(encoded.asReadOnlyByteBuffer());
+    // Unlike the reply to a retry, this status always has the index of a new entry.
+    if (reply.status() == BatchReply.Status.SESSION_UNKNOWN
+        && reply.index() > 0
+        && reply.index() < seenBeforeSend) {
+      subscriptions.logRestarted(reply.index());
+    }
+    lastRejection =
+        reply.status() == BatchReply.Status.REFUSED
+            ? "the cluster refused a session; its session limit, or this client's, may be reached"
+            : null;
+    selector.committed();
+    return reply;
+  }
+
+  @Override
+  public Subscription watch(LeaseStore.Watcher subscriber) {
+    return subscribe(subscriber, null);
+  }
+
+  @Override
+  public Subscription watch(NameFilter leases, LeaseStore.Watcher subscriber) {
+    return subscribe(subscriber, leases);
+  }
+
+  private Subscription subscribe(LeaseStore.Watcher subscriber, @Nullable NameFilter filter) {
+    runtime.run(() -> subscriptions.add(subscriber, filter));
+    return () -> runtime.run(() -> subscriptions.remove(subscriber));
+  }
+
+  @Override
+  public CompletionStage<View> readAt(long index) {
+    return reads.submit(
+        Read.newBuilder().setIndex(index), response -> new RemoteView(reads, index));
+  }
+
+  /**
+   * Stops the client before its next batch, because an error has left it in an unknown state. Does
+   * not allocate.
+   */
+  public void abort(Throwable cause) {
+    fatalError = cause;
+  }
+
+  @Override
+  public void close() {
+    runtime.run(() -> stop(ClientRuntime.CLOSED));
+  }
+
+  private void stop(String why) {
+    if (stopReason == null) {
+      stopReason = why;
+      selector.close();
+      reads.stop(why);
+      subscriptions.stop(why);
+    }
+  }
+
+  private final class SelectedStream implements MemberSelector.Listener {
+    @Override
+    public void connected(MemberStream stream) {
+      connections.incrementAndGet();
+      subscriptions.connected(stream); // first: a read must not complete before the gap is reported
+      reads.flush();
+    }
+
+    @Override
+    public void pushed(Response message) {
+      subscriptions.pushed(message);
+    }
+
+    @Override
+    public boolean isWatching() {
+      return subscriptions.isWatching();
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.leasehold.raft.internal.remote;
+
+import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.raft.internal.transport.Transport;
+import io.leasehold.store.LeaseReading;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.codec.ClientCodec;
+import io.leasehold.store.codec.proto.ClientProtos.Read;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.core.Claim;
+import io.leasehold.store.core.ClaimPage;
+import io.leasehold.store.core.SessionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Reads a member's table at or after an index. Long lists are read in chunks. Thread-safe. */
+record RemoteView(ReadQueue reads, long index) implements Transport.View {
+
+  /** A watch's page must be a single read, because the watch relies on its index. */
+  private static final int CHUNK_ROWS = ClientSettings.BATCH_SIZE;
+
+  @Override
+  public CompletionStage<LeaseStore.Moment> find(String name) {
+    return reads.submit(query().setFind(name), RemoteView::moment);
+  }
+
+  @Override
+  public CompletionStage<LeaseStore.Moment> page(String prefix, String after, int limit) {
+    CompletableFuture<LeaseStore.Moment> result = new CompletableFuture<>();
+    readChunk(prefix, after, limit, new ArrayList<>(), result);
+    return result;
+  }
+
+  private void readChunk(
+      String prefix,
+      String after,
+      int limit,
+      List<LeaseReading> rows,
+      CompletableFuture<LeaseStore.Moment> result) {
+    int wanted = Math.min(CHUNK_ROWS, limit - rows.size());
+    Read.Page.Builder page =
+        Read.Page.newBuilder().setPrefix(prefix).setAfter(after).setLimit(wanted);
+    var unused =
+        reads
+            .submit(query().setPage(page), RemoteView::moment)
+            .thenAccept(
+                chunk -> {
+                  rows.addAll(chunk.leases());
+                  if (chunk.leases().size() < wanted || rows.size() >= limit) {
+                    result.complete(new LeaseStore.Moment(chunk.index(), rows));
+                  } else {
+                    readChunk(
+                        prefix, rows.get(rows.size() - 1).lease().name(), limit, rows, result);
+                  }
+                })
+            .exceptionally(
+                failure -> {
+                  result.completeExceptionally(failure);
+                  return null;
+                });
+  }
+
+  @Override
+  public CompletionStage<LeaseStore.Moment> all() {
+    return page("", "", Integer.MAX_VALUE);
+  }
+
+  @Override
+  public CompletionStage<ClaimPage> claims(SessionId session, Optional<Claim> after, int limit) {
+    return reads.submit(
+        query().setClaims(ClientCodec.claimsQuery(session, after, limit)),
+        response -> ClientCodec.claims(session, response.getClaims()));
+  }
+
+  private Read.Builder query() {
+    return Read.newBuilder().setIndex(index);
+  }
+
+  private static LeaseStore.Moment moment(Response response) {
+    if (!response.hasLeases()) {
+      throw new IllegalArgumentException("expected leases, but got " + response.getBodyCase());
+    }
+    return new LeaseStore.Moment(
+        response.getLeases().getIndex(), ClientCodec.leases(response.getLeases()));
+  }
+}

@@ -1,0 +1,156 @@
+package io.leasehold.raft.internal.remote;
+
+import io.leasehold.holder.NameFilter;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.clients.ClientProtocol;
+import io.leasehold.store.codec.ClientCodec;
+import io.leasehold.store.codec.proto.ClientProtos.Request;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.codec.proto.ClientProtos.Topology;
+import io.leasehold.store.codec.proto.ClientProtos.Watch;
+import io.leasehold.store.core.Event;
+import io.leasehold.text.Quoted;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delivers events to subscribers in log order, and restores their watches on each new stream.
+ * Confined to the strand.
+ */
+final class Subscriptions {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
+  private static final NameFilter ALL = NameFilter.prefix("");
+
+  private final Set<LeaseStore.Watcher> subscribers = new LinkedHashSet<>();
+  private final Map<LeaseStore.Watcher, NameFilter> filters = new HashMap<>();
+  private final Map<NameFilter, Integer> subscribersByFilter = new LinkedHashMap<>();
+  private @Nullable MemberStream stream;
+
+  /** The highest index that has been delivered, read or reported as a gap. */
+  private long seenIndex;
+
+  /** The index of the last gap. A lagging member repeats events up to it. */
+  private long gapIndex;
+
+  /**
+   * @param filter the leases to watch in addition to this client's own
+   */
+  void add(LeaseStore.Watcher subscriber, @Nullable NameFilter filter) {
+    subscribers.add(subscriber);
+    if (filter != null) {
+      // Subscribers filter their events, so those beyond the member's limit can share one watch.
+      boolean fits =
+          subscribersByFilter.size() < ClientProtocol.WATCHES_MAX - 1
+              || subscribersByFilter.containsKey(filter);
+      NameFilter used = fits ? filter : ALL;
+      filters.put(subscriber, used);
+      if (subscribersByFilter.merge(used, 1, Integer::sum) == 1) {
+        send(Request.newBuilder().setWatch(toProto(used)));
+      }
+    }
+  }
+
+  void remove(LeaseStore.Watcher subscriber) {
+    subscribers.remove(subscriber);
+    NameFilter filter = filters.remove(subscriber);
+    if (filter != null
+        && subscribersByFilter.computeIfPresent(
+                filter, (key, count) -> count == 1 ? null : count - 1)
+            == null) {
+      send(Request.newBuilder().setUnwatch(toProto(filter)));
+    }
+  }
+
+  boolean isWatching() {
+    return !filters.isEmpty();
+  }
+
+  private static Watch toProto(NameFilter filter) {
+    return Watch.newBuilder().setName(filter.text()).setPrefix(!filter.exact()).build();
+  }
+
+  private void send(Request.Builder request) {
+    MemberStream target = stream;
+    if (target != null && !target.isClosed()) {
+      target.send(
+          request,
+          response -> {
+            if (response.hasFailure()) {
+              target.fail(
+                  "it rejected a watch: " + Quoted.line(response.getFailure().getMessage()));
+            }
+          });
+    }
+  }
+
+  void connected(MemberStream next) {
+    boolean first = stream == null;
+    stream = next;
+    subscribersByFilter
+        .keySet()
+        .forEach(filter -> send(Request.newBuilder().setWatch(toProto(filter))));
+    if (!first) {
+      gap(next.startIndex());
+    }
+    leaderChanged(next.topology());
+  }
+
+  void pushed(Response message) {
+    if (message.hasEvents() && message.getEvents().getIndex() > gapIndex) {
+      long index = message.getEvents().getIndex();
+      List<Event> events = ClientCodec.events(message.getEvents());
+      observed(index);
+      subscribers.forEach(subscriber -> subscriber.applied(index, events));
+    } else if (message.hasGapIndex()) {
+      gap(message.getGapIndex());
+    } else if (message.hasTopology()) {
+      leaderChanged(message.getTopology());
+    }
+  }
+
+  /** Notes that the client has seen the state at an index. */
+  void observed(long index) {
+    seenIndex = Math.max(seenIndex, index);
+  }
+
+  /** Returns the lowest index at which a read does not go back in time. */
+  long seenIndex() {
+    return seenIndex;
+  }
+
+  /**
+   * Handles a new entry whose index had been seen before it was proposed. The cluster has been
+   * recreated, and its events would otherwise be dropped as repeats.
+   */
+  void logRestarted(long index) {
+    LOG.warn(
+        "The cluster's log went back from index {} to {}; if it was recreated, fencing tokens have restarted too",
+        seenIndex,
+        index);
+    seenIndex = 0;
+    gap(index);
+  }
+
+  private void gap(long index) {
+    observed(index);
+    gapIndex = seenIndex;
+    subscribers.forEach(subscriber -> subscriber.replaced(gapIndex));
+  }
+
+  private void leaderChanged(Topology topology) {
+    subscribers.forEach(
+        subscriber -> subscriber.leaderChanged(ConnectionStatus.leaderIn(topology)));
+  }
+
+  void stop(String why) {
+    subscribers.forEach(subscriber -> subscriber.stopped(why));
+  }
+}
