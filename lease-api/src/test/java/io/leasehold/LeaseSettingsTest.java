@@ -125,4 +125,31 @@ final class LeaseSettingsTest {
   private static UnaryOperator<LeaseSettings> change(UnaryOperator<LeaseSettings> change) {
     return change;
   }
+
+  @Test
+  void everyCopyKeepsTheValue() {
+    Duration second = Duration.ofSeconds(1);
+    LeaseSettings copy =
+        LeaseSettings.of("printer", "a", second)
+            .withValue("host:1")
+            .withName("scanner")
+            .withOwner("b")
+            .withTtl(Duration.ofSeconds(9))
+            .withRenewalInterval(second)
+            .withAcquireRetries(2)
+            .withAcquireRetryDelay(second)
+            .withReclaim(true);
+
+    assertThat(copy.value()).isEqualTo("host:1");
+  }
+
+  @Test
+  void invalidValuesAreRejected() {
+    LeaseSettings plain = LeaseSettings.of("printer", "a", Duration.ofSeconds(1));
+
+    assertThatThrownBy(() -> plain.withValue("é".repeat(512) + "x"))
+        .hasMessageContainingAll("value", "1024", "1025");
+    assertThatThrownBy(() -> plain.withValue("\ud83d")).hasMessageContaining("unpaired surrogate");
+    assertThatThrownBy(() -> plain.withValue(null)).hasMessageContaining("must not be null");
+  }
 }

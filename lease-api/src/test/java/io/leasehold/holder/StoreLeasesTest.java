@@ -1,5 +1,8 @@
 package io.leasehold.holder;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.contract.AcquireRules;
 import io.leasehold.contract.CloseRules;
 import io.leasehold.contract.ContenderFaultRules;
@@ -10,6 +13,7 @@ import io.leasehold.contract.QueueRules;
 import io.leasehold.contract.ReleaseRules;
 import io.leasehold.contract.Scene;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /**
  * The contract on a store that answers when the test lets it, in virtual time: the rules of the
@@ -36,5 +40,12 @@ final class StoreLeasesTest
   @AfterEach
   void close() {
     cluster.close();
+  }
+
+  @Test
+  void valueIsRejected() {
+    assertThatThrownBy(() -> cluster.node("n1").lease(scene.settings("a").withValue("host:1")))
+        .isInstanceOf(InvalidLeaseArgumentException.class)
+        .hasMessageContaining("this store does not keep values");
   }
 }

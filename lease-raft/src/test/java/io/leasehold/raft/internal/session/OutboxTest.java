@@ -2,7 +2,11 @@ package io.leasehold.raft.internal.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Limits;
+import io.leasehold.store.core.SessionId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -89,5 +93,36 @@ final class OutboxTest {
 
     assertThat(drained).hasSize(2).endsWith(late);
     assertThat(outbox.isEmpty()).isTrue();
+  }
+
+  @Test
+  void batchesOfTheLongestAcquiresStayWithinTheByteLimit() {
+    for (String value : List.of("€".repeat(65), "€".repeat(341), "v".repeat(1_024))) {
+      int count = Limits.DEFAULT.commandsPerBatch();
+      Command longest =
+          new Command.Acquire(
+              "n".repeat(512),
+              "o".repeat(256),
+              Long.MAX_VALUE,
+              Long.MAX_VALUE,
+              true,
+              true,
+              value,
+              "");
+      for (int i = 0; i < count; i++) {
+        add(call(longest));
+      }
+      int sent = 0;
+      while (!outbox.isEmpty()) {
+        List<Command> commands = outbox.next(count).stream().map(PendingCommand::command).toList();
+        sent += commands.size();
+        assertThat(
+                new BatchCodec(Limits.DEFAULT)
+                    .encode(Batch.of(new SessionId(1, 1), 1, commands))
+                    .length)
+            .isLessThan(BatchCodec.BYTES_MAX);
+      }
+      assertThat(sent).isEqualTo(count);
+    }
   }
 }
