@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * node.term         the term, while the vote file is empty or stale
  * node.applied      an applied and flushed log entry
  * node.flushed      the last log entry that it may have acknowledged
+ * node.formats      the entry formats that the other members read
  * node.lock         locked while a process uses the directory
  * raft/             Ratis' log, votes and snapshots
  * table/            the leases

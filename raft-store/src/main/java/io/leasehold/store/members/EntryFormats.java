@@ -1,13 +1,18 @@
 package io.leasehold.store.members;
 
 import io.leasehold.store.codec.EntryCodec;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** The log entry formats that the other members have reported. Thread-safe. */
+/**
+ * The log entry formats that the other members have reported. Reports are saved and passed on, so
+ * that a member that is down does not disable a format after a restart or a leader change.
+ * Thread-safe.
+ */
 final class EntryFormats {
 
   private static final int FIRST = 1;
@@ -17,12 +22,35 @@ final class EntryFormats {
   /** By peer id, because a member's replacement answers under its name before it is added. */
   private final Map<RaftPeerId, Integer> reported = new ConcurrentHashMap<>();
 
-  EntryFormats(Supplier<List<RaftPeerId>> others) {
+  EntryFormats(Supplier<List<RaftPeerId>> others, Map<String, Integer> saved) {
     this.others = others;
+    saved.forEach((peer, format) -> reported.put(RaftPeerId.valueOf(peer), format));
   }
 
+  /** A member's own report overrides a saved or relayed one, since it may have been downgraded. */
   void record(PeerInfo answer) {
     reported.put(answer.peer(), answer.entryFormat());
+    for (RaftPeerId peer : others.get()) {
+      int relayed = answer.memberFormats().getOrDefault(peer.toString(), FIRST);
+      if (relayed > FIRST) {
+        reported.putIfAbsent(peer, relayed);
+      }
+    }
+  }
+
+  /**
+   * Returns the reports above the first format, by peer id. An outdated report of the first would
+   * admit an older node.
+   */
+  Map<String, Integer> upgraded() {
+    Map<String, Integer> upgraded = new HashMap<>();
+    reported.forEach(
+        (peer, format) -> {
+          if (format > FIRST) {
+            upgraded.put(peer.toString(), format);
+          }
+        });
+    return upgraded;
   }
 
   void forgetNonMembers() {

@@ -7,6 +7,7 @@ import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.folder.DataDirectory;
+import io.leasehold.store.folder.FormatsFile;
 import io.leasehold.store.folder.Peers;
 import io.leasehold.store.workaround.ServerView;
 import io.leasehold.time.Ticker;
@@ -47,10 +48,12 @@ public final class Membership implements AutoCloseable {
   private final PeerDiscovery search;
   private final MemberWatch watch;
   private final EntryFormats formats;
+  private final FormatsFile formatsFile;
   private final Map<String, Optional<String>> clientAddresses = new ConcurrentHashMap<>();
   private String toldMembers = "";
   private volatile long askedNanos;
   private volatile boolean wasLeader;
+  private volatile CompletableFuture<Void> formatPoll = CompletableFuture.completedFuture(null);
   private volatile boolean closed;
 
   /** The local Raft server. */
@@ -96,7 +99,10 @@ public final class Membership implements AutoCloseable {
     this.listener = listener;
     this.ticker = ticker;
     this.askedNanos = ticker.nanos();
-    this.formats = new EntryFormats(() -> roster.others().stream().map(roster::peer).toList());
+    this.formatsFile = new FormatsFile(folder.root(), config.nodeId());
+    this.formats =
+        new EntryFormats(
+            () -> roster.others().stream().map(roster::peer).toList(), formatsFile.saved());
     this.watch = new MemberWatch(pauses, ticker, roster::peer);
     this.search = new PeerDiscovery(config, folder.identity().peer(), roster, timer);
   }
@@ -118,6 +124,7 @@ public final class Membership implements AutoCloseable {
         config.listener(),
         changedAt,
         group,
+        formats.upgraded(),
         ownClientAddress());
   }
 
@@ -191,6 +198,11 @@ public final class Membership implements AutoCloseable {
     }
 
     @Override
+    public void answered(PeerInfo answer) {
+      formats.record(answer);
+    }
+
+    @Override
     public void failed(Exception cause) {
       if (!closed) {
         listener.failed(cause);
@@ -246,9 +258,10 @@ public final class Membership implements AutoCloseable {
    */
   public void tick() {
     boolean isLeader = local.leader().filter(config.nodeId()::equals).isPresent();
-    if (isLeader && !wasLeader) {
+    if ((isLeader && !wasLeader) || (formatPoll.isDone() && formats.shared() < EntryCodec.FORMAT)) {
       askFormats();
     }
+    formatsFile.save(formats.upgraded());
     wasLeader = isLeader;
     askNewClientAddresses();
     if (ticker.nanos() - askedNanos < ASK_PAUSE.toNanos()) {
@@ -274,11 +287,15 @@ public final class Membership implements AutoCloseable {
     }
   }
 
-  /** A new leader needs the formats before the next regular round, which also reports failures. */
+  /**
+   * Polls between the regular rounds, for a new leader or until all members read the newest format.
+   */
   private void askFormats() {
-    for (MemberLink link : roster.links().values()) {
-      var unused = link.fetchInfo(ANSWER_LIMIT).thenAccept(formats::record);
-    }
+    formatPoll =
+        CompletableFuture.allOf(
+            roster.links().values().stream()
+                .map(link -> link.fetchInfo(ANSWER_LIMIT).thenAccept(formats::record))
+                .toArray(CompletableFuture[]::new));
   }
 
   /**
@@ -365,5 +382,6 @@ public final class Membership implements AutoCloseable {
   public void close() {
     closed = true;
     search.close();
+    formatsFile.close();
   }
 }

@@ -38,6 +38,9 @@ final class PeerDiscovery implements AutoCloseable {
      */
     void enter(RaftGroup group, boolean founds) throws IOException;
 
+    /** Receives each response of the last round, before {@link #enter}. */
+    void answered(PeerInfo answer);
+
     /** Called if {@link #enter} fails. */
     void failed(Exception cause);
   }
@@ -105,6 +108,7 @@ final class PeerDiscovery implements AutoCloseable {
               "a listener cannot bootstrap a cluster: start the voters first");
     }
     if (step instanceof ClusterBootstrap.Enter enter) {
+      answers.values().forEach(found::answered);
       // Entering writes to disk, which must not block this network thread.
       Threads.named("leasehold-" + config.nodeId() + "-enter", () -> enter(enter, found)).start();
     } else if (step instanceof ClusterBootstrap.Wait wait) {

@@ -1,5 +1,6 @@
 package io.leasehold.store.members;
 
+import java.util.Map;
 import java.util.Optional;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -12,6 +13,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  * @param listener whether it was started as a listener
  * @param changedAt the log index of its latest membership; negative if there is none
  * @param group its Raft group and known members; empty during discovery
+ * @param memberFormats the entry formats above 1 that other members are known to read, by peer id
  * @param clientAddress the advertised address of its client port, if it has one
  */
 record PeerInfo(
@@ -20,6 +22,7 @@ record PeerInfo(
     boolean listener,
     long changedAt,
     Optional<RaftGroup> group,
+    Map<String, Integer> memberFormats,
     Optional<String> clientAddress) {
 
   PeerInfo(
@@ -28,7 +31,7 @@ record PeerInfo(
       boolean listener,
       long changedAt,
       Optional<RaftGroup> group) {
-    this(peer, entryFormat, listener, changedAt, group, Optional.empty());
+    this(peer, entryFormat, listener, changedAt, group, Map.of(), Optional.empty());
   }
 
   Optional<RaftGroupId> groupId() {

@@ -82,6 +82,7 @@ final class PeerInfoService {
         IntroductionProto.newBuilder()
             .setPeer(peerInfo.peer().toString())
             .setEntryFormat(peerInfo.entryFormat())
+            .putAllMemberFormats(peerInfo.memberFormats())
             .setListener(peerInfo.listener())
             .setChangedAt(peerInfo.changedAt());
     peerInfo
@@ -138,6 +139,7 @@ final class PeerInfoService {
         proto.getListener(),
         proto.getChangedAt(),
         proto.hasGroup() ? Optional.of(group(proto)) : Optional.empty(),
+        proto.getMemberFormatsMap(),
         proto.hasClientAddress()
             ? Optional.of(Member.at("any", proto.getClientAddress()).address())
             : Optional.empty());

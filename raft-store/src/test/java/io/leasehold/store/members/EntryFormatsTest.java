@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.store.ProposeException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
@@ -16,7 +18,7 @@ final class EntryFormatsTest {
   private static final PeerInfo OLD = node("n4", 1);
 
   private final EntryFormats formats =
-      new EntryFormats(() -> List.of(RaftPeerId.valueOf("n2"), RaftPeerId.valueOf("n3")));
+      new EntryFormats(() -> List.of(RaftPeerId.valueOf("n2"), RaftPeerId.valueOf("n3")), Map.of());
 
   private static PeerInfo node(String peer, int format) {
     return new PeerInfo(RaftPeerId.valueOf(peer), format, false, -1, Optional.empty());
@@ -67,5 +69,35 @@ final class EntryFormatsTest {
 
     assertOnlyAnUpgradedNodeIsAdmitted();
     assertThat(formats.shared()).isEqualTo(1);
+  }
+
+  @Test
+  void relayedReportCountsUntilTheMemberItselfReports() {
+    PeerInfo relaying =
+        new PeerInfo(
+            RaftPeerId.valueOf("n2"),
+            2,
+            false,
+            -1,
+            Optional.empty(),
+            Map.of("n3", 2),
+            Optional.empty());
+    formats.record(relaying);
+    assertThat(formats.shared()).isEqualTo(2);
+
+    formats.record(node("n3", 1));
+    formats.record(relaying);
+    assertThat(formats.shared()).isEqualTo(1);
+    assertThat(formats.upgraded()).isEqualTo(Map.of("n2", 2));
+  }
+
+  @Test
+  void savedReportCountsOnlyForTheSameMember() {
+    List<RaftPeerId> others = new ArrayList<>(List.of(RaftPeerId.valueOf("n2")));
+    EntryFormats restarted = new EntryFormats(() -> others, Map.of("n2", 2));
+    assertThat(restarted.shared()).isEqualTo(2);
+
+    others.add(RaftPeerId.valueOf("n3"));
+    assertThat(restarted.shared()).isEqualTo(1);
   }
 }
