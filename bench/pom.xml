@@ -184,6 +184,11 @@
           <version>${dropwizard-metrics.version}</version>
         </dependency>
         <dependency>
+          <!-- ZooKeeper's TLS transport links against these classes, and falls back to NIO. -->
+          <groupId>io.netty</groupId>
+          <artifactId>netty-transport-classes-epoll</artifactId>
+        </dependency>
+        <dependency>
           <groupId>org.apache.curator</groupId>
           <artifactId>curator-recipes</artifactId>
           <version>${curator.version}</version>

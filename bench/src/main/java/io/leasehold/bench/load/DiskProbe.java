@@ -10,7 +10,7 @@ import java.nio.file.StandardOpenOption;
 import org.HdrHistogram.Histogram;
 
 /** How long the disk takes to keep a small append: no synced log can be faster. */
-final class DiskProbe {
+public final class DiskProbe {
 
   private static final int APPENDS = 500;
   private static final int APPEND_BYTES = 200;
@@ -18,7 +18,7 @@ final class DiskProbe {
   private DiskProbe() {}
 
   /** Appends and syncs in a folder, and returns the median in milliseconds. */
-  static double appendMillis(Path folder) {
+  public static double appendMillis(Path folder) {
     Path file = folder.resolve("probe");
     Histogram nanos = Latencies.histogram();
     try (FileChannel channel =

@@ -14,9 +14,9 @@ import java.util.function.Function;
  *
  * @param starting starts a floor in a folder
  */
-record FloorStore(String name, Function<Path, FloorCluster> starting) implements Competitor {
+public record FloorStore(String name, Function<Path, FloorCluster> starting) implements Competitor {
 
-  FloorStore {
+  public FloorStore {
     requireNonNull(name, "name");
     requireNonNull(starting, "starting");
   }
@@ -26,7 +26,7 @@ record FloorStore(String name, Function<Path, FloorCluster> starting) implements
    *
    * @param jvmOptions of the other two
    */
-  static Competitor ofThreeProcesses(List<String> jvmOptions) {
+  public static Competitor ofThreeProcesses(List<String> jvmOptions) {
     return new FloorStore("floor", folder -> FloorCluster.ofProcesses(folder, jvmOptions));
   }
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** One of our own nodes under load: whichever is in the right place. Confined to one thread. */
-final class NodeTarget implements LoadTarget {
+public final class NodeTarget implements LoadTarget {
 
   private static final Duration TTL = Duration.ofSeconds(10);
 
@@ -58,7 +58,7 @@ final class NodeTarget implements LoadTarget {
   }
 
   /** A lease of ours. */
-  record Handle(Lease lease) implements Contender {
+  public record Handle(Lease lease) implements Contender {
 
     @Override
     public CompletionStage<Boolean> acquire() {

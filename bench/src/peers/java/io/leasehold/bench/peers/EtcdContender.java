@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * waiting it uses etcd's lock service, which has a queue; there a contender is told apart by its
  * etcd lease, so each needs one of its own.
  */
-final class EtcdContender implements NumberedContender {
+public final class EtcdContender implements NumberedContender {
 
   private final Client client;
   private final ByteSequence key;
@@ -34,7 +34,7 @@ final class EtcdContender implements NumberedContender {
   /**
    * @param newLease grants an etcd lease for the queue
    */
-  EtcdContender(
+  public EtcdContender(
       Client client, String key, String owner, EtcdLease shared, Supplier<EtcdLease> newLease) {
     this.client = client;
     this.key = ByteSequence.from(key, UTF_8);

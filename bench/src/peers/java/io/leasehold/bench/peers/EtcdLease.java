@@ -11,14 +11,14 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param id etcd's number of it
  */
-record EtcdLease(long id, CloseableClient renewal) implements AutoCloseable {
+public record EtcdLease(long id, CloseableClient renewal) implements AutoCloseable {
 
   /**
    * Grants one, and begins to renew it.
    *
    * @param onEnd runs if the client takes it for lost
    */
-  static CompletableFuture<EtcdLease> grant(Client client, long ttlSeconds, Runnable onEnd) {
+  public static CompletableFuture<EtcdLease> grant(Client client, long ttlSeconds, Runnable onEnd) {
     return client
         .getLeaseClient()
         .grant(ttlSeconds)

@@ -9,14 +9,14 @@ import org.jgroups.raft.RaftHandle;
  * Each acquire and release is an entry of the log. There is no queue to wait in: whoever is refused
  * asks again at once.
  */
-final class JGroupsContender implements NumberedContender {
+public final class JGroupsContender implements NumberedContender {
 
   private final RaftHandle replica;
   private final byte[] acquire;
   private final byte[] release;
   private volatile long number;
 
-  JGroupsContender(RaftHandle replica, String lease, String owner) {
+  public JGroupsContender(RaftHandle replica, String lease, String owner) {
     this.replica = replica;
     this.acquire = LockTable.acquire(lease, owner);
     this.release = LockTable.release(lease, owner);

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.TCP;
@@ -14,7 +15,7 @@ import org.jgroups.protocols.raft.RAFT;
 import org.jgroups.raft.RaftHandle;
 
 /** One member of a group that replicates a {@link LockTable}, with its log synced to disk. */
-record JGroupsMember(JChannel channel, RaftHandle replica) implements AutoCloseable {
+public record JGroupsMember(JChannel channel, RaftHandle replica) implements AutoCloseable {
 
   private static final String STACK = "/jgroups-raft.xml";
   private static final String HOST = "127.0.0.1";
@@ -35,10 +36,17 @@ record JGroupsMember(JChannel channel, RaftHandle replica) implements AutoClosea
    * @param number which member, and which of the ports
    */
   static JGroupsMember start(int number, Path folder, List<Integer> ports) {
+    return start(number, folder, ports, tcp -> {});
+  }
+
+  /** Starts a member with further settings for its transport. */
+  public static JGroupsMember start(
+      int number, Path folder, List<Integer> ports, Consumer<TCP> transport) {
     try (InputStream stack = JGroupsMember.class.getResourceAsStream(STACK)) {
       JChannel channel = new JChannel(stack).name(name(number));
       TCP tcp = channel.getProtocolStack().findProtocol(TCP.class);
       tcp.setBindPort(ports.get(number));
+      transport.accept(tcp);
       TCPPING discovery = channel.getProtocolStack().findProtocol(TCPPING.class);
       discovery.setInitialHosts(
           ports.stream().map(port -> new InetSocketAddress(HOST, port)).toList());

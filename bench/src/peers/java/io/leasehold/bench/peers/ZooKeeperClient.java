@@ -7,7 +7,7 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryForever;
 
 /** Curator on three servers, some of which may still be about to start. */
-final class ZooKeeperClient {
+public final class ZooKeeperClient {
 
   private static final int CONNECT_MILLIS = 5_000;
   private static final int RETRY_MILLIS = 100;
@@ -20,7 +20,7 @@ final class ZooKeeperClient {
    *
    * @param session how long its nodes outlive the last answer to it
    */
-  static CuratorFramework connect(String servers, Duration session) {
+  public static CuratorFramework connect(String servers, Duration session) {
     CuratorFramework client =
         CuratorFrameworkFactory.newClient(
             servers, (int) session.toMillis(), CONNECT_MILLIS, new RetryForever(RETRY_MILLIS));

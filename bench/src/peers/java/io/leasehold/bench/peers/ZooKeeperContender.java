@@ -23,7 +23,7 @@ import org.apache.zookeeper.ZooKeeper;
  * ZooKeeper has. With waiting it uses Curator's InterProcessMutex, which has a queue, and belongs
  * to the thread that acquires it.
  */
-final class ZooKeeperContender implements NumberedContender {
+public final class ZooKeeperContender implements NumberedContender {
 
   static final String FOLDER = "/leases";
 
@@ -33,7 +33,7 @@ final class ZooKeeperContender implements NumberedContender {
   private final InterProcessMutex mutex;
   private volatile long number;
 
-  ZooKeeperContender(CuratorFramework client, String lease, String owner) {
+  public ZooKeeperContender(CuratorFramework client, String lease, String owner) {
     String node = URLEncoder.encode(lease, UTF_8);
     this.client = client;
     this.path = FOLDER + "/" + node;

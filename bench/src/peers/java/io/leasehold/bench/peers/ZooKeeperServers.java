@@ -7,13 +7,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /** Three ZooKeeper processes on loopback with their defaults, so with their logs synced to disk. */
-record ZooKeeperServers(String connectString, PeerProcesses processes) implements AutoCloseable {
+public record ZooKeeperServers(String connectString, PeerProcesses processes)
+    implements AutoCloseable {
 
   private static final int MEMBERS = 3;
 
   static ZooKeeperServers start(Path folder) {
+    return start(folder, member -> List.of());
+  }
+
+  /** Starts the servers with extra configuration lines for each member. */
+  public static ZooKeeperServers start(Path folder, IntFunction<List<String>> extra) {
     List<Integer> ports = FreePorts.find(3 * MEMBERS);
     List<String> addresses = new ArrayList<>();
     List<String> ensemble = new ArrayList<>();
@@ -27,7 +34,9 @@ record ZooKeeperServers(String connectString, PeerProcesses processes) implement
         new ZooKeeperServers(String.join(",", addresses), new PeerProcesses(folder));
     try {
       for (int i = 0; i < MEMBERS; i++) {
-        Path settings = write(folder, i + 1, ports.get(i), ensemble);
+        List<String> lines = new ArrayList<>(ensemble);
+        lines.addAll(extra.apply(i));
+        Path settings = write(folder, i + 1, ports.get(i), lines);
         servers.processes.startJava(
             "zk" + (i + 1), ZooKeeperMember.class, List.of(settings.toString()));
       }

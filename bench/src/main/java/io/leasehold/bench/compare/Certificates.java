@@ -1,0 +1,47 @@
+package io.leasehold.bench.compare;
+
+import java.nio.file.Path;
+
+/** A throwaway CA and one P-256 certificate per node, in the formats that the stores read. */
+public record Certificates(Path folder) {
+
+  /** The password of the key stores. */
+  public static final String PASSWORD = "benchmark";
+
+  private static final String REQUEST =
+      "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2";
+
+  void create() {
+    Programs.run(folder, REQUEST + " -subj /CN=ca -keyout ca.key -out ca.crt");
+    for (int node = 0; node < Site.NODES; node++) {
+      String sign =
+          REQUEST
+              + " -CA ca.crt -CAkey ca.key -subj /CN={} -keyout {}.key -out {}.crt"
+              + " -addext basicConstraints=CA:FALSE"
+              + " -addext subjectAltName=URI:leasehold:bench/{},IP:127.0.0.1,DNS:localhost";
+      String export = "openssl pkcs12 -export -inkey {}.key -in {}.crt -out {}.p12 -passout pass:";
+      Programs.run(folder, sign.replace("{}", "n" + node));
+      Programs.run(folder, export.replace("{}", "n" + node) + PASSWORD);
+    }
+  }
+
+  /** The CA's certificate, as PEM. */
+  public Path ca() {
+    return folder.resolve("ca.crt");
+  }
+
+  /** A node's key, as PEM. */
+  public Path key(int node) {
+    return folder.resolve("n" + node + ".key");
+  }
+
+  /** A node's certificate, as PEM. */
+  public Path certificate(int node) {
+    return folder.resolve("n" + node + ".crt");
+  }
+
+  /** A node's key and certificate, as PKCS12. */
+  public Path keyStore(int node) {
+    return folder.resolve("n" + node + ".p12");
+  }
+}

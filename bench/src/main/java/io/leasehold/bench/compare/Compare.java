@@ -1,0 +1,261 @@
+package io.leasehold.bench.compare;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.leasehold.bench.load.DiskProbe;
+import io.leasehold.harness.DurationNotation;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The comparison's command line. Exits with 1 if a selected row could not be fully measured. */
+@Command(
+    name = "compare",
+    sortOptions = false,
+    showDefaultValues = true,
+    description = "Compares Leasehold with other stores in short, shuffled, paired rounds.")
+public final class Compare implements Callable<Integer> {
+
+  /** Holds the run's directory in the copy of this command that runs under the delay line. */
+  private static final String DELAYED_FOLDER = "leasehold.bench.delayedFolder";
+
+  @Option(
+      names = "--stores",
+      split = ",",
+      paramLabel = "STORE",
+      description = "Stores to measure. The first is the reference for ratios.")
+  private List<String> stores = new ArrayList<>(Store.all().stream().map(Store::name).toList());
+
+  @Option(
+      names = "--build",
+      paramLabel = "NAME=CLASSPATH",
+      description = "Another build of Leasehold, as an extra store. Repeatable.")
+  private Map<String, String> builds = new LinkedHashMap<>();
+
+  @Option(names = "--rows", split = ",", paramLabel = "ROW", description = "Scenarios to measure.")
+  private List<Scenario> rows = new ArrayList<>(List.of(Scenario.values()));
+
+  @Option(names = "--rounds", description = "Rounds per row. Intervals need at least 6.")
+  private int rounds = 9;
+
+  @Option(
+      names = "--duration",
+      description = "Measured time per store and round.",
+      defaultValue = "600ms")
+  private Duration duration = Duration.ZERO;
+
+  @Option(names = "--warm-up", description = "Average warm-up per cluster.", defaultValue = "40s")
+  private Duration warmUp = Duration.ZERO;
+
+  @Option(names = "--connections", description = "Clients that the remote callers share.")
+  private int connections = 8;
+
+  @Option(names = "--blocking", description = "Give each caller a thread.")
+  private boolean blocking;
+
+  @Option(
+      names = "--jvm-option",
+      paramLabel = "[STORE:]OPTION",
+      description =
+          "Option for the JVMs that run callers or embedded members; {} is the process name. Repeatable.")
+  private List<String> jvmOptions = new ArrayList<>();
+
+  @Option(names = "--seed", description = "Seed for the order of stores.")
+  private long seed = 1;
+
+  @Option(names = "--dir", description = "Parent of the data directories.")
+  private Path dir = Path.of(System.getProperty("java.io.tmpdir"));
+
+  @Option(names = "--chart", description = "PNG file to write.")
+  private Path chart = Path.of("comparison.png");
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Show this help.")
+  boolean help;
+
+  @Spec private @Nullable CommandSpec spec;
+
+  private Compare() {}
+
+  /** Runs the comparison. */
+  public static void main(String[] args) {
+    System.setProperty("java.awt.headless", "true");
+    System.exit(commandLine().setOut(new PrintWriter(System.out, true, UTF_8)).execute(args));
+  }
+
+  static CommandLine commandLine() {
+    return new CommandLine(new Compare())
+        .registerConverter(Duration.class, DurationNotation::parse);
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    validate();
+    String delayed = System.getProperty(DELAYED_FOLDER);
+    if (delayed != null) {
+      return measure(Path.of(delayed), new DelayLine(Path.of(delayed))) ? 0 : 1;
+    }
+    long start = System.nanoTime();
+    PrintWriter out = cli().getOut();
+    Path folder =
+        Files.createTempDirectory(Files.createDirectories(dir), "compare").toAbsolutePath();
+    out.printf(
+        Locale.ROOT,
+        "%d CPUs, Linux %s, JDK %s; append and fdatasync %.2f ms (p50). Medians of %d rounds of %d ms, seed %d.%n"
+            + "Each ratio is %s's figure divided by that store's, with its 95 %% interval.%n%n",
+        Runtime.getRuntime().availableProcessors(),
+        System.getProperty("os.version"),
+        System.getProperty("java.version"),
+        DiskProbe.appendMillis(folder),
+        rounds,
+        duration.toMillis(),
+        seed,
+        stores.get(0));
+    boolean complete =
+        rows.stream().anyMatch(row -> row.setting == Scenario.Setting.DATA_CENTRE)
+            ? measureUnderDelayLine(folder)
+            : measure(folder, null);
+    out.println("Finished in " + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s.");
+    if (!complete) {
+      out.println("Some rounds are missing; see the logs in " + folder);
+      return 1;
+    }
+    try (Stream<Path> files = Files.walk(folder)) {
+      files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+    }
+    return 0;
+  }
+
+  private boolean measureUnderDelayLine(Path folder) throws IOException, InterruptedException {
+    List<String> command;
+    try {
+      command = new ArrayList<>(DelayLine.build(folder));
+    } catch (IllegalStateException | UncheckedIOException e) {
+      cli().getOut().println("Skipping the data-centre rows: " + e.getMessage() + "\n");
+      rows.removeIf(row -> row.setting == Scenario.Setting.DATA_CENTRE);
+      measure(folder, null);
+      return false;
+    }
+    command.addAll(
+        Programs.java(
+            List.of("-XX:TieredStopAtLevel=1", "-D" + DELAYED_FOLDER + "=" + folder),
+            "",
+            Compare.class));
+    command.addAll(cli().getParseResult().originalArgs());
+    return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
+  }
+
+  private boolean measure(Path folder, @Nullable DelayLine delays)
+      throws IOException, InterruptedException {
+    List<Candidate> candidates = new ArrayList<>();
+    for (String name : names()) {
+      Store store =
+          Store.all().stream()
+              .filter(each -> each.name().equals(name))
+              .findFirst()
+              .orElseGet(LeaseholdStore::new);
+      List<String> options =
+          jvmOptions.stream()
+              .map(
+                  option ->
+                      option.startsWith(name + ":") ? option.substring(name.length() + 1) : option)
+              .filter(option -> option.startsWith("-"))
+              .toList();
+      candidates.add(new Candidate(name, store, builds.getOrDefault(name, ""), options));
+    }
+    var plan =
+        new Comparison.Plan(
+            candidates,
+            rows.stream().distinct().sorted().toList(),
+            new Cluster.Load(duration, connections, blocking),
+            rounds,
+            warmUp,
+            seed);
+    return new Comparison(plan, folder, delays, cli().getOut()).run(chart);
+  }
+
+  private List<String> names() {
+    return Stream.concat(stores.stream(), builds.keySet().stream()).distinct().toList();
+  }
+
+  private void validate() {
+    List<String> known = Store.all().stream().map(Store::name).toList();
+    require(!stores.isEmpty(), "--stores is empty; choose from " + known);
+    for (String name : stores) {
+      require(
+          known.contains(name) || builds.containsKey(name),
+          "Unknown store '" + name + "'; choose from " + known + ", or build with -Ppeers");
+    }
+    builds.forEach(
+        (name, classPath) -> {
+          require(
+              name.matches("\\w[\\w.-]*") && !known.contains(name),
+              "Invalid build name '" + name + "'; use letters and digits, and none of " + known);
+          // A mistyped path would otherwise measure the current build under another name.
+          require(
+              Stream.of(classPath.split(File.pathSeparator)).anyMatch(Compare::hasLeasehold),
+              "No Leasehold classes in '"
+                  + classPath
+                  + "'; list the build's jars or class directories");
+        });
+    for (String option : jvmOptions) {
+      require(
+          option.startsWith("-")
+              || names().stream().anyMatch(name -> option.startsWith(name + ":-")),
+          "Invalid JVM option '"
+              + option
+              + "'; use -OPTION, or STORE:-OPTION with one of "
+              + names());
+    }
+    require(rounds >= 1 && rounds <= 1000, "--rounds is " + rounds + "; use 1 to 1000");
+    require(
+        connections >= 1 && connections <= 64, "--connections is " + connections + "; use 1 to 64");
+    require(
+        duration.toMillis() >= 50,
+        "--duration is " + duration.toMillis() + "ms; use at least 50ms");
+    require(
+        !Files.isDirectory(chart) && Files.isWritable(chart.toAbsolutePath().resolveSibling(".")),
+        "Cannot write the chart " + chart + "; name a file in a writable directory");
+  }
+
+  private static boolean hasLeasehold(String entry) {
+    try (var jar = new ZipFile(entry)) {
+      return jar.getEntry("io/leasehold/") != null;
+    } catch (IOException notAJar) {
+      return Files.isDirectory(Path.of(entry, "io", "leasehold"));
+    }
+  }
+
+  private void require(boolean condition, String message) {
+    if (!condition) {
+      throw new ParameterException(cli(), message);
+    }
+  }
+
+  private CommandLine cli() {
+    return requireNonNull(spec).commandLine();
+  }
+}

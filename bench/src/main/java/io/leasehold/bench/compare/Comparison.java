@@ -1,0 +1,147 @@
+package io.leasehold.bench.compare;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** One run: the plaintext clusters and their scenarios, then the TLS clusters and theirs. */
+final class Comparison {
+
+  /**
+   * The choices for a run.
+   *
+   * @param candidates the first is the reference for all ratios
+   * @param warmUp the average warm-up per cluster
+   */
+  record Plan(
+      List<Candidate> candidates,
+      List<Scenario> scenarios,
+      Cluster.Load load,
+      int rounds,
+      Duration warmUp,
+      long seed) {
+
+    String reference() {
+      return candidates.get(0).name();
+    }
+  }
+
+  private final Plan plan;
+  private final Path folder;
+  private final @Nullable DelayLine delays;
+  private final PrintWriter out;
+  private final Map<Scenario, List<Series>> results = new LinkedHashMap<>();
+  private boolean complete = true;
+
+  Comparison(Plan plan, Path folder, @Nullable DelayLine delays, PrintWriter out) {
+    this.plan = plan;
+    this.folder = folder;
+    this.delays = delays;
+    this.out = out;
+  }
+
+  /** Prints each table as it finishes, and returns whether every round was measured. */
+  boolean run(Path chart) throws IOException, InterruptedException {
+    if (delays != null) {
+      delays.calibrate();
+    }
+    for (boolean tls : new boolean[] {false, true}) {
+      runPhase(
+          plan.scenarios.stream()
+              .filter(scenario -> (scenario.setting == Scenario.Setting.TLS) == tls)
+              .toList());
+    }
+    if (!results.isEmpty()) {
+      Chart.write(results, plan.reference(), chart);
+    }
+    return complete;
+  }
+
+  private void runPhase(List<Scenario> scenarios) throws IOException, InterruptedException {
+    List<Cluster> clusters = new ArrayList<>();
+    try {
+      for (Candidate candidate : plan.candidates) {
+        if (scenarios.stream().anyMatch(candidate.store()::supports)) {
+          start(candidate, scenarios).ifPresent(clusters::add);
+        }
+      }
+      Rounds rounds = new Rounds(clusters, new Random(plan.seed), System::nanoTime);
+      rounds.warmUp(scenarios, plan.warmUp);
+      for (Scenario scenario : scenarios) {
+        measure(rounds, scenario);
+      }
+      if (delays != null
+          && scenarios.stream()
+              .anyMatch(scenario -> scenario.setting == Scenario.Setting.DATA_CENTRE)) {
+        checkDelays(rounds, delays);
+      }
+    } finally {
+      clusters.forEach(Cluster::close);
+    }
+  }
+
+  private Optional<Cluster> start(Candidate candidate, List<Scenario> scenarios)
+      throws InterruptedException {
+    Cluster cluster = new Cluster(candidate, plan.load);
+    try {
+      cluster.start(folder, scenarios);
+      return Optional.of(cluster);
+    } catch (IOException | RuntimeException e) {
+      cluster.close();
+      out.println(candidate.name() + " did not start: " + e.getMessage() + "\n");
+      complete = false;
+      return Optional.empty();
+    }
+  }
+
+  private void measure(Rounds rounds, Scenario scenario) throws IOException, InterruptedException {
+    if (scenario.setting == Scenario.Setting.DATA_CENTRE) {
+      requireNonNull(delays).set(true, true);
+    }
+    List<Series> series = rounds.measure(scenario, plan.rounds);
+    complete &= series.stream().allMatch(each -> each.rounds() == plan.rounds);
+    results.put(scenario, series);
+    out.println(Tables.scenario(scenario, series, plan.reference()));
+    List<String> unsupported =
+        plan.candidates.stream()
+            .filter(candidate -> !candidate.store().supports(scenario))
+            .map(Candidate::name)
+            .toList();
+    if (!unsupported.isEmpty()) {
+      out.println("Not supported: " + String.join(", ", unsupported) + ".\n");
+    }
+  }
+
+  /** Applies each delay alone: a store that escaped one would not slow down in that column. */
+  private void checkDelays(Rounds rounds, DelayLine line) throws IOException, InterruptedException {
+    Map<String, List<String>> rows = new LinkedHashMap<>();
+    BiConsumer<String, Double> cell =
+        (name, millis) ->
+            rows.computeIfAbsent(name, key -> new ArrayList<>(List.of(key)))
+                .add(Tables.number(millis, 2));
+    for (int column = 0; column < 3; column++) {
+      line.set(column == 1, column == 2);
+      cell.accept("TCP round trip", line.roundTripMillis());
+      cell.accept("Append and fdatasync", line.syncMillis());
+      for (Series series : rounds.measure(Scenario.LEADER_1, 1)) {
+        cell.accept(series.store() + ", one acquire", series.estimate(Sample::p50Millis).median());
+      }
+    }
+    line.set(false, false);
+    out.println("### Effect of the data-centre delays\n");
+    out.print(Tables.header("p50, ms", "No delay", "Network delay only", "Sync delay only"));
+    rows.values().forEach(row -> out.print(Tables.row(row.toArray(String[]::new))));
+    out.println();
+  }
+}

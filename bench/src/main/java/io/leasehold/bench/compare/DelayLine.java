@@ -1,0 +1,103 @@
+package io.leasehold.bench.compare;
+
+import static java.util.Objects.requireNonNull;
+
+import io.leasehold.bench.load.DiskProbe;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+
+/** Builds and controls {@code delay-line.c}, which delays packets and syncs of a process tree. */
+final class DelayLine {
+
+  private static final String SOURCE = "delay-line.c";
+  private static final String CONTROL = "delays";
+  private static final String DEVICE = "delay0";
+  private static final double TARGET_MILLIS = 1;
+  private static final int PINGS = 200;
+
+  private final Path folder;
+  private long packetNanos = 500_000;
+  private long syncNanos = 500_000;
+  private boolean routed;
+
+  /** Attaches to the delay line that started this process, and configures its namespace. */
+  DelayLine(Path folder) throws IOException {
+    this.folder = folder;
+    // This fails outside the delay line's namespace, before any routing is changed.
+    Programs.run(folder, "ip link set " + DEVICE + " up mtu 65535 txqueuelen 10000");
+    Programs.run(folder, "ip link set lo up");
+    for (String setting : List.of("route_localnet", "accept_local")) {
+      Files.writeString(Path.of("/proc/sys/net/ipv4/conf", DEVICE, setting), "1");
+    }
+    Programs.run(
+        folder, "ip route add " + Site.HOST + " dev " + DEVICE + " src " + Site.HOST + " table 1");
+    // Makes room for a rule ahead of local delivery.
+    Programs.run(folder, "ip rule add pref 2 lookup local");
+    Programs.run(folder, "ip rule del pref 0");
+  }
+
+  /** Compiles and tries the program, and returns the prefix that runs a command under it. */
+  static List<String> build(Path folder) throws IOException {
+    try (InputStream source = requireNonNull(DelayLine.class.getResourceAsStream(SOURCE))) {
+      Files.copy(source, folder.resolve(SOURCE));
+    }
+    Files.write(folder.resolve(CONTROL), new byte[2 * Long.BYTES]);
+    Programs.run(folder, "gcc -O2 -o delay-line " + SOURCE);
+    Programs.run(folder, "./delay-line " + CONTROL + " ip link show " + DEVICE);
+    return List.of(folder.resolve("delay-line").toString(), folder.resolve(CONTROL).toString());
+  }
+
+  /** Adjusts the delays so that a round trip and a sync take 1 ms, including their own cost. */
+  void calibrate() throws IOException {
+    for (int i = 0; i < 3; i++) {
+      set(true, true);
+      packetNanos =
+          Math.max(0, packetNanos + Math.round((TARGET_MILLIS - roundTripMillis()) * 1e6 / 2));
+      syncNanos = Math.max(0, syncNanos + Math.round((TARGET_MILLIS - syncMillis()) * 1e6));
+    }
+    set(false, false);
+  }
+
+  /** Switches the delays, also for open connections. Undelayed packets use plain loopback. */
+  void set(boolean network, boolean sync) throws IOException {
+    ByteBuffer delays = ByteBuffer.allocate(2 * Long.BYTES).order(ByteOrder.nativeOrder());
+    delays.putLong(packetNanos).putLong(sync ? syncNanos : 0);
+    // The program maps this file, so it must not be truncated.
+    Files.write(folder.resolve(CONTROL), delays.array(), StandardOpenOption.WRITE);
+    if (network != routed) {
+      Programs.run(folder, "ip rule " + (network ? "add" : "del") + " pref 1 iif lo lookup 1");
+      routed = network;
+    }
+  }
+
+  double syncMillis() {
+    return DiskProbe.appendMillis(folder);
+  }
+
+  /** The median time to send one byte over TCP and back. */
+  double roundTripMillis() throws IOException {
+    InetAddress host = InetAddress.getLoopbackAddress();
+    try (ServerSocket server = new ServerSocket(0, 1, host);
+        Socket near = new Socket(host, server.getLocalPort());
+        Socket far = server.accept()) {
+      double[] millis = new double[PINGS];
+      for (int i = 0; i < PINGS; i++) {
+        long start = System.nanoTime();
+        near.getOutputStream().write(1);
+        far.getOutputStream().write(far.getInputStream().read());
+        near.getInputStream().skipNBytes(1);
+        millis[i] = (System.nanoTime() - start) / 1e6;
+      }
+      return Estimate.of(millis).median();
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package io.leasehold.bench.compare;
+
+import io.leasehold.bench.load.Contender;
+import java.util.Optional;
+
+/** One worker's access to a running store. Confined to one thread. */
+public interface Endpoint {
+
+  /**
+   * Creates a contender.
+   *
+   * @param connection selects a network client, which connects to node {@code connection % 3}; an
+   *     embedded member ignores it
+   */
+  Contender contender(int connection, String lease, String owner);
+
+  /** The leader's node number, from 0, or empty during an election. Called on worker 0 only. */
+  Optional<Integer> leader();
+
+  /** Moves leadership to the node whose JVM was warmed up as leader, if the store supports it. */
+  default void restoreLeader() {}
+}

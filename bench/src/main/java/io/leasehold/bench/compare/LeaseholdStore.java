@@ -1,0 +1,106 @@
+package io.leasehold.bench.compare;
+
+import io.leasehold.LeaseSettings;
+import io.leasehold.bench.load.Contender;
+import io.leasehold.bench.load.NodeTarget;
+import io.leasehold.raft.RaftLeases;
+import io.leasehold.raft.RaftLeasesConfig;
+import io.leasehold.raft.RemoteLeases;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.store.ClientPortConfig;
+import io.leasehold.store.Member;
+import io.leasehold.store.TlsFiles;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Leasehold with its default configuration. */
+final class LeaseholdStore implements Store {
+
+  private static final String CLUSTER = "bench";
+  private static final List<String> IDS = List.of("n0", "n1", "n2");
+  private static final Duration TTL = Duration.ofSeconds(10);
+
+  @Override
+  public String name() {
+    return "leasehold";
+  }
+
+  @Override
+  public boolean isEmbedded() {
+    return true;
+  }
+
+  @Override
+  public Endpoint open(Site site) {
+    int node = site.worker();
+    if (node == Site.NODES) {
+      return new Remote(
+          site.clientPorts().stream()
+              .map(port -> Site.HOST + ":" + port)
+              .collect(Collectors.joining(",")),
+          new HashMap<>());
+    }
+    List<Member> members =
+        IntStream.range(0, Site.NODES)
+            .mapToObj(i -> new Member(IDS.get(i), Site.HOST, site.ports().get(i)))
+            .toList();
+    RaftLeasesConfig config =
+        RaftLeasesConfig.of(CLUSTER, IDS.get(node), members, site.folder().resolve(IDS.get(node)));
+    if (site.tls()) {
+      Certificates files = site.certificates();
+      config = config.withTls(new TlsFiles(files.key(node), files.certificate(node), files.ca()));
+    }
+    if (!site.clientPorts().isEmpty()) {
+      config =
+          config.withStore(
+              config.store().withClientPort(ClientPortConfig.of(site.clientPorts().get(node))));
+    }
+    return new Embedded(RaftLeases.start(config));
+  }
+
+  /** Each client gets all seeds and chooses its member itself. */
+  private record Remote(String seeds, Map<Integer, RemoteLeases> clients) implements Endpoint {
+
+    @Override
+    public Contender contender(int connection, String lease, String owner) {
+      RemoteLeases client =
+          clients.computeIfAbsent(
+              connection, key -> RemoteLeases.connect(RemoteLeasesConfig.of(CLUSTER, seeds)));
+      return new NodeTarget.Handle(client.lease(LeaseSettings.of(lease, owner, TTL)));
+    }
+
+    @Override
+    public Optional<Integer> leader() {
+      throw new UnsupportedOperationException("only worker 0 reports the leader");
+    }
+  }
+
+  private record Embedded(RaftLeases node) implements Endpoint {
+
+    @Override
+    public Contender contender(int connection, String lease, String owner) {
+      return new NodeTarget.Handle(node.lease(LeaseSettings.of(lease, owner, TTL)));
+    }
+
+    @Override
+    public Optional<Integer> leader() {
+      return node.status().leader().map(IDS::indexOf);
+    }
+
+    @Override
+    public void restoreLeader() {
+      if (!leader().equals(Optional.of(0))) {
+        // After a failed transfer, the callers run on the current leader.
+        node.transferLeadership(IDS.get(0))
+            .exceptionally(failure -> false)
+            .toCompletableFuture()
+            .join();
+      }
+    }
+  }
+}

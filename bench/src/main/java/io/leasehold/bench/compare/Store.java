@@ -1,0 +1,36 @@
+package io.leasehold.bench.compare;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ServiceLoader;
+
+/** A store in the comparison. The {@code peers} profile adds implementations as services. */
+public interface Store {
+
+  /** The name on the command line and in the tables. */
+  String name();
+
+  /** Whether the store has the features that a scenario needs. */
+  default boolean supports(Scenario scenario) {
+    return true;
+  }
+
+  /**
+   * Whether each member runs in a worker together with its callers. Otherwise a single worker
+   * starts the members as its child processes and runs all callers.
+   */
+  default boolean isEmbedded() {
+    return false;
+  }
+
+  /** Starts one worker's part of the store, which runs until the worker exits. */
+  Endpoint open(Site site);
+
+  /** All stores on the class path, Leasehold first. */
+  static List<Store> all() {
+    List<Store> stores = new ArrayList<>(List.of(new LeaseholdStore()));
+    ServiceLoader.load(Store.class).forEach(stores::add);
+    stores.add(new Floor());
+    return stores;
+  }
+}

@@ -1,0 +1,129 @@
+package io.leasehold.bench.compare;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.leasehold.bench.cluster.BenchLog;
+import io.leasehold.bench.load.Contender;
+import io.leasehold.harness.process.Patience;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A JVM that hosts an {@link Endpoint} and its callers. It reads a {@link Site} and then requests
+ * as JSON lines, and exits with its child processes when standard input closes.
+ */
+final class Worker {
+
+  /** Prefixes that distinguish responses from the output of libraries and the JVM. */
+  static final String RESULT = "@result ";
+
+  static final String ERROR = "@error ";
+  static final ObjectMapper JSON = new ObjectMapper();
+
+  private static final Duration GRACE = Duration.ofSeconds(5);
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(15);
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+  @JsonSubTypes({
+    @JsonSubTypes.Type(FindLeader.class),
+    @JsonSubTypes.Type(Prepare.class),
+    @JsonSubTypes.Type(Run.class)
+  })
+  sealed interface Request {}
+
+  /** Returns the leader's node number. */
+  record FindLeader(boolean restore) implements Request {}
+
+  /** Connects callers, so that the round does not include connection setup. */
+  record Prepare(List<CallerId> callers) implements Request {}
+
+  /** Runs callers and returns a {@link Tally}. Times are {@link System#nanoTime()} values. */
+  record Run(List<CallerId> callers, boolean blocking, long start, long end) implements Request {}
+
+  record CallerId(int number, int connection, boolean contended) {}
+
+  private final int number;
+  private final Endpoint endpoint;
+  private final Map<CallerId, Contender> contenders = new HashMap<>();
+
+  private Worker(Site site) {
+    number = site.worker();
+    endpoint =
+        Store.all().stream()
+            .filter(store -> store.name().equals(site.store()))
+            .findFirst()
+            .orElseThrow()
+            .open(site);
+  }
+
+  public static void main(String[] args) {
+    BenchLog.quiet();
+    try (BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
+      Worker worker = new Worker(JSON.readValue(in.readLine(), Site.class));
+      System.out.println(RESULT + true);
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        try {
+          System.out.println(
+              RESULT + JSON.writeValueAsString(worker.serve(JSON.readValue(line, Request.class))));
+        } catch (RuntimeException e) {
+          report(e);
+        }
+      }
+    } catch (IOException | InterruptedException | RuntimeException | LinkageError e) {
+      report(e);
+    } finally {
+      ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+      System.exit(0);
+    }
+  }
+
+  private static void report(Throwable failure) {
+    failure.printStackTrace();
+    System.out.println(ERROR + failure);
+  }
+
+  private Object serve(Request request) throws InterruptedException {
+    if (request instanceof FindLeader find) {
+      if (find.restore) {
+        endpoint.restoreLeader();
+      }
+      return Patience.until("an election", ELECTION_TIMEOUT, endpoint::leader);
+    }
+    if (request instanceof Prepare prepare) {
+      prepare.callers.forEach(this::contender);
+      return true;
+    }
+    Run run = (Run) request;
+    Executor backoff = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);
+    ClosedLoop loop = new ClosedLoop(System::nanoTime, backoff, run.start, run.end);
+    for (CallerId id : run.callers) {
+      if (run.blocking || id.contended) {
+        loop.startBlocking(id.number, contender(id), id.contended);
+      } else {
+        loop.startAsync(id.number, contender(id));
+      }
+    }
+    return loop.finish(GRACE);
+  }
+
+  private Contender contender(CallerId caller) {
+    return contenders.computeIfAbsent(
+        caller,
+        id -> {
+          String suffix = number + "-" + id.connection + "-" + id.number;
+          return endpoint.contender(
+              id.connection, id.contended ? "contended" : "lease" + suffix, "owner" + suffix);
+        });
+  }
+}

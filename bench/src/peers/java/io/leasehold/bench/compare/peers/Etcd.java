@@ -1,0 +1,129 @@
+package io.leasehold.bench.compare.peers;
+
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.ClientBuilder;
+import io.leasehold.bench.compare.Certificates;
+import io.leasehold.bench.compare.Endpoint;
+import io.leasehold.bench.compare.Site;
+import io.leasehold.bench.compare.Store;
+import io.leasehold.bench.load.Contender;
+import io.leasehold.bench.peers.EtcdContender;
+import io.leasehold.bench.peers.EtcdLease;
+import io.leasehold.bench.peers.EtcdServers;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+
+/** Three etcd servers, and jetcd clients that each connect to one of them. */
+public final class Etcd implements Store {
+
+  private static final long TTL_SECONDS = 10;
+
+  @Override
+  public String name() {
+    return "etcd";
+  }
+
+  @Override
+  public Endpoint open(Site site) {
+    EtcdServers servers =
+        site.tls()
+            ? EtcdServers.start(site.folder(), "https", node -> tlsFlags(site.certificates(), node))
+            : EtcdServers.start(site.folder());
+    return new Clients(site, servers.endpoints());
+  }
+
+  private static List<String> tlsFlags(Certificates files, int node) {
+    return Stream.of(
+            "cert-file=" + files.certificate(node),
+            "key-file=" + files.key(node),
+            "trusted-ca-file=" + files.ca(),
+            "client-cert-auth")
+        .flatMap(flag -> Stream.of("--" + flag, "--peer-" + flag))
+        .toList();
+  }
+
+  private static <T> T await(CompletableFuture<T> response) {
+    return response.orTimeout(30, TimeUnit.SECONDS).join();
+  }
+
+  private static EtcdLease grant(Client client) {
+    return await(EtcdLease.grant(client, TTL_SECONDS, () -> {}));
+  }
+
+  private record Session(Client client, EtcdLease lease) {}
+
+  private static final class Clients implements Endpoint {
+    private final Site site;
+    private final List<URI> servers;
+    private final Map<Integer, Session> sessions = new HashMap<>();
+    private Optional<Integer> leader = Optional.empty();
+    private long term;
+
+    Clients(Site site, List<URI> servers) {
+      this.site = site;
+      this.servers = servers;
+      IntStream.range(0, Site.NODES).forEach(this::session);
+    }
+
+    @Override
+    public Contender contender(int connection, String lease, String owner) {
+      Session session = session(connection);
+      return new EtcdContender(
+          session.client, lease, owner, session.lease, () -> grant(session.client));
+    }
+
+    @Override
+    public Optional<Integer> leader() {
+      // A status request opens a new connection, so it is sent only once per term.
+      long current =
+          await(session(0).client.getClusterClient().listMember()).getHeader().getRaftTerm();
+      if (leader.isEmpty() || current != term) {
+        term = current;
+        leader = IntStream.range(0, Site.NODES).filter(this::isLeader).boxed().findFirst();
+      }
+      return leader;
+    }
+
+    private boolean isLeader(int node) {
+      var status =
+          await(
+              session(node)
+                  .client
+                  .getMaintenanceClient()
+                  .statusMember(servers.get(node).toString()));
+      return status.getLeader() == status.getHeader().getMemberId();
+    }
+
+    private Session session(int connection) {
+      return sessions.computeIfAbsent(connection, key -> connect(key % Site.NODES));
+    }
+
+    private Session connect(int node) {
+      ClientBuilder builder = Client.builder().endpoints(servers.get(node));
+      if (site.tls()) {
+        Certificates files = site.certificates();
+        try {
+          builder
+              .authority("localhost")
+              .sslContext(
+                  tls ->
+                      tls.trustManager(files.ca().toFile())
+                          .keyManager(files.certificate(node).toFile(), files.key(node).toFile()));
+        } catch (SSLException e) {
+          throw new UncheckedIOException(e);
+        }
+      }
+      Client client = builder.build();
+      return new Session(client, grant(client));
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package io.leasehold.bench.compare.peers;
+
+import io.leasehold.bench.compare.Certificates;
+import io.leasehold.bench.compare.Endpoint;
+import io.leasehold.bench.compare.Site;
+import io.leasehold.bench.compare.Store;
+import io.leasehold.bench.load.Contender;
+import io.leasehold.bench.peers.ZooKeeperClient;
+import io.leasehold.bench.peers.ZooKeeperContender;
+import io.leasehold.bench.peers.ZooKeeperServers;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.client.FourLetterWordMain;
+import org.apache.zookeeper.common.X509Exception;
+
+/** Three ZooKeeper servers, and Curator clients that each connect to one of them. */
+public final class ZooKeeper implements Store {
+
+  private static final Duration SESSION = Duration.ofSeconds(10);
+
+  @Override
+  public String name() {
+    return "zookeeper";
+  }
+
+  @Override
+  public Endpoint open(Site site) {
+    if (site.tls()) {
+      System.setProperty("zookeeper.client.secure", "true");
+      System.setProperty(
+          "zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
+      keyStores(site, 0).forEach((key, value) -> System.setProperty("zookeeper.ssl." + key, value));
+    }
+    ZooKeeperServers servers =
+        ZooKeeperServers.start(
+            site.folder(), node -> site.tls() ? tlsSettings(site, node) : List.of());
+    return new Clients(List.of(servers.connectString().split(",")));
+  }
+
+  private static List<String> tlsSettings(Site site, int node) {
+    // Port unification lets the status command use plaintext; the clients use TLS.
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "sslQuorum=true",
+                "client.portUnification=true",
+                "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory"));
+    for (String prefix : List.of("ssl.", "ssl.quorum.")) {
+      keyStores(site, node).forEach((key, value) -> lines.add(prefix + key + "=" + value));
+    }
+    return lines;
+  }
+
+  private static Map<String, String> keyStores(Site site, int node) {
+    return Map.of(
+        "keyStore.location",
+        site.certificates().keyStore(node).toString(),
+        "keyStore.password",
+        Certificates.PASSWORD,
+        "trustStore.location",
+        site.certificates().ca().toString(),
+        "trustStore.type",
+        "PEM");
+  }
+
+  private static final class Clients implements Endpoint {
+    private final List<String> servers;
+    private final Map<Integer, CuratorFramework> clients = new HashMap<>();
+
+    Clients(List<String> servers) {
+      this.servers = servers;
+      IntStream.range(0, Site.NODES).forEach(this::client);
+    }
+
+    @Override
+    public Contender contender(int connection, String lease, String owner) {
+      return new ZooKeeperContender(client(connection), lease, owner);
+    }
+
+    @Override
+    public Optional<Integer> leader() {
+      return IntStream.range(0, Site.NODES).filter(this::isLeader).boxed().findFirst();
+    }
+
+    private boolean isLeader(int node) {
+      int port = URI.create("//" + servers.get(node)).getPort();
+      try {
+        return FourLetterWordMain.send4LetterWord(Site.HOST, port, "srvr").contains("Mode: leader");
+      } catch (IOException | X509Exception unavailable) {
+        return false;
+      }
+    }
+
+    private CuratorFramework client(int connection) {
+      return clients.computeIfAbsent(
+          connection, key -> ZooKeeperClient.connect(servers.get(key % Site.NODES), SESSION));
+    }
+  }
+}

@@ -1,0 +1,31 @@
+package io.leasehold.bench.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class CompareTest {
+
+  @ParameterizedTest
+  @CsvSource({
+    "--stores=redis, Unknown store 'redis'",
+    "--rows=leader-2, leader-64",
+    "--rounds=0, --rounds is 0",
+    "--duration=1ms, at least 50ms",
+    "--build=old=missing.jar, No Leasehold classes in 'missing.jar'",
+    "--build=floor=old.jar, Invalid build name 'floor'",
+    "--jvm-option=old:-Xmx1g, Invalid JVM option",
+    "--chart=missing/chart.png, Cannot write the chart"
+  })
+  void invalidOptionIsRejectedBeforeAnyStoreStarts(String option, String message) {
+    StringWriter errors = new StringWriter();
+
+    int exit = Compare.commandLine().setErr(new PrintWriter(errors)).execute(option);
+
+    assertThat(exit).isEqualTo(2);
+    assertThat(errors.toString().lines().findFirst().orElseThrow()).contains(message);
+  }
+}
