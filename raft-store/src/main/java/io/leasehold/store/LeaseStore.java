@@ -74,6 +74,16 @@ public interface LeaseStore {
     return 0; // a store without a network port
   }
 
+  /** Returns the number of remote clients connected to this node. */
+  default int connectedClients() {
+    return 0;
+  }
+
+  /** Returns how many connections, requests and commands this node's client port has rejected. */
+  default long clientRejections() {
+    return 0;
+  }
+
   /**
    * Asks the leader to transfer leadership. Takes at most a few seconds, during which batches may
    * be rejected.

@@ -43,6 +43,16 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
   }
 
   @Override
+  public int connectedClients() {
+    return replica.connectedClients();
+  }
+
+  @Override
+  public long clientRejections() {
+    return replica.clientRejections();
+  }
+
+  @Override
   public String node() {
     return replica.node();
   }

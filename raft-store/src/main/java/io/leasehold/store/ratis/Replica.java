@@ -12,6 +12,7 @@ import io.leasehold.store.StoreFigures;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
+import io.leasehold.store.clients.ClientPort;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.CombinedCodec;
 import io.leasehold.store.core.Batch;
@@ -57,6 +58,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private final ReplicaBackup backups;
   private final Combiner combiner;
   private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile Optional<ClientPort> clients = Optional.empty();
 
   private Replica(
       StoreConfig config,
@@ -86,6 +88,9 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   private void checkThreads() {
     monitor.checkThreads();
+    if (!parts.report.isOver()) {
+      clients.ifPresent(ClientPort::checkThreads);
+    }
   }
 
   private void stopAborted(String why, Throwable cause) {
@@ -120,7 +125,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
       Replica replica = new Replica(config, folder, ticker, wallClock, ratisGlobals, opened);
       opened.clear();
       opened.push(replica::close);
-      return ServerStart.asDaemon(config.nodeId(), replica::start);
+      return ServerStart.asDaemon(config.nodeId(), () -> replica.start(ticker));
     } catch (IOException | RuntimeException | Error e) {
       for (Runnable close : opened) {
         try {
@@ -135,7 +140,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
     }
   }
 
-  private Replica start() throws IOException {
+  private Replica start(Ticker ticker) throws IOException {
     ServerStart.start(server);
     LOG.info(
         "node {} of cluster {} started on {}",
@@ -144,6 +149,11 @@ public final class Replica implements LeaseStore, AutoCloseable {
         parts.config.self().address());
     parts.membership.start(server);
     parts.tls.ifPresent(MemberTls::start);
+    if (parts.config.clientPort().isPresent()) {
+      clients =
+          Optional.of(
+              ClientPort.start(parts.config, new ClientBackend(this, parts), parts.tls, ticker));
+    }
     monitor.start();
     return this;
   }
@@ -156,6 +166,16 @@ public final class Replica implements LeaseStore, AutoCloseable {
   @Override
   public long refused(PeerRefusal kind) {
     return parts.refusals.count(kind);
+  }
+
+  @Override
+  public int connectedClients() {
+    return clients.map(ClientPort::connected).orElse(0);
+  }
+
+  @Override
+  public long clientRejections() {
+    return clients.map(ClientPort::rejections).orElse(0L);
   }
 
   @Override
@@ -272,7 +292,11 @@ public final class Replica implements LeaseStore, AutoCloseable {
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
-      shutdown.close();
+      try {
+        clients.ifPresent(ClientPort::close);
+      } finally {
+        shutdown.close();
+      }
     }
   }
 }
