@@ -204,9 +204,20 @@ final class RenewalTest {
     stage.assertLost(LeaseLost.Reason.UNREACHABLE);
   }
 
-  /** cases.md, 43. */
   @Test
-  void holdAfterALossIsRenewedLikeAnyOther() {
+void rejectedRenewalIsRetriedBeforeTheNextInterval() {
+Lease lease = stage.held();
+stage.store.holdBack();
+stage.advance(Stage.INTERVAL);
+stage.store.next().reject();
+stage.store.goOn();
+
+stage.advance(Duration.ofMillis(50));
+
+assertThat(lease.remaining()).isGreaterThan(LIFE.minusMillis(50));
+}
+
+/** cases.md, 43. */ @Test void holdAfterALossIsRenewedLikeAnyOther() {
     Lease lease = stage.held();
     stage.store.holdBack();
     stage.advance(LIFE);

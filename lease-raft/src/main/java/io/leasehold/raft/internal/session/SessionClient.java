@@ -60,6 +60,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   private Timer.@Nullable Cancellable wakeUp;
   private long sequence;
   private long lastSentNanos;
+private boolean lastRejected;
   private long answeredIndex;
   private String stopReason = "";
 
@@ -293,7 +294,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
             : finalBatches.apply(settings.batchSize());
     meters.unsent(outbox.size());
     long untilRenewalNanos = schedule.intervalNanos() - (runtime.nowNanos() - lastSentNanos);
-    if (calls.isEmpty() && untilRenewalNanos > 0) {
+    if (calls.isEmpty() && untilRenewalNanos > 0 && !lastRejected) {
       scheduleWakeUp(untilRenewalNanos, this::sendNextBatch);
       return;
     }
@@ -302,7 +303,8 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
 
   private void sendBatch(SessionId id, List<Command> commands, List<PendingCommand> calls) {
     sequence++;
-    meters.batchSent(calls.size());
+    lastRejected = false;
+meters.batchSent(calls.size());
     lastSentNanos = sender.send(Batch.of(id, sequence, commands), calls);
   }
 
@@ -317,6 +319,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   @Override
   public void rejected(BatchSender.InFlightBatch sent) {
     ended(sent, RenewalOutcome.REJECTED);
+lastRejected = true; // it renewed nothing, so the next batch must not wait for an interval
     sent.calls.forEach(PendingCommand::rejected);
     outbox.putBack(sent.calls);
     meters.unsent(outbox.size());
