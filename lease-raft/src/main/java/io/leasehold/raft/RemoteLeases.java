@@ -108,8 +108,9 @@ public final class RemoteLeases implements LeaseProvider {
         probeFailure.map(failure -> transport.notReadyReason().orElse(failure)));
   }
 
-  @Override
-  public void close() {
+  ClientRuntime runtime() { return provider.runtime(); }
+
+@Override public void close() {
     provider.close();
   }
 

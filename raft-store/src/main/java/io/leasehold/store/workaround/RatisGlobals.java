@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.logging.Level;
-import java.util.logging.Logger;
+import org.slf4j.Logger;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.TimeoutTimer;
@@ -18,11 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RatisGlobals {
 
-  private static final org.slf4j.Logger LOG = LoggerFactory.getLogger(RatisGlobals.class);
-
-  /** Logs at every start. The reference keeps its level from being garbage collected. */
-  private static final Logger TCP_METRICS =
-      Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty.TcpMetrics");
+  private static final Logger LOG = LoggerFactory.getLogger(RatisGlobals.class);
 
   private static final Set<Object> OPEN_NODES = new HashSet<>();
 
@@ -30,11 +26,7 @@ public final class RatisGlobals {
 
   /** Applies the settings for a node, which closes the result after its server. */
   public static synchronized Subscription open() {
-    if (TCP_METRICS.getLevel() == null
-        && TCP_METRICS.isLoggable(Level.INFO)
-        && !TCP_METRICS.isLoggable(Level.CONFIG)) {
-      TCP_METRICS.setLevel(Level.WARNING);
-    }
+    GrpcLogging.hideStartupMessage();
     disableExit();
     UnreadableMessages.leaveOutOfLog();
     Object node = new Object();

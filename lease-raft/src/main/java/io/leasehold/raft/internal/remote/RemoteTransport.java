@@ -139,13 +139,18 @@ public final class RemoteTransport implements Transport, AutoCloseable {
       result.completeExceptionally(new ProposeException("no member is reachable", true, null));
       return;
     }
-    Propose.Builder propose =
+    member.proposed();
+if (attempt > 0 && member.stream().topology().getLeader().isEmpty()) {
+// The member announces the next leader. Until then, retries would only slow the election.
+result.completeExceptionally(new ProposeException("no leader is known", true, null));
+return;
+}
+Propose.Builder propose =
         Propose.newBuilder()
             .setBatch(UnsafeByteOperations.unsafeWrap(batches.encode(batch)))
             .setAttempt(attempt)
             .setMaxDelayNanos(delayNanos);
     long seenIndex = subscriptions.seenIndex();
-    member.proposed();
     member.stream()
         .send(
             Request.newBuilder().setPropose(propose),
