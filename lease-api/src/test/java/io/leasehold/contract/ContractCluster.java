@@ -57,10 +57,13 @@ public interface ContractCluster extends AutoCloseable {
   /**
    * Returns a node's provider. Starts the node on first use and after a crash or close, with a
    * session newer than all others.
-   *
-   * @param name also the {@link io.leasehold.LeaseStatus#node()} of its leases
    */
   LeaseProvider node(String name);
+
+  /** Returns the {@link io.leasehold.LeaseStatus#node()} of a node's leases. */
+  default String reportedName(String node) {
+    return node;
+  }
 
   /**
    * Advances virtual time, or waits in real time. On virtual time, all activity happens inside this

@@ -59,14 +59,17 @@ public interface ElectionRules {
       try (Events late = Events.of(scene.inspector(N3), name)) {
         scene.until("the current holder", () -> late.count() == 1);
         assertThat(late.last())
-            .isEqualTo(new LeaseEvent(Kind.CURRENT, name, "a", N1, token, value));
+            .isEqualTo(
+                new LeaseEvent(
+                    Kind.CURRENT, name, "a", scene.cluster().reportedName(N1), token, value));
       }
       scene.release(lease);
       scene.until("the release", () -> early.count() >= 3);
       assertThat(early.seen())
           .endsWith(
-              new LeaseEvent(Kind.GRANTED, name, "a", N1, token, value),
-              new LeaseEvent(Kind.RELEASED, name, "a", N1, token));
+              new LeaseEvent(
+                  Kind.GRANTED, name, "a", scene.cluster().reportedName(N1), token, value),
+              new LeaseEvent(Kind.RELEASED, name, "a", scene.cluster().reportedName(N1), token));
     }
   }
 

@@ -31,7 +31,7 @@ public interface InspectorRules {
 
     assertThat(status.name()).isEqualTo(scene.name());
     assertThat(status.owner()).isEqualTo("a");
-    assertThat(status.node()).isEqualTo(N1);
+    assertThat(status.node()).isEqualTo(scene.cluster().reportedName(N1));
     assertThat(status.fencingToken()).isEqualTo(scene.token(lease));
     assertThat(status.ttl()).isEqualTo(scene.ttl());
     assertThat(status.remaining()).isPositive().isLessThanOrEqualTo(scene.ttl());
@@ -99,10 +99,13 @@ public interface InspectorRules {
       assertThat(events.seen().subList(0, 5))
           .containsExactly(
               new LeaseEvent(Kind.FREE, name, null, null, 0),
-              new LeaseEvent(Kind.GRANTED, name, "a", N1, firstToken),
-              new LeaseEvent(Kind.RELEASED, name, "a", N1, firstToken),
-              new LeaseEvent(Kind.GRANTED, name, "b", N2, secondToken),
-              new LeaseEvent(Kind.REVOKED, name, "b", N2, secondToken));
+              new LeaseEvent(Kind.GRANTED, name, "a", scene.cluster().reportedName(N1), firstToken),
+              new LeaseEvent(
+                  Kind.RELEASED, name, "a", scene.cluster().reportedName(N1), firstToken),
+              new LeaseEvent(
+                  Kind.GRANTED, name, "b", scene.cluster().reportedName(N2), secondToken),
+              new LeaseEvent(
+                  Kind.REVOKED, name, "b", scene.cluster().reportedName(N2), secondToken));
     }
   }
 
@@ -112,7 +115,9 @@ public interface InspectorRules {
     Scene scene = scene();
     String name = scene.name();
     Lease lease = scene.held(N1, "a");
-    LeaseEvent current = new LeaseEvent(Kind.CURRENT, name, "a", N1, scene.token(lease));
+    LeaseEvent current =
+        new LeaseEvent(
+            Kind.CURRENT, name, "a", scene.cluster().reportedName(N1), scene.token(lease));
 
     try (Events one = Events.of(scene.inspector(N2), name);
         Events all = Events.ofAll(scene.inspector(N2))) {

@@ -108,9 +108,12 @@ public final class RemoteLeases implements LeaseProvider {
         probeFailure.map(failure -> transport.notReadyReason().orElse(failure)));
   }
 
-  ClientRuntime runtime() { return provider.runtime(); }
+  ClientRuntime runtime() {
+    return provider.runtime();
+  }
 
-@Override public void close() {
+  @Override
+  public void close() {
     provider.close();
   }
 

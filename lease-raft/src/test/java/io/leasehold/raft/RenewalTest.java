@@ -205,19 +205,21 @@ final class RenewalTest {
   }
 
   @Test
-void rejectedRenewalIsRetriedBeforeTheNextInterval() {
-Lease lease = stage.held();
-stage.store.holdBack();
-stage.advance(Stage.INTERVAL);
-stage.store.next().reject();
-stage.store.goOn();
+  void rejectedRenewalIsRetriedBeforeTheNextInterval() {
+    Lease lease = stage.held();
+    stage.store.holdBack();
+    stage.advance(Stage.INTERVAL);
+    stage.store.next().reject();
+    stage.store.goOn();
 
-stage.advance(Duration.ofMillis(50));
+    stage.advance(Duration.ofMillis(50));
 
-assertThat(lease.remaining()).isGreaterThan(LIFE.minusMillis(50));
-}
+    assertThat(lease.remaining()).isGreaterThan(LIFE.minusMillis(50));
+  }
 
-/** cases.md, 43. */ @Test void holdAfterALossIsRenewedLikeAnyOther() {
+  /** cases.md, 43. */
+  @Test
+  void holdAfterALossIsRenewedLikeAnyOther() {
     Lease lease = stage.held();
     stage.store.holdBack();
     stage.advance(LIFE);

@@ -5,11 +5,10 @@ import java.lang.reflect.Field;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.logging.Level;
-import org.slf4j.Logger;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.TimeoutTimer;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -79,7 +79,10 @@ public final class TimedCalls {
                 call.fail(
                     "no response within "
                         + DurationText.of(limit)
-                        + "; " + transport.notReadyReason().orElse("check that the cluster has a quorum")));
+                        + "; "
+                        + transport
+                            .notReadyReason()
+                            .orElse("check that the cluster has a quorum")));
     var unused =
         operation
             .apply(call)

@@ -140,12 +140,12 @@ public final class RemoteTransport implements Transport, AutoCloseable {
       return;
     }
     member.proposed();
-if (attempt > 0 && member.stream().topology().getLeader().isEmpty()) {
-// The member announces the next leader. Until then, retries would only slow the election.
-result.completeExceptionally(new ProposeException("no leader is known", true, null));
-return;
-}
-Propose.Builder propose =
+    if (attempt > 0 && member.stream().topology().getLeader().isEmpty()) {
+      // The member announces the next leader. Until then, retries would only slow the election.
+      result.completeExceptionally(new ProposeException("no leader is known", true, null));
+      return;
+    }
+    Propose.Builder propose =
         Propose.newBuilder()
             .setBatch(UnsafeByteOperations.unsafeWrap(batches.encode(batch)))
             .setAttempt(attempt)

@@ -60,7 +60,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   private Timer.@Nullable Cancellable wakeUp;
   private long sequence;
   private long lastSentNanos;
-private boolean lastRejected;
+  private boolean lastRejected;
   private long answeredIndex;
   private String stopReason = "";
 
@@ -304,7 +304,7 @@ private boolean lastRejected;
   private void sendBatch(SessionId id, List<Command> commands, List<PendingCommand> calls) {
     sequence++;
     lastRejected = false;
-meters.batchSent(calls.size());
+    meters.batchSent(calls.size());
     lastSentNanos = sender.send(Batch.of(id, sequence, commands), calls);
   }
 
@@ -319,7 +319,7 @@ meters.batchSent(calls.size());
   @Override
   public void rejected(BatchSender.InFlightBatch sent) {
     ended(sent, RenewalOutcome.REJECTED);
-lastRejected = true; // it renewed nothing, so the next batch must not wait for an interval
+    lastRejected = true; // it renewed nothing, so the next batch must not wait for an interval
     sent.calls.forEach(PendingCommand::rejected);
     outbox.putBack(sent.calls);
     meters.unsent(outbox.size());

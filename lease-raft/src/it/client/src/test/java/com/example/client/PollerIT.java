@@ -1,0 +1,96 @@
+package com.example.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.example.support.FreePorts;
+import com.example.support.JavaProcess;
+import io.leasehold.store.StoreStartException;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class PollerIT {
+
+  private static final Path JAR = Path.of(System.getProperty("application.jar"));
+  private static final Path LIB = JAR.resolveSibling("lib");
+  private static final String TOKEN = "Polled with token (\\d+)\\.";
+
+  @Test
+  void dependenciesAreAtMost25Megabytes() throws IOException {
+    try (Stream<Path> jars = Files.list(LIB)) {
+      assertThat(jars.mapToLong(jar -> jar.toFile().length()).sum()).isBetween(1L, 25_000_000L);
+    }
+  }
+
+  @Test
+  void startingAMemberNamesTheMissingDependency() {
+    assertThatThrownBy(
+            () -> MemberMain.main(new String[] {"" + FreePorts.next(), "" + FreePorts.next()}))
+        .isInstanceOf(StoreStartException.class)
+        .hasMessageContaining("depend on lease-raft");
+  }
+
+  @Test
+  void theSingletonMovesToTheSecondProcess(@TempDir Path directory) throws Exception {
+    int port = FreePorts.next();
+    String memberPath =
+        JavaProcess.CLASS_PATH + jarsIn(JAR.resolveSibling("../../modular/target/lib"));
+    try (JavaProcess member =
+            JavaProcess.start(
+                directory,
+                "-cp",
+                memberPath,
+                MemberMain.class.getName(),
+                "" + FreePorts.next(),
+                "" + port);
+        JavaProcess first = startPoller(directory, port)) {
+      awaitOutput(member, "Started");
+      long firstToken = Long.parseLong(awaitOutput(first, TOKEN).group(1));
+      try (JavaProcess second = startPoller(directory, port)) {
+        awaitOutput(second, "Started");
+
+        first.terminate();
+
+        assertThat(Long.parseLong(awaitOutput(second, TOKEN).group(1))).isGreaterThan(firstToken);
+        assertThat(second.output()).doesNotContain("org.apache.ratis", "Exception");
+      }
+    }
+  }
+
+  /** The client must ignore the proxy, where nothing listens. */
+  private static JavaProcess startPoller(Path directory, int port) throws IOException {
+    return JavaProcess.start(
+        directory,
+        "-Dhttps.proxyHost=127.0.0.1",
+        "-Dhttps.proxyPort=" + FreePorts.next(),
+        "-DsocksProxyHost=127.0.0.1",
+        "-DsocksProxyPort=" + FreePorts.next(),
+        "-Dhttp.nonProxyHosts=",
+        "-DsocksNonProxyHosts=",
+        "-cp",
+        JAR + jarsIn(LIB),
+        Poller.class.getName(),
+        "localhost:" + port);
+  }
+
+  private static String jarsIn(Path directory) {
+    return File.pathSeparator + directory + File.separator + "*";
+  }
+
+  private static Matcher awaitOutput(JavaProcess process, String regex) {
+    await()
+        .atMost(JavaProcess.TIMEOUT)
+        .untilAsserted(() -> assertThat(process.output()).containsPattern(regex));
+    Matcher matcher = Pattern.compile(regex).matcher(process.output());
+    assertThat(matcher.find()).isTrue();
+    return matcher;
+  }
+}

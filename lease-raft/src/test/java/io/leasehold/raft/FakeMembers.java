@@ -1,0 +1,255 @@
+package io.leasehold.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.Subscription;
+import io.leasehold.raft.internal.remote.Address;
+import io.leasehold.raft.internal.remote.Network;
+import io.leasehold.raft.internal.remote.RemoteTransport;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.codec.ClientCodec;
+import io.leasehold.store.codec.ReplyCodec;
+import io.leasehold.store.codec.proto.ClientProtos.Events;
+import io.leasehold.store.codec.proto.ClientProtos.Propose;
+import io.leasehold.store.codec.proto.ClientProtos.Read;
+import io.leasehold.store.codec.proto.ClientProtos.Request;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.codec.proto.ClientProtos.Topology;
+import io.leasehold.store.codec.proto.ClientProtos.Watch;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.Event;
+import io.leasehold.store.core.Limits;
+import io.leasehold.time.VirtualTime;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+
+/**
+ * Three client ports on one {@link ManualStore}, in virtual time. Each member's host name is its
+ * id. Other addresses never respond.
+ */
+final class FakeMembers implements Network {
+
+  static final List<String> IDS = List.of("n1", "n2", "n3");
+  private static final Duration LATENCY = Duration.ofMillis(1);
+
+  final VirtualTime time = new VirtualTime();
+  final List<FakeStream> streams = new ArrayList<>();
+  final List<Request> requests = new ArrayList<>();
+  final Map<String, List<String>> names = new HashMap<>();
+  private final Map<String, Fault> faults = new HashMap<>();
+  private final Random random = new Random(1);
+  ManualStore store = new ManualStore(time);
+  String advertisedSuffix = "";
+
+  enum Fault {
+    NONE,
+    /** Refuses connections. */
+    DOWN,
+    /** Drops all traffic. */
+    SILENT,
+    /** Knows no leader and rejects batches. */
+    LEADERLESS,
+    /** Appears healthy, but delays batches until it recovers. */
+    STALLED,
+    /** Commits batches, but fails reads. */
+    LAGGING
+  }
+
+  RemoteLeases connect(String seeds) {
+    return connect(RemoteLeasesConfig.of("shop", seeds));
+  }
+
+  RemoteLeases connect(RemoteLeasesConfig config) {
+    ClientRuntime runtime = runtime();
+    RemoteTransport transport = transport(config, runtime);
+    return new RemoteLeases(
+        transport,
+        new ClientProvider(
+            transport,
+            runtime,
+            transport::newSessionId,
+            config.clientSettings(),
+            ClientMetrics.NONE,
+            List.of()));
+  }
+
+  ClientRuntime runtime() {
+    Executor later = task -> time.schedule(Duration.ZERO, task);
+    return new ClientRuntime(time, time, later, later, error -> {});
+  }
+
+  RemoteTransport transport(RemoteLeasesConfig config, ClientRuntime runtime) {
+    return new RemoteTransport(this, runtime, config.remoteSettings("c1"), random);
+  }
+
+  /** Advances time until a stage completes. */
+  <T> T result(CompletionStage<T> stage) {
+    CompletableFuture<T> future = stage.toCompletableFuture();
+    for (int i = 0; i < 20_000 && !future.isDone(); i++) {
+      time.advance(LATENCY);
+    }
+    assertThat(future).isDone();
+    return future.join();
+  }
+
+  void set(String member, Fault fault) {
+    faults.put(member, fault);
+    for (FakeStream stream : streams) {
+      if (stream.member.equals(member)) {
+        stream.push(Response.newBuilder().setTopology(stream.topology()));
+        stream.resume();
+      }
+    }
+  }
+
+  void setAll(Fault fault) {
+    IDS.forEach(id -> set(id, fault));
+  }
+
+  /** Returns the only open stream. */
+  FakeStream stream() {
+    List<FakeStream> open = streams.stream().filter(stream -> stream.open).toList();
+    assertThat(open).hasSize(1);
+    return open.get(0);
+  }
+
+  @Override
+  public CompletionStage<List<Address>> resolve(Address address) {
+    List<String> hosts = names.getOrDefault(address.host(), List.of(address.host()));
+    return hosts.isEmpty()
+        ? CompletableFuture.failedFuture(new UnknownHostException(address.host()))
+        : CompletableFuture.completedFuture(
+            hosts.stream().map(host -> new Address(host, 1)).toList());
+  }
+
+  @Override
+  public Connection open(Address address, Request hello, Listener listener) {
+    FakeStream stream = new FakeStream(address.host(), listener);
+    streams.add(stream);
+    stream.send(hello);
+    return stream;
+  }
+
+  final class FakeStream implements Connection, LeaseStore.Watcher {
+    final String member;
+    final long openedNanos = time.nanos();
+    final Set<Watch> watches = new HashSet<>();
+    private final List<Request> delayed = new ArrayList<>();
+    private final Listener listener;
+    private Subscription events = () -> {};
+    boolean open = true;
+
+    FakeStream(String member, Listener listener) {
+      this.member = member;
+      this.listener = listener;
+    }
+
+    private Fault fault() {
+      return faults.getOrDefault(member, IDS.contains(member) ? Fault.NONE : Fault.SILENT);
+    }
+
+    private Topology.Builder topology() {
+      Topology.Builder topology =
+          Topology.newBuilder().setLeader(fault() == Fault.LEADERLESS ? "" : "n1");
+      IDS.forEach(
+          id ->
+              topology.addMembersBuilder().setMember(id).setAddress(id + advertisedSuffix + ":1"));
+      return topology;
+    }
+
+    void push(Response.Builder response) {
+      if (fault() == Fault.DOWN) {
+        time.schedule(LATENCY, () -> listener.onClosed("Connection refused"));
+      } else if (fault() != Fault.SILENT) {
+        time.schedule(LATENCY, () -> listener.onResponse(response.build()));
+      }
+    }
+
+    @Override
+    public void send(Request request) {
+      requests.add(request);
+      Response.Builder response = Response.newBuilder().setId(request.getId());
+      if (request.hasHello()) {
+        events = store.watch(this);
+        response
+            .getWelcomeBuilder()
+            .setMember(member)
+            .setIndex(store.status().appliedIndex())
+            .setTopology(topology());
+      } else if (request.hasWatch()) {
+        watches.add(request.getWatch());
+      } else if (request.hasUnwatch()) {
+        watches.remove(request.getUnwatch());
+      } else if (request.hasRead()) {
+        read(request.getRead(), response);
+      } else if (request.hasPropose() && !propose(request.getPropose(), response)) {
+        delayed.add(request);
+        return;
+      }
+      push(response);
+    }
+
+    private void resume() {
+      List<Request> again = List.copyOf(delayed);
+      delayed.clear();
+      again.forEach(this::send);
+    }
+
+    private boolean propose(Propose propose, Response.Builder response) {
+      if (fault() == Fault.LEADERLESS) {
+        response.getFailureBuilder().setMessage("no leader is known").setNotApplied(true);
+      } else if (fault() == Fault.NONE || fault() == Fault.LAGGING) {
+        Batch batch =
+            new BatchCodec(Limits.DEFAULT).decode(propose.getBatch().asReadOnlyByteBuffer());
+        response.setReply(ByteString.copyFrom(new ReplyCodec().encode(store.apply(batch))));
+      }
+      return response.hasFailure() || response.hasReply();
+    }
+
+    private void read(Read read, Response.Builder response) {
+      LeaseStore.Reading table = store.readAt(0).toCompletableFuture().join();
+      if (fault() == Fault.LAGGING || read.getIndex() > store.status().appliedIndex()) {
+        response.getFailureBuilder().setMessage("the member is behind");
+      } else if (read.hasFind() || read.hasPage()) {
+        Read.Page page = read.getPage();
+        LeaseStore.Moment rows =
+            read.hasFind()
+                ? table.find(read.getFind())
+                : table.page(page.getPrefix(), page.getAfter(), page.getLimit());
+        response.setLeases(ClientCodec.toProto(rows.index(), rows.leases()));
+      }
+    }
+
+    @Override
+    public void applied(long index, List<Event> applied) {
+      Events.Builder message = Events.newBuilder().setIndex(index);
+      applied.forEach(event -> message.addEvents(ClientCodec.toProto(event)));
+      push(Response.newBuilder().setEvents(message));
+    }
+
+    @Override
+    public void replaced(long index) {
+      push(Response.newBuilder().setGapIndex(index));
+    }
+
+    @Override
+    public void close() {
+      open = false;
+      events.close();
+    }
+  }
+}

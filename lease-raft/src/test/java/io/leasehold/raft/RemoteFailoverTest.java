@@ -1,0 +1,247 @@
+package io.leasehold.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseEvent;
+import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseStatus;
+import io.leasehold.LeaseUnavailableException;
+import io.leasehold.Subscription;
+import io.leasehold.raft.FakeMembers.Fault;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Member selection and failover of a whole client, in virtual time. */
+final class RemoteFailoverTest {
+
+  private static final Duration TTL = Duration.ofSeconds(10);
+
+  private final FakeMembers members = new FakeMembers();
+  private final VirtualTime time = members.time;
+  private int leases;
+
+  private Lease held(RemoteLeases client, Duration ttl) {
+    Lease lease = client.lease(LeaseSettings.of("lease-" + leases++, "a", ttl));
+    assertThat(members.result(lease.acquire())).isTrue();
+    return lease;
+  }
+
+  private List<Lease> fleet(Duration ttl) {
+    return IntStream.range(0, 30).mapToObj(i -> held(members.connect("n2:1"), ttl)).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "DOWN,1",
+    "DOWN,10",
+    "SILENT,1",
+    "SILENT,10",
+    "LEADERLESS,1",
+    "LEADERLESS,10",
+    "STALLED,1",
+    "STALLED,10"
+  })
+  void leasesSurviveTheFailureOfTheOnlySeed(Fault fault, int ttlSeconds) {
+    List<Lease> fleet = fleet(Duration.ofSeconds(ttlSeconds));
+
+    members.set("n2", fault);
+    time.advance(Duration.ofSeconds(2L * ttlSeconds));
+
+    assertThat(fleet).allMatch(Lease::checkAlive);
+    assertThat(members.streams)
+        .filteredOn(stream -> stream.open)
+        .hasSameSizeAs(fleet)
+        .extracting(stream -> stream.member)
+        .containsOnly("n1", "n3");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"LEADERLESS,1500", "STALLED,1900", "SILENT,900"})
+  void anElectionOrSlowSpellCausesNoReconnect(Fault fault, int millis) {
+    List<Lease> fleet = fleet(TTL);
+    time.advance(Duration.ofMillis(3_100)); // the renewals are almost due
+
+    members.setAll(fault);
+    time.advance(Duration.ofMillis(millis));
+    members.setAll(Fault.NONE);
+    time.advance(TTL);
+
+    assertThat(fleet).allMatch(Lease::checkAlive);
+    assertThat(members.streams).hasSameSizeAs(fleet);
+  }
+
+  @Test
+  void reconnectsAreSpreadOverTime() {
+    int clients = fleet(TTL).size();
+    members.set("n2", Fault.DOWN);
+    time.advance(Duration.ofSeconds(1));
+
+    assertThat(
+            members.streams.stream()
+                .skip(clients)
+                .map(stream -> stream.openedNanos / 20_000_000)
+                .distinct())
+        .hasSizeGreaterThan(6);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DOWN", "SILENT", "LEADERLESS", "STALLED"})
+  void backsOffDuringAnOutageAndRecovers(Fault fault) {
+    RemoteLeases client = members.connect("n2:1");
+    Lease lease = held(client, TTL);
+
+    members.setAll(fault);
+    time.advance(Duration.ofMinutes(1));
+
+    assertThat(lease.checkAlive()).isFalse();
+    assertThat(members.streams).hasSizeBetween(5, 150);
+    assertThat(members.result(client.health()).serves()).isFalse();
+    members.set("n3", Fault.NONE);
+    members.set("n1", Fault.NONE);
+    time.advance(Duration.ofSeconds(1));
+    held(client, TTL);
+  }
+
+  @Test
+  void seedsAreResolvedAgainAndWorkWhenAdvertisedAddressesDoNot() {
+    members.advertisedSuffix = ".internal";
+    members.names.put("service", List.of("n1"));
+    Lease lease = held(members.connect("service:1"), Duration.ofSeconds(1));
+
+    members.names.put("service", List.of("n1", "n3"));
+    members.set("n1", Fault.SILENT);
+    time.advance(TTL);
+
+    assertThat(lease.checkAlive()).isTrue();
+    assertThat(members.stream().member).isEqualTo("n3");
+  }
+
+  @Test
+  void failsOverWhileTheNameServiceIsDown() {
+    members.names.put("service", FakeMembers.IDS);
+    Lease lease =
+        held(members.connect(RemoteLeasesConfig.of("shop", "service:1").withoutDiscovery()), TTL);
+
+    members.names.put("service", List.of());
+    members.set(members.stream().member, Fault.DOWN);
+    time.advance(TTL);
+
+    assertThat(lease.checkAlive()).isTrue();
+  }
+
+  @Test
+  void withoutDiscoveryOnlySeedsAreUsed() {
+    work(members.connect(RemoteLeasesConfig.of("shop", "n2:1").withoutDiscovery()));
+    members.set("n2", Fault.DOWN);
+    time.advance(TTL);
+
+    assertThat(members.streams).extracting(stream -> stream.member).containsOnly("n2");
+  }
+
+  private void work(RemoteLeases client) {
+    for (int i = 0; i < 100; i++) {
+      members.result(held(client, TTL).release());
+      time.advance(Duration.ofMillis(5));
+    }
+  }
+
+  @Test
+  void aBusyClientMovesToTheLeaderUnlessThatInterruptsAWatch() {
+    RemoteLeases client = members.connect("n2:1");
+    Subscription watch = client.inspector().watch("printer", event -> {});
+    work(client);
+    assertThat(members.stream().member).isEqualTo("n2");
+
+    time.advance(TTL);
+    watch.close();
+    time.advance(TTL);
+    assertThat(members.stream().member).isEqualTo("n2");
+
+    work(client);
+    assertThat(members.stream().member).isEqualTo("n1");
+  }
+
+  @Test
+  void aBusyClientStaysIfTheLeaderIsUnreachable() {
+    members.advertisedSuffix = ".internal";
+    work(members.connect("n2:1"));
+    time.advance(TTL);
+
+    assertThat(members.streams).hasSizeBetween(2, 3).startsWith(members.stream());
+  }
+
+  @Test
+  void leavesAMemberThatCannotServeReads() {
+    members.set("n2", Fault.LAGGING);
+    List<LeaseEvent> seen = new ArrayList<>();
+    var unused = members.connect("n2:1").inspector().watch("printer", seen::add);
+    time.advance(Duration.ofSeconds(2));
+
+    assertThat(seen).extracting(LeaseEvent::kind).containsOnly(LeaseEvent.Kind.FREE);
+  }
+
+  @Test
+  void aHandOverDuringAReconnectReachesTheWaiter() {
+    Lease holder = held(members.connect("n1:1"), TTL);
+    CompletionStage<Boolean> waiting =
+        members.connect("n2:1").lease(LeaseSettings.of("lease-0", "b", TTL)).acquire(TTL);
+    time.advance(Duration.ofMillis(100));
+
+    members.set("n2", Fault.DOWN);
+    members.result(holder.release());
+    time.advance(Duration.ofMillis(300));
+
+    assertThat(waiting).isCompletedWithValue(true);
+  }
+
+  @Test
+  void followsARecreatedCluster() {
+    RemoteLeases client = members.connect("n1:1");
+    work(client);
+    Lease lease = held(client, TTL);
+
+    members.store = new ManualStore(time);
+    members.set("n1", Fault.DOWN);
+    time.advance(Duration.ofSeconds(1));
+
+    assertThat(lease.checkAlive()).isFalse();
+    assertThat(members.result(client.inspector().list())).isEmpty();
+  }
+
+  @Test
+  void aTimeoutNamesEachSeedAndItsFailure() {
+    members.names.put("typo", List.of());
+    members.set("n1", Fault.DOWN);
+
+    assertThatThrownBy(() -> held(members.connect("typo:1,n1:1,firewalled:1"), TTL))
+        .hasCauseInstanceOf(LeaseUnavailableException.class)
+        .hasMessageContainingAll(
+            "typo:1: the host name does not resolve",
+            "n1:1: Connection refused",
+            "firewalled:1: no response");
+  }
+
+  @Test
+  void listsLongerThanAChunkAreComplete() {
+    RemoteLeases client = members.connect("n1:1");
+    IntStream.range(0, 1_100).forEach(i -> held(client, TTL));
+
+    List<String> all =
+        members.result(client.inspector().list()).stream().map(LeaseStatus::name).toList();
+
+    assertThat(all).hasSize(1_100).isSorted().doesNotHaveDuplicates();
+    assertThat(members.result(client.inspector().list("", 501)))
+        .extracting(LeaseStatus::name)
+        .isEqualTo(all.subList(0, 501));
+  }
+}
