@@ -2,6 +2,7 @@ package io.leasehold.raft.internal.network;
 
 import io.leasehold.text.Quoted;
 import java.net.ConnectException;
+import java.util.Set;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -11,12 +12,19 @@ final class ConnectFailures {
   private static final String CHECK_PORT =
       "check that this is a member's client port, not its Raft or HTTP port";
 
+  private static final Set<Status.Code> MEMBER_CODES =
+      Set.of(
+          Status.Code.FAILED_PRECONDITION, Status.Code.RESOURCE_EXHAUSTED, Status.Code.UNAVAILABLE);
+
   private ConnectFailures() {}
 
-  /** Explains a failure before the member's first response. */
-  static String explain(Status status, boolean tls) {
-    if (status.getCode() == Status.Code.FAILED_PRECONDITION
-        || status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+  /**
+   * Explains a failure before the member's first response.
+   *
+   * @param fromServer whether a gRPC server has responded
+   */
+  static String explain(Status status, boolean fromServer, boolean tls) {
+    if (fromServer && MEMBER_CODES.contains(status.getCode())) {
       return detail(status); // the member has given the remedy
     }
     if (rootCause(status) instanceof ConnectException) {

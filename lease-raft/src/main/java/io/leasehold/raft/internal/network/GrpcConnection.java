@@ -21,6 +21,7 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
   private final boolean tls;
   private final CompletableFuture<ManagedChannel> channel = new CompletableFuture<>();
   private volatile @Nullable ClientCall<Request, Response> call;
+  private volatile boolean responded;
   private volatile boolean established;
 
   GrpcConnection(Network.Listener listener, boolean tls) {
@@ -49,6 +50,11 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
   }
 
   @Override
+  public void onHeaders(Metadata headers) {
+    responded = true;
+  }
+
+  @Override
   public void onMessage(Response response) {
     established = true;
     listener.onResponse(response);
@@ -58,6 +64,8 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
   @Override
   public void onClose(Status status, Metadata trailers) {
     listener.onClosed(
-        established ? ConnectFailures.detail(status) : ConnectFailures.explain(status, tls));
+        established
+            ? ConnectFailures.detail(status)
+            : ConnectFailures.explain(status, responded || !trailers.keys().isEmpty(), tls));
   }
 }
