@@ -126,8 +126,8 @@ public final class MapLeaseTable implements LeaseView, ExpiryView {
 
   @Override
   public List<Claim> claimsUpTo(SessionId session, long ttlNanos, int limit) {
-    return claims.stream()
-        .filter(claim -> claim.session().equals(session) && claim.ttlNanos() <= ttlNanos)
+    return claims.tailSet(new Claim(session, Long.MIN_VALUE, "", 0)).stream()
+        .takeWhile(claim -> claim.session().equals(session) && claim.ttlNanos() <= ttlNanos)
         .limit(limit)
         .toList();
   }

@@ -1,5 +1,6 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.store.codec.CombinedCodec;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -341,6 +342,17 @@ final class LeaseStateMachineTest {
         .hasMessageContaining("it needs format 2");
     sharedFormat = 2;
     assertThat(machine.startTransaction(request(abandon)).getException()).isNull();
+  }
+
+  @Test
+  void combinedEntryIsRejectedUntilAllMembersReadFormatTwo() {
+    leadership.ready = true;
+    Batch other = Batch.of(new SessionId(77, 77), 2, List.of());
+    ByteString combined = CombinedCodec.join(List.of(ByteString.copyFrom(batches.encode(open())), ByteString.copyFrom(batches.encode(other))));
+
+    assertThat(refusal(combined)).contains("it needs format 2");
+    sharedFormat = 2;
+    assertThat(machine.startTransaction(request(Message.valueOf(combined))).getException()).isNull();
   }
 
   @Test

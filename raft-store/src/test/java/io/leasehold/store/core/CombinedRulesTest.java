@@ -1,0 +1,116 @@
+package io.leasehold.store.core;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static io.leasehold.store.core.Cast.A;
+import static io.leasehold.store.core.Cast.B;
+import static io.leasehold.store.core.Cast.C;
+import static io.leasehold.store.core.Cast.acquire;
+import static io.leasehold.store.core.Cast.queue;
+import static io.leasehold.store.core.Cast.release;
+import static io.leasehold.store.core.Cast.reclaim;
+import static io.leasehold.store.core.Cast.revoke;
+import static io.leasehold.store.core.Cast.granted;
+import static io.leasehold.store.core.Cast.revoked;
+import static io.leasehold.store.core.Cast.takenOver;
+
+/** Entries with the batches of several sessions. */
+final class CombinedRulesTest {
+
+  private static final Limits LIMITS = new Limits(3, 10, 10, 10, 1);
+
+  private final Story story = new Story(LIMITS).opened(A, B, C);
+
+  @Test
+  void replyReportsAHandOverByALaterBatch() {
+    story.does(A, acquire("a", 1));
+
+    EntryOutcome outcome = apply(batch(B, queue("b", 1)), batch(A, release(1)));
+
+    BatchReply waiter = outcome.replies().get(0);
+    assertThat(waiter.replies()).containsExactly(new Reply.Queued());
+    assertThat(waiter.news()).containsExactly(granted(B, "b", 2, 1));
+    assertThat(waiter.heldDigest()).isEqualTo(Session.digestWith(0, 2));
+    assertThat(outcome.concernsOthers()).isFalse();
+    assertThat(story.apply(batch(B, queue("b", 1))).reply()).isEqualTo(waiter);
+  }
+
+  @Test
+  void replyDoesNotConfirmAGrantThatALaterBatchEnded() {
+    BatchReply first = apply(batch(A, acquire("a", 1)), batch(B, reclaim("a", 1))).replies().get(0);
+
+    assertThat(first.news()).containsExactly(takenOver(A, "a", 1, B, "a"));
+    assertThat(first.heldDigest()).isZero();
+  }
+
+  @Test
+  void eventsOfTheSameEntryNeverOverflow() {
+    story.with(A, acquire("a", 1)).with(B, queue("b", 1));
+
+    BatchReply last = apply(batch(A, release(1)), batch(C, revoke(2)), batch(B)).replies().get(2);
+
+    assertThat(last.news()).containsExactly(granted(B, "b", 2, 1), revoked(B, "b", 2, false));
+    assertThat(last.newsLost()).isFalse();
+  }
+
+  @Test
+  void sessionsAreRenewedBeforeAnyCommandRuns() {
+    story.with(A, acquire("a", 1)).at(10_000);
+
+    assertThat(apply(batch(B, acquire("b", 1)), batch(A)).replies().get(0).replies())
+        .containsExactly(new Reply.HeldByOther(Cast.holder(A, "a"), 1));
+  }
+
+  @Test
+  void duplicateKeepsItsOldReplyAndItsEventsStayPending() {
+    story.does(A, acquire("a", 1));
+    BatchReply original = story.apply(batch(B, queue("b", 1))).reply();
+
+    EntryOutcome outcome = apply(batch(B, queue("b", 1)), batch(A, release(1)));
+
+    assertThat(outcome.replies().get(0)).isEqualTo(original);
+    assertThat(story.table().news(B)).containsExactly(granted(B, "b", 2, 1));
+    assertThat(outcome.concernsOthers()).isTrue();
+  }
+
+  @Test
+  void rejectedBatchesDoNotAffectTheOthers() {
+    Batch oversized = batch(A, release(1), release(2), release(3), release(4));
+
+    EntryOutcome outcome = apply(oversized, batch(new SessionId(9, 9)), batch(B, acquire("b", 1)));
+
+    assertThat(outcome.replies())
+        .extracting(BatchReply::status)
+        .containsExactly(BatchReply.Status.REFUSED, BatchReply.Status.SESSION_UNKNOWN, BatchReply.Status.APPLIED);
+    assertThat(outcome.events()).containsExactly(granted(B, "b", 1, 1));
+  }
+
+  @Test
+  void tokenFloorAppliesOnceToTheWholeEntry() {
+    List<Batch> batches = List.of(batch(A, acquire("a", 1)), batch(B, reclaim("a", 1)));
+
+    assertThat(new LeaseMachine(LIMITS).applyAll(story.table(), batches, new Entry(4, 3, 0, 3, 70)).replies())
+        .flatExtracting(BatchReply::replies)
+        .containsExactly(new Reply.Granted(71), new Reply.Granted(72));
+  }
+
+  @Test
+  void sessionMayAppearOnlyOnce() {
+    assertThatThrownBy(() -> apply(batch(A), batch(A))).hasMessageContaining("two batches");
+  }
+
+  private static Batch batch(SessionId session, Command... commands) {
+    return Batch.of(session, 100, List.of(commands));
+  }
+
+  private EntryOutcome apply(Batch... batches) {
+    Entry entry = story.nextEntry();
+    StoreState before = story.table().state();
+    EntryOutcome outcome = new LeaseMachine(LIMITS).applyAll(story.table(), List.of(batches), entry);
+    story.table().write(outcome.changes(), entry.term(), entry.index());
+    Invariants.check(before, story.table());
+    return outcome;
+  }
+}

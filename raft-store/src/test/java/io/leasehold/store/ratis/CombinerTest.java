@@ -1,0 +1,196 @@
+package io.leasehold.store.ratis;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.core.BatchReply;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import io.leasehold.store.codec.CombinedCodec;
+import io.leasehold.store.core.Command;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.time.Duration;
+import io.leasehold.concurrent.Futures;
+import java.util.stream.IntStream;
+import io.leasehold.store.core.Limits;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.leasehold.store.ProposeException;
+import io.leasehold.store.core.SessionId;
+import org.junit.jupiter.api.Test;
+import io.leasehold.time.VirtualTime;
+import static org.assertj.core.api.Assertions.assertThat;
+/** Grouping, timing and failure isolation of combined proposals. */
+final class CombinerTest {
+
+  private static final Duration DELAY = Duration.ofMillis(100);
+  private static final Command RELEASE = new Command.Release("a", 1);
+
+  private final VirtualTime time = new VirtualTime();
+  private final BatchCodec codec = new BatchCodec(Limits.DEFAULT);
+  private final List<Sent> sent = new ArrayList<>();
+  private final Combiner combiner = new Combiner(new RecordingLog(), codec, time, time);
+
+  @Test
+  void batchesShareTheNextEntryWhileOneIsInFlight() {
+    propose(1, Duration.ZERO);
+    propose(2, Duration.ZERO);
+    CompletionStage<BatchReply> third = propose(3, Duration.ZERO);
+    assertThat(sizes()).containsExactly(1);
+
+    answer(0, 1);
+    answer(1, 2, 3);
+
+    assertThat(sizes()).containsExactly(1, 2);
+    assertThat(third).isCompletedWithValue(reply(3));
+  }
+
+  @Test
+  void renewalsWaitForTheEarliestDeadlineOrAnUrgentBatch() {
+    propose(1, DELAY.multipliedBy(2));
+    propose(2, DELAY);
+    time.advance(DELAY.minusNanos(1));
+    assertThat(sent).isEmpty();
+    time.advance(Duration.ofNanos(1));
+    answer(0, 1, 2);
+
+    propose(1, DELAY);
+    propose(2, Duration.ZERO);
+
+    assertThat(sizes()).containsExactly(2, 2);
+  }
+
+  @Test
+  void unansweredEntryDelaysTheNextOnlyBriefly() {
+    propose(1, Duration.ZERO);
+    propose(2, Duration.ZERO);
+    time.advance(Combiner.STALL);
+    assertThat(sent).hasSize(2);
+
+    propose(3, Duration.ZERO);
+    answer(0, 1);
+
+    assertThat(sent).as("the second is still in flight").hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1, 512", "500, 1, 4", "400, 250, 2"})
+  void fullEntryIsSentImmediately(int commands, int nameLength, int fitting) {
+    Command[] releases = new Command[commands];
+    Arrays.fill(releases, new Command.Release("n".repeat(nameLength), 1));
+    for (int i = 0; i <= fitting; i++) {
+      propose(i, DELAY, releases);
+    }
+
+    assertThat(sizes()).containsExactly(fitting);
+  }
+
+  @Test
+  void retryDoesNotShareAnEntryWithItsOriginal() {
+    propose(1, DELAY);
+    propose(1, DELAY);
+    time.advance(DELAY);
+
+    assertThat(sizes()).containsExactly(1, 1);
+  }
+
+  @Test
+  void malformedAndUncombinableBatchesLeaveTheOthersAlone() {
+    propose(1, DELAY);
+    CompletionStage<BatchReply> malformed = propose(2, DELAY, new Command.Release("n".repeat(9_999), 1));
+    propose(3, DELAY, new Command.Reconcile());
+    propose(4, DELAY, RELEASE);
+    time.advance(DELAY);
+
+    assertThat(failure(malformed).certainlyNotApplied()).isTrue();
+    assertThat(sizes()).containsExactly(1, 2);
+  }
+
+  @Test
+  void rejectedEntryIsResentBatchByBatch() {
+    CompletionStage<BatchReply> bad = propose(1, DELAY);
+    CompletionStage<BatchReply> good = propose(2, Duration.ZERO);
+
+    answer(0);
+    reject(1);
+    answer(2, 2);
+
+    assertThat(failure(bad).certainlyNotApplied()).isTrue();
+    assertThat(good).isCompletedWithValue(reply(2));
+  }
+
+  @Test
+  void batchWithAnOmittedReplyIsNeverReportedAsNotApplied() {
+    propose(1, DELAY);
+    CompletionStage<BatchReply> fetched = propose(2, DELAY);
+    CompletionStage<BatchReply> unfetched = propose(3, Duration.ZERO);
+
+    answer(0, 1);
+    answer(1, 2);
+    reject(2);
+
+    assertThat(fetched).isCompletedWithValue(reply(2));
+    assertThat(failure(unfetched).certainlyNotApplied()).isFalse();
+  }
+
+  @Test
+  void failedEntryFailsItsBatchesAndReleasesTheNext() {
+    CompletionStage<BatchReply> first = propose(1, DELAY);
+    CompletionStage<BatchReply> second = propose(2, Duration.ZERO);
+    propose(3, Duration.ZERO);
+
+    reject(0);
+
+    assertThat(failure(first)).isSameAs(failure(second));
+    assertThat(sizes()).containsExactly(2, 1);
+  }
+
+  private CompletionStage<BatchReply> propose(int session, Duration delay, Command... commands) {
+    return combiner.propose(Batch.of(new SessionId(0, session), 7, List.of(commands)), 0, delay);
+  }
+
+  private void answer(int entry, int... sessions) {
+    sent.get(entry).replies().complete(IntStream.of(sessions).mapToObj(CombinerTest::reply).toList());
+  }
+
+  private void reject(int entry) {
+    sent.get(entry).replies().completeExceptionally(new ProposeException("rejected", true, null));
+  }
+
+  private static BatchReply reply(int session) {
+    return new BatchReply(BatchReply.Status.APPLIED, 1, List.of(), false, List.of(), session);
+  }
+
+  private static ProposeException failure(CompletionStage<BatchReply> reply) {
+    assertThat(reply).isCompletedExceptionally();
+    return (ProposeException) reply.handle((unused, e) -> Futures.unwrap(e)).toCompletableFuture().join();
+  }
+
+  private List<Integer> sizes() {
+    return sent.stream().map(Sent::size).toList();
+  }
+
+  private record Sent(int size, CompletableFuture<List<BatchReply>> replies) {}
+
+  private final class RecordingLog implements Combiner.Log {
+
+    @Override
+    public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
+      return record(1).thenApply(replies -> replies.get(0));
+    }
+
+    @Override
+    public CompletionStage<List<BatchReply>> proposeAll(List<Batch> batches, ByteString encoded, int attempt) {
+      assertThat(CombinedCodec.decodeBatches(codec, encoded)).isEqualTo(batches);
+      return record(batches.size());
+    }
+
+    private CompletionStage<List<BatchReply>> record(int size) {
+      Sent entry = new Sent(size, new CompletableFuture<>());
+      sent.add(entry);
+      return entry.replies();
+    }
+  }
+}
