@@ -1,5 +1,10 @@
 package io.leasehold.store.ratis;
 
+import java.util.Comparator;
+import io.leasehold.store.core.ExpiryView;
+import org.jspecify.annotations.Nullable;
+import io.leasehold.store.core.StoreState;
+import java.util.TreeSet;
 import io.leasehold.store.core.Change;
 import io.leasehold.store.core.Claim;
 import io.leasehold.store.core.Session;
@@ -22,16 +27,20 @@ import java.util.TreeMap;
  */
 final class ExpiryIndex {
 
+  /** Bounds the lookups of one scan when many sessions fail together. */
+  private static final int SUSPECTS_MAX = 512;
+
   private static final long NO_CLAIM = Long.MAX_VALUE;
 
   private final Map<SessionId, Row> rows = new HashMap<>();
-  private final PriorityQueue<Row> queue = new PriorityQueue<>();
+  private final TreeSet<Row> queue = new TreeSet<>();
   private final Map<Claim, Long> revoked = new HashMap<>();
   private final TreeMap<Long, List<Claim>> revokedByExpiry = new TreeMap<>();
 
   /** One session. Its queue position may be earlier than its current due time. */
   private static final class Row implements Comparable<Row> {
     final SessionId id;
+    @Nullable Session session;
     long renewedNanos;
     long sessionTtlNanos;
 
@@ -54,7 +63,8 @@ final class ExpiryIndex {
 
     @Override
     public int compareTo(Row other) {
-      return Long.compare(queuedNanos, other.queuedNanos);
+      int order = Long.compare(queuedNanos, other.queuedNanos);
+return order != 0 ? order : id.compareTo(other.id);
     }
   }
 
@@ -83,6 +93,7 @@ final class ExpiryIndex {
 
   void put(Session session) {
     Row row = rows.computeIfAbsent(session.id(), Row::new);
+    row.session = session;
     row.renewedNanos = session.renewedNanos();
     row.sessionTtlNanos = session.ttlNanos();
     enqueueEarlier(row);
@@ -141,7 +152,7 @@ final class ExpiryIndex {
     settle();
     long next = Long.MAX_VALUE;
     if (!queue.isEmpty()) {
-      next = queue.element().queuedNanos;
+      next = queue.first().queuedNanos;
     }
     if (!revokedByExpiry.isEmpty()) {
       next = Math.min(next, revokedByExpiry.firstKey());
@@ -164,8 +175,8 @@ final class ExpiryIndex {
 
   /** Requeues renewed sessions until the head is up to date. */
   private void settle() {
-    while (!queue.isEmpty() && queue.element().queuedNanos < queue.element().dueNanos()) {
-      requeue(queue.element());
+    while (!queue.isEmpty() && queue.first().queuedNanos < queue.first().dueNanos()) {
+      requeue(queue.first());
     }
   }
 
@@ -176,15 +187,16 @@ final class ExpiryIndex {
    */
   record Suspect(SessionId session, long version) {}
 
-  /** Returns the sessions that may have an expiry by this lease time. */
+  /** Returns the first sessions that may have an expiry by this lease time, up to a limit. */
   List<Suspect> dueBy(long leaseTimeNanos) {
     List<Row> due = new ArrayList<>();
-    while (true) {
+    while (due.size() < SUSPECTS_MAX) {
       settle();
-      if (queue.isEmpty() || queue.element().queuedNanos > leaseTimeNanos) {
+      if (queue.isEmpty() || queue.first().queuedNanos > leaseTimeNanos) {
         break;
       }
-      Row row = queue.remove();
+      Row row = queue.first();
+queue.remove(row);
       row.queued = false;
       due.add(row);
     }
@@ -194,6 +206,37 @@ final class ExpiryIndex {
       requeue(row);
     }
     return suspects;
+  }
+
+  /** Restricts a view to the suspects' sessions, so that a scan skips all others. */
+  ExpiryView restrict(ExpiryView view, List<Suspect> suspects) {
+    List<Session> sessions = new ArrayList<>(suspects.size());
+    for (Suspect suspect : suspects) {
+      Row row = rows.get(suspect.session());
+      if (row != null && row.session != null) {
+        sessions.add(row.session);
+      }
+    }
+    sessions.sort(Comparator.comparing(Session::id));
+    return new Restricted(view, sessions);
+  }
+
+  private record Restricted(ExpiryView view, List<Session> sessions) implements ExpiryView {
+
+    @Override
+    public StoreState state() {
+      return view.state();
+    }
+
+    @Override
+    public List<Claim> claimsUpTo(SessionId session, long ttlNanos, int limit) {
+      return view.claimsUpTo(session, ttlNanos, limit);
+    }
+
+    @Override
+    public List<Revoked> revoked() {
+      return view.revoked();
+    }
   }
 
   /**

@@ -235,7 +235,14 @@ final class ExpiryProposer {
   private List<Command> due(
       ExpiryView view, List<ExpiryIndex.Suspect> suspects, long now, int limit) {
     observe(suspects, view);
-    return isAnythingDueBy(now) ? Expiry.due(view, now, limit) : List.of();
+    if (!isAnythingDueBy(now)) {
+return List.of();
+}
+ExpiryView restricted;
+synchronized (lock) {
+restricted = index.restrict(view, suspects);
+}
+return Expiry.due(restricted, now, limit);
   }
 
   private void observe(List<ExpiryIndex.Suspect> suspects, ExpiryView view) {

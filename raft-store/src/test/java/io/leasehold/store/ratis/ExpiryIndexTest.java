@@ -1,5 +1,6 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.store.core.MapLeaseTable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.core.Change;
@@ -26,6 +27,18 @@ final class ExpiryIndexTest {
   private static final long SESSION_TTL = 1_000;
 
   private final ExpiryIndex index = new ExpiryIndex();
+
+  @Test
+  void scanSeesOnlyDueSessionsAndABoundedNumberOfThem() {
+    for (int i = 0; i < 1_000; i++) {
+      index.put(new Session(new SessionId(7, i), "n", 100, i, i / 2, 1, 0, false));
+    }
+
+    assertThat(index.restrict(new MapLeaseTable(), index.dueBy(100)).sessions())
+        .extracting(Session::ordinal)
+        .containsExactly(0L, 1L);
+    assertThat(index.dueBy(Long.MAX_VALUE)).hasSize(512);
+  }
 
   @Test
   void nothingIsDueInAnEmptyTable() {
