@@ -1,5 +1,6 @@
 package io.leasehold.raft.simulation;
 
+import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.raft.simulation.Violation.Rule;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
@@ -26,7 +27,7 @@ final class LogInvariants implements SimulatedGroup.Observer {
 
   private final World world;
   private final Tenures tenures;
-  private final List<Outcome> outcomes = new ArrayList<>();
+  private final List<EntryOutcome> outcomes = new ArrayList<>();
   private final Map<Place, Long> arrivals = new HashMap<>();
   private final Map<Batch.Origin, BatchReply> replies = new HashMap<>();
   private long lastToken;
@@ -42,7 +43,7 @@ final class LogInvariants implements SimulatedGroup.Observer {
   private record Place(String name, SessionId session, long acquisitionId) {}
 
   @Override
-  public void applied(SimulatedReplica replica, SimulatedLog.LogEntry entry, Outcome outcome) {
+  public void applied(SimulatedReplica replica, SimulatedLog.LogEntry entry, EntryOutcome outcome) {
     int position = Math.toIntExact(entry.entry().index() - 1);
     if (position < outcomes.size()) {
       if (!outcome.equals(outcomes.get(position))) {
@@ -55,8 +56,7 @@ final class LogInvariants implements SimulatedGroup.Observer {
     }
     while (outcomes.size() < position) {
       outcomes.add(
-          new Outcome(
-              new BatchReply(BatchReply.Status.APPLIED, 0, List.of(), false, List.of(), 0),
+          new EntryOutcome(List.of(),
               List.of(),
               List.of()));
     }
@@ -64,11 +64,21 @@ final class LogInvariants implements SimulatedGroup.Observer {
     committed(entry, outcome, replica);
   }
 
-  private void committed(SimulatedLog.LogEntry entry, Outcome outcome, SimulatedReplica replica) {
-    Batch batch = entry.batch().orElseThrow();
+  private void committed(SimulatedLog.LogEntry entry, EntryOutcome outcome, SimulatedReplica replica) {
+    List<Batch> batches = entry.batches();
     checkLeaseTime(entry, replica.table().state().leaseTimeNanos());
-    checkOnce(batch, outcome);
-    noteArrivals(batch, outcome);
+boolean allRepeated = true;
+for (int i = 0; i < batches.size(); i++) {
+BatchReply reply = outcome.replies().get(i);
+allRepeated &= isRepeated(batches.get(i), reply);
+noteArrivals(batches.get(i), reply);
+if (batches.size() > 1 && reply.index() == entry.entry().index()) {
+countCombined(reply, outcome.events());
+}
+}
+if (allRepeated && !outcome.events().isEmpty()) {
+throw new Violation(Rule.EXACTLY_ONCE, "duplicates %s caused %s".formatted(batches, outcome.events()));
+}
     for (Event event : outcome.events()) {
       world.tell(() -> "entry %d: %s".formatted(entry.entry().index(), event));
       world.mark(event instanceof Event.Granted granted ? granted.token() : 1);
@@ -82,7 +92,7 @@ final class LogInvariants implements SimulatedGroup.Observer {
         checkLiving(granted, replica.table());
       }
     }
-    count(batch, outcome.events());
+    count(batches.get(0), outcome.events());
     outcome.changes().forEach(change -> checkQueue(change, outcome.events()));
   }
 
@@ -127,20 +137,27 @@ final class LogInvariants implements SimulatedGroup.Observer {
     }
   }
 
-  private void checkOnce(Batch batch, Outcome outcome) {
-    if (batch.origin().isEmpty() || outcome.reply().status() != BatchReply.Status.APPLIED) {
-      return;
-    }
-    BatchReply former = replies.putIfAbsent(batch.origin().get(), outcome.reply());
-    if (former == null) {
-      return;
-    }
-    world.count(Occurrence.BATCH_TWICE_IN_LOG);
-    if (!former.equals(outcome.reply()) || !outcome.events().isEmpty()) {
-      throw new Violation(
-          Rule.EXACTLY_ONCE,
-          "%s was applied again: %s, and before: %s".formatted(batch, outcome, former));
-    }
+/** Whether a batch was applied before, in which case its reply must be the same. */
+private boolean isRepeated(Batch batch, BatchReply reply) {
+if (batch.origin().isEmpty() || reply.status() != BatchReply.Status.APPLIED) {
+return false;
+}
+BatchReply former = replies.putIfAbsent(batch.origin().get(), reply);
+if (former == null) {
+return false;
+}
+world.count(Occurrence.BATCH_TWICE_IN_LOG);
+if (!former.equals(reply)) {
+throw new Violation(Rule.EXACTLY_ONCE, "%s was applied again: %s, and before: %s".formatted(batch, reply, former));
+}
+return true;
+}
+
+private void countCombined(BatchReply reply, List<Event> events) {
+world.count(Occurrence.REMOTE_ENTRY_COMBINED);
+if (reply.news().stream().anyMatch(event -> event instanceof Event.Granted && events.contains(event))) {
+world.count(Occurrence.REMOTE_HANDED_OVER_WITHIN_ENTRY);
+}
   }
 
   private void count(Batch batch, List<Event> events) {
@@ -173,8 +190,8 @@ final class LogInvariants implements SimulatedGroup.Observer {
     }
   }
 
-  private void noteArrivals(Batch batch, Outcome outcome) {
-    List<Reply> replies = outcome.reply().replies();
+  private void noteArrivals(Batch batch, BatchReply reply) {
+    List<Reply> replies = reply.replies();
     for (int i = 0; i < replies.size() && i < batch.commands().size(); i++) {
       if (batch.commands().get(i) instanceof Command.Acquire acquire
           && replies.get(i) instanceof Reply.Queued) {

@@ -1,5 +1,8 @@
 package io.leasehold.raft.simulation;
 
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.EntryOutcome;
+import java.util.List;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Event;
@@ -18,25 +21,30 @@ final class MessageLimits implements SimulatedGroup.Observer {
   }
 
   @Override
-  public void applied(SimulatedReplica replica, SimulatedLog.LogEntry entry, Outcome outcome) {
-    Batch batch = entry.batch().orElseThrow();
+  public void applied(SimulatedReplica replica, SimulatedLog.LogEntry entry, EntryOutcome outcome) {
+for (int i = 0; i < entry.batches().size(); i++) {
+checkBatch(entry.batches().get(i), outcome.replies().get(i), outcome.events());
+}
+}
+
+private void checkBatch(Batch batch, BatchReply response, List<Event> events) {
     if (batch.origin().isEmpty()) {
       return;
     }
     if (batch.commands().contains(new Command.AbandonSession())) {
       world.count(Occurrence.LARGE_SESSION_ABANDONED);
     }
-    if (outcome.reply().newsLost()) {
+    if (response.newsLost()) {
       world.count(Occurrence.LARGE_SESSION_EVENTS_DROPPED);
     }
-    for (Reply reply : outcome.reply().replies()) {
+    for (Reply reply : response.replies()) {
       if (reply instanceof Reply.Held held) {
         check("lists", held.holds().size() + held.waiting().size(), batch);
       }
     }
     check(
         "releases",
-        outcome.events().stream().filter(Event.Released.class::isInstance).count(),
+        events.stream().filter(Event.Released.class::isInstance).filter(event -> event.holder().session().equals(batch.origin().get().session())).count(),
         batch);
   }
 

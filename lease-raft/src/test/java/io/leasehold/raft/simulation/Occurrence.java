@@ -62,6 +62,16 @@ public enum Occurrence {
   LARGE_SESSION_EVENTS_DROPPED,
   LARGE_SESSION_CLAIMS_PAGED,
 
+  // Remote clients
+  REMOTE_ENTRY_COMBINED,
+  /** Batches are sent singly because a member reads only format 1. */
+  REMOTE_ENTRY_SPLIT,
+  /** A lease is handed over to a session that has a batch in the same entry. */
+  REMOTE_HANDED_OVER_WITHIN_ENTRY,
+  REMOTE_MEMBER_SWITCHED,
+  /** A client connects to a member that is behind the previous one. */
+  REMOTE_MEMBER_BEHIND,
+
   // What users hear
 
   ACQUIRE_TRUE,

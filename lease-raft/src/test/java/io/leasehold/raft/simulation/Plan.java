@@ -55,10 +55,13 @@ record Plan(
   /** Seeds from this one on have small message limits, and sessions that exceed them. */
   static final long FIRST_LARGE_SEED = 1_000_000_001;
 
+  /** Seeds from this one on add remote clients. Only every fifth has the small limits. */
+  static final long FIRST_REMOTE_SEED = 2_000_000_001;
+
   static final int SMALL_BATCH = 2;
 
   static Plan of(long seed) {
-    boolean large = seed >= FIRST_LARGE_SEED;
+    boolean large = hasLargeSessions(seed);
     SplittableRandom random = new SplittableRandom(seed ^ 0x5DEECE66DL);
     Duration ttlMin = millis(random, 500, 1_500);
     return new Plan(
@@ -67,7 +70,7 @@ record Plan(
         behaviour(random),
         random.nextInt(5) == 0 && !large ? 5 : 3,
         large ? random.nextInt(8, 40) : random.nextInt(1, 4),
-        large ? 20 : random.nextInt(1, 4),
+        large ? (seed >= FIRST_REMOTE_SEED ? 10 : 20) : random.nextInt(1, 4),
         random.nextInt(4) == 0,
         ttlMin,
         ttlMin.plus(millis(random, 1, 1_500)),
@@ -80,14 +83,22 @@ record Plan(
   }
 
   boolean hasLargeSessions() {
-    return seed >= FIRST_LARGE_SEED;
+    return hasLargeSessions(seed);
+}
+
+private static boolean hasLargeSessions(long seed) {
+return seed >= FIRST_REMOTE_SEED ? seed % 5 == 0 : seed >= FIRST_LARGE_SEED;
+}
+
+int remoteClients() {
+return seed >= FIRST_REMOTE_SEED ? 6 : 0;
   }
 
   /**
-   * The newest entry format that all members read: odd seeds have a member of the first release.
+   * The newest entry format that all members read: some seeds have a member of the first release.
    */
   int sharedFormat() {
-    return seed % 2 == 0 ? EntryCodec.FORMAT : 1;
+    return seed % (remoteClients() > 0 ? 8 : 2) == 1 ? 1 : EntryCodec.FORMAT;
   }
 
   Limits limits() {

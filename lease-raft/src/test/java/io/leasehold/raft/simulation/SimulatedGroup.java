@@ -1,5 +1,7 @@
 package io.leasehold.raft.simulation;
 
+import io.leasehold.store.Member;
+import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.LeaseReading;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.EntryCodec;
@@ -34,10 +36,12 @@ public final class SimulatedGroup {
   private final SimulatedNetwork network;
   private final List<String> members;
   private final LeaseMachine machine;
-  private final BatchCodec batches;
+  private final EntryCodec entries;
   private final int sharedFormat;
   private final SimulatedLog log = new SimulatedLog();
   private final Map<String, SimulatedReplica> replicas = new TreeMap<>();
+  private final List<Member> addresses;
+  private final Map<String, SimulatedPort> ports = new TreeMap<>();
   private final Map<String, MapLeaseTable> disks = new TreeMap<>();
   private final List<Observer> observers = new ArrayList<>();
   private final Map<String, Long> wallSeconds = new TreeMap<>();
@@ -59,17 +63,18 @@ public final class SimulatedGroup {
       Limits limits,
       int sharedFormat) {
     this.machine = new LeaseMachine(limits);
-    this.batches = new BatchCodec(limits);
+    this.entries = new EntryCodec(new BatchCodec(limits));
     this.sharedFormat = sharedFormat;
     this.world = world;
     this.network = network;
     this.members = List.copyOf(members);
+this.addresses = members.stream().map(member -> Member.at(member, member + ":1")).toList();
     world.after(0, this::look);
   }
 
   /** Is told of each entry each time a replica applies it. */
   interface Observer {
-    void applied(SimulatedReplica replica, SimulatedLog.LogEntry entry, Outcome outcome);
+    void applied(SimulatedReplica replica, SimulatedLog.LogEntry entry, EntryOutcome outcome);
   }
 
   /**
@@ -108,8 +113,8 @@ public final class SimulatedGroup {
     return log;
   }
 
-  boolean allMembersRead(Batch batch) {
-    return batches.format(batch) <= sharedFormat;
+  boolean allMembersRead(List<Batch> batches) {
+    return entries.format(batches) <= sharedFormat;
   }
 
   LeaseMachine machine() {
@@ -132,11 +137,21 @@ public final class SimulatedGroup {
     return replica;
   }
 
+  List<Member> addresses() {
+    return addresses;
+  }
+
+  /** Returns the client port of a member's latest process, opening it on first use. */
+  SimulatedPort port(String node) {
+    return ports.computeIfAbsent(node, unused -> new SimulatedPort(new SimulatedStore(this, replica(node)), replica(node)));
+  }
+
   /** Starts a member, with what its disk has kept. */
   SimulatedReplica start(SimulatedProcess process) {
     MapLeaseTable durable = disks.computeIfAbsent(process.node(), node -> new MapLeaseTable());
     SimulatedReplica replica = new SimulatedReplica(this, process, durable.copy());
-    replicas.put(process.node(), replica);
+replicas.put(process.node(), replica);
+ports.remove(process.node());
     if (replica.applied() > 0) {
       world.count(Occurrence.STARTED_FROM_SNAPSHOT);
     }
@@ -157,7 +172,7 @@ public final class SimulatedGroup {
 
   /** What a member has applied so far gets onto its disk. */
   void save(String node) {
-    disks.put(node, replica(node).table().copy());
+if (members.contains(node)) {disks.put(node, replica(node).table().copy());}
   }
 
   /** Sends something to every other member. */
@@ -218,7 +233,7 @@ public final class SimulatedGroup {
                 network.send(
                     from,
                     to,
-                    () -> inProcess(to, leader -> leader.receive(expiry, (reply, e) -> {}))));
+                    () -> inProcess(to, leader -> leader.receive(List.of(expiry), (reply, e) -> {}))));
   }
 
   /** Somebody proposes to expire everything, as if nobody had renewed anything. */
@@ -237,10 +252,10 @@ public final class SimulatedGroup {
       }
     }
     leader.table().sessions().forEach(each -> all.add(new Command.ExpireSession(each.id())));
-    leader.receive(Batch.ofStore(all), (reply, failure) -> {});
+    leader.receive(List.of(Batch.ofStore(all)), (reply, failure) -> {});
   }
 
-  void tellApplied(SimulatedReplica replica, SimulatedLog.LogEntry entry, Outcome outcome) {
+  void tellApplied(SimulatedReplica replica, SimulatedLog.LogEntry entry, EntryOutcome outcome) {
     observers.forEach(observer -> observer.applied(replica, entry, outcome));
   }
 

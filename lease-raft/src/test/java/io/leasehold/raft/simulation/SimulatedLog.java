@@ -25,10 +25,10 @@ final class SimulatedLog {
    * One entry.
    *
    * @param entry its place and its stamp
-   * @param batch empty for the entry that a leader begins its term with
+   * @param batches empty for the entry that a leader begins its term with
    * @param stampedAtNanos real time of its stamp
    */
-  record LogEntry(Entry entry, Optional<Batch> batch, long stampedAtNanos) {}
+  record LogEntry(Entry entry, List<Batch> batches, long stampedAtNanos) {}
 
   long size() {
     return entries.size();
@@ -60,13 +60,13 @@ final class SimulatedLog {
       long inTerm,
       LeaderDuties.Reading stamp,
       long tokenFloor,
-      Batch batch,
+List<Batch> batches,
       long now) {
     if (!isLedBy(node, inTerm)) {
       return OptionalLong.empty();
     }
     Entry entry = new Entry(size() + 1, inTerm, stamp.nanos(), stamp.term(), tokenFloor);
-    entries.add(new LogEntry(entry, Optional.of(batch), now));
+    entries.add(new LogEntry(entry, batches, now));
     return OptionalLong.of(size());
   }
 
@@ -93,7 +93,7 @@ final class SimulatedLog {
     term++;
     leader = Optional.of(node);
     Entry first = new Entry(size() + 1, term, 0, 0, 0);
-    entries.add(new LogEntry(first, Optional.empty(), 0));
+    entries.add(new LogEntry(first, List.of(), 0));
     return term;
   }
 }

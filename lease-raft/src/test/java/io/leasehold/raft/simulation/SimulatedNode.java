@@ -5,7 +5,7 @@ import io.leasehold.store.core.SessionId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** One node through all its lives: its process, its replica, its holder's side. */
+/** A member or a diskless remote client, across its restarts. */
 final class SimulatedNode {
 
   private static final long OFFSET_NANOS_MAX = 1_000_000_000_000_000L;
@@ -67,15 +67,14 @@ final class SimulatedNode {
 
   private HolderSide newHolder() {
     lives++;
-    SimulatedReplica replica = group.start(process);
     HolderSide started =
-        new HolderSide(
-            new SimulatedStore(group, replica),
+group.members().contains(name) ? new HolderSide(
+            new SimulatedStore(group, group.start(process)),
             process,
             process,
             process,
             () -> new SessionId(world.random().nextLong(), world.random().nextLong()),
-            plan.patience());
+            plan.patience()) : SimulatedDialer.startClient(group, process, plan.patience());
     if (!plan.bootClock()) {
       process.goBy(SimulatedProcess.Clock.MONOTONIC);
       process.onWaking(started::distrustClock);

@@ -1,5 +1,6 @@
 package io.leasehold.raft.simulation;
 
+import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore.Watcher;
 import io.leasehold.store.ProposeException;
@@ -36,7 +37,7 @@ final class SimulatedReplica {
   private final LeaderDuties duties;
   private final List<Watcher> watchers = new ArrayList<>();
   private final TreeMap<Long, Pending> pending = new TreeMap<>();
-  private final List<BiConsumer<@Nullable BatchReply, @Nullable ProposeException>> stranded =
+  private final List<BiConsumer<@Nullable List<BatchReply>, @Nullable ProposeException>> stranded =
       new ArrayList<>();
   private final TreeMap<Long, List<Consumer<MapLeaseTable>>> readers = new TreeMap<>();
   private MapLeaseTable table;
@@ -128,8 +129,8 @@ final class SimulatedReplica {
     beat(term);
   }
 
-  /** A batch has arrived. What answers it may never be called. */
-  void receive(Batch batch, BiConsumer<@Nullable BatchReply, @Nullable ProposeException> answer) {
+  /** A proposal has arrived. What answers it may never be called. */
+  void receive(List<Batch> batches, BiConsumer<@Nullable List<BatchReply>, @Nullable ProposeException> answer) {
     if (!isReady()) {
       answer.accept(null, new ProposeException("this member does not lead", true, null));
       return;
@@ -139,7 +140,7 @@ final class SimulatedReplica {
       answer.accept(null, new ProposeException("this member does not lead", true, null));
       return;
     }
-    if (!group.allMembersRead(batch)) {
+    if (!group.allMembersRead(batches)) {
       group.world().count(Occurrence.LARGE_SESSION_FORMAT_REJECTED);
       answer.accept(null, new ProposeException("a member cannot read this batch", true, null));
       return;
@@ -150,18 +151,17 @@ final class SimulatedReplica {
         .world()
         .after(
             group.appendDelayNanos(),
-            () -> process.run(() -> append(batch, stamp.get(), stampedAt, answer)));
+            () -> process.run(() -> append(batches, stamp.get(), stampedAt, answer)));
   }
 
   private CompletableFuture<BatchReply> proposeToItself(Batch batch) {
     CompletableFuture<BatchReply> result = new CompletableFuture<>();
     receive(
-        batch,
-        (reply, failure) -> {
+List.of(batch),        (reply, failure) -> {
           if (failure != null) {
             result.completeExceptionally(failure);
           } else {
-            result.complete(reply);
+            result.complete(reply.get(0));
           }
         });
     group.mayForward(node, batch);
@@ -169,16 +169,15 @@ final class SimulatedReplica {
   }
 
   private void append(
-      Batch batch,
-      LeaderDuties.Reading stamp,
+List<Batch> batches,      LeaderDuties.Reading stamp,
       long stampedAt,
-      BiConsumer<@Nullable BatchReply, @Nullable ProposeException> answer) {
+      BiConsumer<@Nullable List<BatchReply>, @Nullable ProposeException> answer) {
     if (!isReady()) {
       answer.accept(null, new ProposeException("this member leads no more", true, null));
       return;
     }
     long floor = table.state().lastToken() == 0 ? group.wallSeconds(node) << 20 : 0;
-    OptionalLong index = group.log().append(node, leadsInTerm, stamp, floor, batch, stampedAt);
+    OptionalLong index = group.log().append(node, leadsInTerm, stamp, floor, batches, stampedAt);
     if (index.isEmpty()) {
       // Deposed without knowing: what it appends goes nowhere, and its client hears of that late.
       stranded.add(answer);
@@ -262,7 +261,7 @@ final class SimulatedReplica {
     leadsInTerm = 0;
     duty = false;
     duties.follow();
-    List<BiConsumer<@Nullable BatchReply, @Nullable ProposeException>> failed =
+    List<BiConsumer<@Nullable List<BatchReply>, @Nullable ProposeException>> failed =
         new ArrayList<>(stranded);
     pending.values().forEach(each -> failed.add(each.answer()));
     stranded.clear();
@@ -291,16 +290,16 @@ final class SimulatedReplica {
 
   private void apply(SimulatedLog.LogEntry entry) {
     applied = entry.entry().index();
-    if (entry.batch().isEmpty()) {
+    if (entry.batches().isEmpty()) {
       return;
     }
-    Outcome outcome = group.machine().apply(table, entry.batch().get(), entry.entry());
+    EntryOutcome outcome = group.machine().applyAll(table, entry.batches(), entry.entry());
     table.write(outcome.changes(), entry.entry().term(), applied);
     group.tellApplied(this, entry, outcome);
     duties.applied(outcome.changes());
     Pending own = pending.remove(applied);
     if (own != null && own.term() == entry.entry().term()) {
-      own.answer().accept(outcome.reply(), null);
+      own.answer().accept(outcome.replies(), null);
     }
     if (!outcome.events().isEmpty()) {
       List.copyOf(watchers).forEach(watcher -> watcher.applied(applied, outcome.events()));
@@ -314,5 +313,5 @@ final class SimulatedReplica {
   }
 
   private record Pending(
-      long term, BiConsumer<@Nullable BatchReply, @Nullable ProposeException> answer) {}
+      long term, BiConsumer<@Nullable List<BatchReply>, @Nullable ProposeException> answer) {}
 }

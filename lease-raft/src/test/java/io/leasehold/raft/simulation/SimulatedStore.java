@@ -1,5 +1,13 @@
 package io.leasehold.raft.simulation;
 
+import io.leasehold.store.codec.BatchCodec;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import io.leasehold.store.ratis.Combiner;
+import java.time.Duration;
+import io.leasehold.store.core.Limits;
+import io.leasehold.store.LeaseStore.Moment;
+import io.leasehold.store.LeaseStore.Reading;
+import io.leasehold.store.LeaseStore.Watcher;
 import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
@@ -21,16 +29,18 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The store as one process sees it: its own replica, and the others over the network. */
-final class SimulatedStore implements LeaseStore {
+final class SimulatedStore implements LeaseStore, Combiner.Log {
 
   private static final long READ_NANOS_MAX = 5_000_000_000L;
 
   private final SimulatedGroup group;
   private final SimulatedReplica replica;
+private final Combiner combiner;
 
   SimulatedStore(SimulatedGroup group, SimulatedReplica replica) {
     this.group = group;
     this.replica = replica;
+this.combiner = new Combiner(this, new BatchCodec(Limits.DEFAULT), replica.process(), replica.process());
   }
 
   @Override
@@ -40,15 +50,33 @@ final class SimulatedStore implements LeaseStore {
 
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
-    CompletableFuture<BatchReply> result = new CompletableFuture<>();
+return submit(List.of(batch), attempt).thenApply(replies -> replies.get(0));
+}
+
+@Override
+public CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt, Duration maxDelay) {
+return combiner.propose(batch, attempt, maxDelay);
+}
+
+@Override
+public CompletionStage<List<BatchReply>> proposeAll(List<Batch> batches, ByteString encoded, int attempt) {
+if (!group.allMembersRead(batches)) {
+group.world().count(Occurrence.REMOTE_ENTRY_SPLIT);
+return CompletableFuture.completedFuture(List.of());
+}
+return submit(batches, replica.knownLeader().isPresent() ? 0 : attempt);
+}
+
+private CompletionStage<List<BatchReply>> submit(List<Batch> batches, int attempt) {
+CompletableFuture<List<BatchReply>> result = new CompletableFuture<>();
     String to = target(attempt);
     // The transport has a thread of its own, and the process may pause before it gets to this.
-    replica.process().execute(() -> send(batch, to, result));
+    replica.process().execute(() -> send(batches, to, result));
     replica.process().reached(SimulatedProcess.Moment.HANDED_OVER);
     return result;
   }
 
-  private void send(Batch batch, String to, CompletableFuture<BatchReply> result) {
+  private void send(List<Batch> batches, String to, CompletableFuture<List<BatchReply>> result) {
     group
         .network()
         .send(
@@ -59,8 +87,7 @@ final class SimulatedStore implements LeaseStore {
                     to,
                     member ->
                         member.receive(
-                            batch,
-                            (reply, failure) ->
+                       batches,                            (reply, failure) ->
                                 group
                                     .network()
                                     .send(to, node(), () -> answer(result, reply, failure)))));
@@ -75,8 +102,8 @@ final class SimulatedStore implements LeaseStore {
   }
 
   private void answer(
-      CompletableFuture<BatchReply> result,
-      @Nullable BatchReply reply,
+      CompletableFuture<List<BatchReply>> result,
+      @Nullable List<BatchReply> reply,
       @Nullable ProposeException failure) {
     replica.process().reached(SimulatedProcess.Moment.ANSWERED);
     replica
@@ -124,7 +151,7 @@ final class SimulatedStore implements LeaseStore {
         replica.knownTerm(),
         replica.applied(),
         replica.table().state().leaseTimeNanos(),
-        List.<Member>of(),
+        group.addresses(),
         List.of(),
         Optional.empty(),
         Optional.empty(),

@@ -52,6 +52,9 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
     group.observe(new LogInvariants(world, tenures));
     group.observe(new MessageLimits(world, plan.patience().batchSize()));
     names.forEach(name -> nodes.add(new SimulatedNode(world, group, plan, name, List.of(this))));
+for (int i = 1; i <= plan.remoteClients(); i++) {
+nodes.add(new SimulatedNode(world, group, plan, "c" + i, List.of(this)));
+}
     faults = new Faults(world, group, nodes, plan);
   }
 
@@ -202,7 +205,7 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
 
   private void checkReplicas() {
     MapLeaseTable.Contents first = group.replica(nodes.get(0).name()).table().contents();
-    for (SimulatedNode node : nodes) {
+    for (SimulatedNode node : nodes.subList(0, plan.nodes())) {
       MapLeaseTable.Contents other = group.replica(node.name()).table().contents();
       if (other.appliedIndex() == first.appliedIndex() && !other.equals(first)) {
         throw new Violation(

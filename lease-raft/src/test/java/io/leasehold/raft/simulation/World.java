@@ -28,6 +28,7 @@ public final class World implements Ticker {
   private final List<Runnable> afterEachStep = new ArrayList<>();
   private final List<String> trace = new ArrayList<>();
   private final Map<Occurrence, Long> occurrences = new EnumMap<>(Occurrence.class);
+  private final long stepsMax;
   private boolean tracing;
   private long nowNanos;
   private long scheduled;
@@ -39,7 +40,12 @@ public final class World implements Ticker {
    * @param seed decides everything that is left to chance
    */
   public World(long seed) {
-    random = new SplittableRandom(seed);
+this(seed, STEPS_MAX);
+}
+
+World(long seed, long stepsMax) {
+this.random = new SplittableRandom(seed);
+this.stepsMax = stepsMax;
   }
 
   /** Returns real time. */
@@ -87,7 +93,7 @@ public final class World implements Ticker {
     }
     nowNanos = Math.max(nowNanos, next.atNanos);
     steps++;
-    if (steps > STEPS_MAX) {
+    if (steps > stepsMax) {
       throw new Violation(Violation.Rule.LIVENESS, "it goes on and on");
     }
     mark(next.number ^ nowNanos);

@@ -28,7 +28,7 @@ public final class MapLeaseTable implements LeaseView, ExpiryView {
   private long appliedTerm;
   private long appliedIndex;
   private final Map<String, HeldLease> leases = new TreeMap<>(BY_UTF_8_BYTES);
-  private final Map<SessionId, Session> sessions = new TreeMap<>();
+  private final TreeMap<SessionId, Session> sessions = new TreeMap<>();
   private final Map<SessionId, List<Event>> news = new TreeMap<>();
   private final Map<SessionId, BatchReply> lastReplies = new TreeMap<>();
   private final TreeSet<Claim> claims = new TreeSet<>();
@@ -137,6 +137,11 @@ public final class MapLeaseTable implements LeaseView, ExpiryView {
     return revoked.entrySet().stream()
         .map(entry -> new Revoked(entry.getKey(), entry.getValue()))
         .toList();
+  }
+
+  /** Returns the ids of the sessions in an inclusive range. */
+  public List<SessionId> sessionIds(SessionId first, SessionId last) {
+    return List.copyOf(sessions.subMap(first, true, last, true).keySet());
   }
 
   /** Returns every lease that is held, in the order of their names. */

@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.lease;
 
+import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.Lease;
 import io.leasehold.LeaseInspector;
@@ -93,12 +94,14 @@ public final class HolderSide {
       Supplier<SessionId> sessionIds,
       Patience patience,
       ClientMetrics meters) {
-    this.runtime =
-        new ClientRuntime(
-            ticker, timer, callbacks, task -> timer.schedule(Duration.ZERO, task), store::abort);
+this(new LocalTransport(store), new ClientRuntime(ticker, timer, callbacks, task -> timer.schedule(Duration.ZERO, task), store::abort), sessionIds, patience, meters);
+}
+
+public HolderSide(Transport transport, ClientRuntime runtime, Supplier<SessionId> sessionIds, Patience patience, ClientMetrics meters) {
+this.runtime = runtime;
     this.node =
         new LeaseClient(
-            new LocalTransport(store),
+transport,
             runtime,
             sessionIds,
             new ClientSettings(

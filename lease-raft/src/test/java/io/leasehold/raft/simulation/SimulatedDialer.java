@@ -1,0 +1,176 @@
+package io.leasehold.raft.simulation;
+
+import io.leasehold.raft.internal.remote.Address;
+import java.util.ArrayDeque;
+import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import io.leasehold.raft.internal.lease.HolderSide;
+import java.util.List;
+import io.leasehold.raft.internal.remote.Network;
+import org.jspecify.annotations.Nullable;
+import java.util.Queue;
+import io.leasehold.raft.internal.remote.RemoteSettings;
+import io.leasehold.raft.internal.remote.RemoteTransport;
+import io.leasehold.store.codec.proto.ClientProtos.Request;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+/** A remote client's connections: ordered, reliable streams over the unreliable network, like TCP. */
+final class SimulatedDialer implements Network {
+
+  private static final long RETRANSMIT_NANOS = 200_000_000L;
+
+  private final SimulatedGroup group;
+  private final SimulatedProcess client;
+  private @Nullable String lastMember;
+  private long lastEventIndex;
+
+  private SimulatedDialer(SimulatedGroup group, SimulatedProcess client) {
+    this.group = group;
+    this.client = client;
+  }
+
+  /** Starts the production remote client in a process, with all members as seeds. */
+  static HolderSide startClient(SimulatedGroup group, SimulatedProcess process, HolderSide.Patience patience) {
+    ClientRuntime runtime = new ClientRuntime(process, process, process, process,
+        error -> group.world().fail(new Violation(Violation.Rule.NO_ERROR, process + " aborted", error)));
+    List<Address> seeds = group.members().stream().map(SimulatedDialer::address).toList();
+    RemoteTransport transport = new RemoteTransport(
+        new SimulatedDialer(group, process), runtime,
+        new RemoteSettings(SimulatedPort.CLUSTER, process.node(), seeds, true, patience.requestTimeout()),
+        group.world().random().split());
+    return new HolderSide(transport, runtime, transport::newSessionId, patience, ClientMetrics.NONE);
+  }
+
+  static Address address(String member) {
+    return new Address(member, 2);
+  }
+
+  @Override
+  public CompletionStage<List<Address>> resolve(Address address) {
+    return CompletableFuture.completedFuture(List.of(address));
+  }
+
+  @Override
+  public Network.Connection open(Address address, Request hello, Network.Listener listener) {
+    Link link = new Link(group.port(address.host()), listener);
+    link.send(hello);
+    return link;
+  }
+
+  private void count(Response response) {
+    if (response.hasWelcome()) {
+      if (lastMember != null && !lastMember.equals(response.getWelcome().getMember())) {
+        group.world().count(Occurrence.REMOTE_MEMBER_SWITCHED);
+      }
+      if (response.getWelcome().getIndex() < lastEventIndex) {
+        group.world().count(Occurrence.REMOTE_MEMBER_BEHIND);
+      }
+      lastMember = response.getWelcome().getMember();
+    }
+    lastEventIndex = Math.max(lastEventIndex, response.getEvents().getIndex());
+  }
+
+  private final class Link implements Network.Connection {
+    private final SimulatedPort port;
+    private final Network.Listener listener;
+    private final Pipe requests;
+    private final Pipe responses;
+    private ServerCall.@Nullable Listener<Request> stream;
+    private boolean closedByClient;
+    private boolean closedByMember;
+
+    Link(SimulatedPort port, Network.Listener listener) {
+      this.port = port;
+      this.listener = listener;
+      this.requests = new Pipe(client, port.process(), this::reset);
+      this.responses = new Pipe(port.process(), client, this::close);
+    }
+
+    /** The member accepts the stream when its first message arrives. */
+    private ServerCall.Listener<Request> stream() {
+      if (stream == null) {
+        stream = port.accept(this::respond, this::reset);
+      }
+      return stream;
+    }
+
+    @Override
+    public void send(Request request) {
+      requests.send(() -> stream().onMessage(request));
+      client.reached(SimulatedProcess.Moment.SENT);
+    }
+
+    private void respond(Response response) {
+      responses.send(() -> {
+        count(response);
+        listener.onResponse(response);
+      });
+    }
+
+    @Override
+    public void close() {
+      if (!closedByClient) {
+        closedByClient = true;
+        requests.send(() -> stream().onCancel());
+      }
+    }
+
+    private void reset() {
+      if (!closedByMember) {
+        closedByMember = true;
+        responses.send(() -> listener.onClosed("the connection was reset"));
+      }
+    }
+  }
+
+  /** One direction of a stream. Each packet carries all earlier messages that have not arrived. */
+  private final class Pipe {
+    private final SimulatedProcess from;
+    private final SimulatedProcess to;
+    private final Runnable onReceiverDead;
+    private final Queue<Runnable> unread = new ArrayDeque<>();
+    private long sent;
+    private long arrived;
+    private boolean retransmitting;
+
+    Pipe(SimulatedProcess from, SimulatedProcess to, Runnable onReceiverDead) {
+      this.from = from;
+      this.to = to;
+      this.onReceiverDead = onReceiverDead;
+    }
+
+    void send(Runnable delivery) {
+      unread.add(delivery);
+      sent++;
+      transmit();
+    }
+
+    private void transmit() {
+      long upTo = sent;
+      group.network().send(from.node(), to.node(), () -> arrive(upTo));
+      if (!retransmitting) {
+        retransmitting = true;
+        group.world().after(RETRANSMIT_NANOS, this::retransmit);
+      }
+    }
+
+    private void retransmit() {
+      retransmitting = false;
+      if (arrived < sent) {
+        transmit();
+      }
+    }
+
+    private void arrive(long upTo) {
+      to.reached(SimulatedProcess.Moment.ANSWERED);
+      for (; arrived < upTo; arrived++) {
+        to.execute(() -> unread.remove().run());
+      }
+      if (to.isDead()) {
+        onReceiverDead.run();
+      }
+    }
+  }
+}
