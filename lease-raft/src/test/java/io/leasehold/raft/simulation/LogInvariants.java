@@ -1,5 +1,6 @@
 package io.leasehold.raft.simulation;
 
+import io.leasehold.store.core.Session;
 import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.raft.simulation.Violation.Rule;
 import io.leasehold.store.core.Batch;
@@ -73,6 +74,7 @@ BatchReply reply = outcome.replies().get(i);
 allRepeated &= isRepeated(batches.get(i), reply);
 noteArrivals(batches.get(i), reply);
 if (batches.size() > 1 && reply.index() == entry.entry().index()) {
+checkComplete(batches.get(i).origin().orElseThrow().session(), reply, replica.table());
 countCombined(reply, outcome.events());
 }
 }
@@ -151,6 +153,14 @@ if (!former.equals(reply)) {
 throw new Violation(Rule.EXACTLY_ONCE, "%s was applied again: %s, and before: %s".formatted(batch, reply, former));
 }
 return true;
+}
+
+private static void checkComplete(SessionId id, BatchReply reply, MapLeaseTable table) {
+Optional<Session> session = table.session(id).filter(each -> !each.isClosed());
+if (reply.status() == BatchReply.Status.APPLIED && session.isPresent()
+ && (session.get().heldDigest() != reply.heldDigest() || session.get().newsLost() || !table.news(id).isEmpty())) {
+throw new Violation(Rule.COMPLETE_REPLY, "%s omits part of its entry, which leaves %s".formatted(reply, session.get()));
+}
 }
 
 private void countCombined(BatchReply reply, List<Event> events) {

@@ -123,12 +123,14 @@ nodes.add(new SimulatedNode(world, group, plan, "c" + i, List.of(this)));
     String owner = (plan.sharedOwners() ? "any" : node.name()) + "-" + user;
     Duration ttl =
         Duration.ofNanos(world.between(plan.ttlMin().toNanos(), plan.ttlMax().toNanos()));
+    // A remote reclaim needs entry format 2.
+    boolean mayReclaim = plan.sharedFormat() > 1 || group.members().contains(node.name());
     return LeaseSettings.of("lease-" + world.random().nextInt(plan.leases()), owner, ttl)
         .withRenewalInterval(ttl.dividedBy(world.random().nextInt(2, 6)))
         .withAcquireRetries(world.random().nextInt(1, 4))
         .withAcquireRetryDelay(Duration.ofMillis(world.random().nextInt(10, 300)))
         // Safe where the owner's former process is dead, as it is when each node has its own.
-        .withReclaim(!plan.sharedOwners() && world.chance(0.3));
+        .withReclaim(mayReclaim && !plan.sharedOwners() && world.chance(0.3));
   }
 
   @Override

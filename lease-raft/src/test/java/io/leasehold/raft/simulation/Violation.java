@@ -70,6 +70,9 @@ public final class Violation extends AssertionError {
     INSPECTION,
     /** S10: a batch has effect once, however often it is in the log. */
     EXACTLY_ONCE,
+    /** P22: a reply describes its session after the whole entry. */
+    COMPLETE_REPLY,
+
     /** Nobody is granted anything whose session was silent for the ttl. */
     LIVING_HOLDER,
     /** S11: replicas that have applied the same are the same. */
