@@ -139,6 +139,7 @@ final class ArrowsTest {
     String[] order =
         Stream.of(
                 "ratis",
+"clients",
                 "members",
                 "guard",
                 "folder",

@@ -1,0 +1,133 @@
+package io.leasehold.store.clients;
+
+import java.util.ArrayList;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.guard.Caller;
+import io.leasehold.store.codec.ClientCodec;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Event;
+import java.util.List;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import java.util.Optional;
+import io.leasehold.store.core.Reply;
+import io.leasehold.store.codec.proto.ClientProtos.Request;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import io.leasehold.store.core.SessionId;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A call to a {@link FakeMember} that records its responses. */
+final class FakeClient extends ServerCall<Request, Response> implements Caller {
+
+  final List<Response> received = new ArrayList<>();
+  final List<String> rejections = new ArrayList<>();
+  final SessionId session;
+  final ClientStream stream;
+  Optional<Status.Code> closed = Optional.empty();
+  boolean reading = true;
+  boolean disconnected;
+
+  private final FakeMember member;
+  private final Optional<String> identity;
+  private long lastId;
+
+  FakeClient(FakeMember member, Optional<String> identity, String name) {
+    this.member = member;
+    this.identity = identity;
+    this.session = Requests.session(name, 0);
+    this.stream = new ClientStream(member.port, member.hub, this, this);
+  }
+
+  void send(Request.Builder request) {
+    stream.onMessage(request.setId(++lastId).build());
+    member.time.runDue();
+  }
+
+  Response ask(Request.Builder request) {
+    send(request);
+    assertThat(last().getId()).isEqualTo(lastId);
+    return last();
+  }
+
+  Response last() {
+    return received.get(received.size() - 1);
+  }
+
+  FakeClient open() {
+    assertThat(call(Requests.OPEN)).containsExactly(new Reply.SessionOpened());
+    return this;
+  }
+
+  Batch batch(Command... commands) {
+    return Batch.of(session, member.table.appliedIndex() + 1, List.of(commands));
+  }
+
+  BatchReply propose(Batch batch) {
+    return Requests.reply(ask(Requests.propose(batch)));
+  }
+
+  List<Reply> call(Command... commands) {
+    BatchReply reply = propose(batch(commands));
+    assertThat(reply.status()).isEqualTo(BatchReply.Status.APPLIED);
+    return reply.replies();
+  }
+
+  long hold(String name) {
+    return ((Reply.Granted) call(Requests.acquire(name)).get(0)).token();
+  }
+
+  List<Event> events() {
+    return received.stream().flatMap(each -> ClientCodec.events(each.getEvents()).stream()).toList();
+  }
+
+  @Override
+  public Optional<String> identity() {
+    return identity;
+  }
+
+  @Override
+  public void rejected(String why) {
+    rejections.add(why);
+  }
+
+  @Override
+  public void disconnect() {
+    disconnected = true;
+  }
+
+  @Override
+  public void request(int messages) {}
+
+  @Override
+  public void sendHeaders(Metadata headers) {}
+
+  @Override
+  public void sendMessage(Response response) {
+    assertThat(closed).isEmpty();
+    received.add(response);
+  }
+
+  @Override
+  public boolean isReady() {
+    return reading;
+  }
+
+  @Override
+  public void close(Status status, Metadata trailers) {
+    assertThat(closed).isEmpty();
+    closed = Optional.of(status.getCode());
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return false;
+  }
+
+  @Override
+  public MethodDescriptor<Request, Response> getMethodDescriptor() {
+    return ClientProtocol.CONNECT;
+  }
+}

@@ -1,0 +1,119 @@
+package io.leasehold.store.clients;
+
+import java.util.concurrent.atomic.AtomicLong;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.ClientPortConfig;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.time.Duration;
+import io.leasehold.store.core.Entry;
+import java.util.concurrent.Executor;
+import java.util.HashMap;
+import io.leasehold.store.core.LeaseMachine;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.core.Limits;
+import java.util.List;
+import java.util.Map;
+import io.leasehold.store.core.MapLeaseTable;
+import io.leasehold.store.Member;
+import java.util.Optional;
+import io.leasehold.store.core.Outcome;
+import java.nio.file.Path;
+import io.leasehold.store.core.Session;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.core.StoreState;
+import io.leasehold.store.StoreStatus;
+import io.leasehold.Subscription;
+import java.util.function.UnaryOperator;
+import io.leasehold.time.VirtualTime;
+
+/** A client port without a network, on the real rules, a table in memory and virtual time. */
+final class FakeMember implements Backend, LeaseStore.Reading {
+
+  final VirtualTime time = new VirtualTime();
+  final MapLeaseTable table = new MapLeaseTable();
+  final PortContext port;
+  final ClientHub hub;
+  final Map<String, String> addresses = new HashMap<>(Map.of("n1", "one:7"));
+  Optional<String> leader = Optional.of("n1");
+  Optional<StoreState> totals = Optional.empty();
+  boolean partitioned;
+  int counts;
+  int queries;
+
+  FakeMember(UnaryOperator<ClientPortConfig> settings) {
+    StoreConfig store = StoreConfig.of("test", "n1", Member.parseAll("n1=one:1,n2=two:1"), Path.of("unused"));
+    Executor loop = task -> time.schedule(Duration.ZERO, task);
+    port = new PortContext(store, settings.apply(ClientPortConfig.of(7)), this, loop, time, loop, loop, new AtomicLong());
+    hub = new ClientHub(port);
+  }
+
+  /** Connects a plaintext client, whose secret depends on its name. */
+  FakeClient connect(String name) {
+    return connect(Optional.empty(), name);
+  }
+
+  FakeClient connect(Optional<String> identity, String name) {
+    FakeClient client = new FakeClient(this, identity, name);
+    client.send(Requests.hello("test", name));
+    return client;
+  }
+
+  BatchReply apply(Batch batch) {
+    long index = table.appliedIndex() + 1;
+    Outcome outcome = new LeaseMachine(Limits.DEFAULT).apply(table, batch, new Entry(index, 1, index, 1, 0));
+    table.write(outcome.changes(), 1, index);
+    hub.applied(index, outcome.events());
+    return outcome.reply();
+  }
+
+  @Override
+  public CompletionStage<BatchReply> propose(Batch batch, int attempt, Duration maxDelay) {
+    return partitioned ? new CompletableFuture<>() : CompletableFuture.completedFuture(apply(batch));
+  }
+
+  @Override
+  public CompletionStage<LeaseStore.Reading> readAt(long index) {
+    return index > table.appliedIndex() ? new CompletableFuture<>() : CompletableFuture.completedFuture(this);
+  }
+
+  @Override
+  public Subscription watch(LeaseStore.Watcher watcher) {
+    throw new UnsupportedOperationException("the hub is called directly");
+  }
+
+  @Override
+  public StoreStatus status() {
+    return new StoreStatus("n1", StoreStatus.Role.FOLLOWER, leader, 1, table.appliedIndex(), 0, port.store().members(), List.of(), Optional.empty(), Optional.empty(), Map.of(), Optional.empty(), false);
+  }
+
+  @Override
+  public StoreState state() {
+    return totals.orElseGet(table::state);
+  }
+
+  @Override
+  public Optional<String> clientAddress(String member) {
+    return Optional.ofNullable(addresses.get(member));
+  }
+
+  @Override
+  public Usage usage(SessionRange client) {
+    counts++;
+    List<SessionId> own = table.sessions().stream().map(Session::id).filter(client::contains).toList();
+    return new Usage(table.appliedIndex(), own.size(), own.stream().mapToInt(id -> table.claims(id).size()).sum());
+  }
+
+  @Override
+  public LeaseStore.Moment all() {
+    return new LeaseStore.Moment(table.appliedIndex(), table.leases());
+  }
+
+  @Override
+  public LeaseStore.Moment find(String name) {
+    queries++;
+    return new LeaseStore.Moment(table.appliedIndex(), table.find(name).stream().toList());
+  }
+}
