@@ -1,6 +1,7 @@
 package io.leasehold.store.workaround;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -52,6 +53,13 @@ public final class RatisInternals {
     } finally {
       boolean unused = Thread.interrupted();
     }
+  }
+
+  /** Reads a private field that the object's own class declares. */
+  static Object field(Object owner, String name) throws ReflectiveOperationException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(owner);
   }
 
   /** Creates a configuration, for which Ratis has no public factory. */

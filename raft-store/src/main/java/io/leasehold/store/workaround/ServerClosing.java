@@ -12,20 +12,20 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Ratis waits up to 3 s for each of its two connections to an unresponsive member. Its waiting
  * threads are not exposed, but inherit the closing thread's group. After a grace period, this class
- * interrupts only those that wait for a connection, and Ratis then drops it.
- *
- * <p>The log worker may take another second to stop.
+ * interrupts only those that wait for a connection, and Ratis then drops it. It also ends the
+ * idle log worker.
  */
 public final class ServerClosing {
 
   private static final Logger LOG = LoggerFactory.getLogger(ServerClosing.class);
 
   /** The time allowed for a graceful shutdown of connections. */
-  private static final Duration GRACE = Duration.ofMillis(200);
+  private static final Duration GRACE = Duration.ofMillis(30);
 
   private static final Duration LIMIT = Duration.ofSeconds(5);
-  private static final Duration STEP = Duration.ofMillis(20);
+  private static final Duration STEP = Duration.ofMillis(5);
 
+  private final ServerView local;
   private final ThreadGroup group;
   private final Thread thread;
 
@@ -33,7 +33,8 @@ public final class ServerClosing {
    * @param name the closing thread's name
    * @param close closes the server and dependent resources
    */
-  public ServerClosing(String name, Runnable close) {
+  public ServerClosing(String name, ServerView local, Runnable close) {
+    this.local = local;
     group = new ThreadGroup(name);
     thread = Threads.create(group, name, true, close);
   }
@@ -42,9 +43,11 @@ public final class ServerClosing {
   public void run() {
     thread.start();
     try {
-      thread.join(GRACE.toMillis());
       for (long waited = 0; thread.isAlive() && waited < LIMIT.toMillis(); ) {
-        cutConnections();
+        stopLogWorker();
+        if (waited >= GRACE.toMillis()) {
+          cutConnections();
+        }
         thread.join(STEP.toMillis());
         waited += STEP.toMillis();
       }
@@ -53,6 +56,16 @@ public final class ServerClosing {
     }
     if (thread.isAlive()) {
       LOG.warn("{} continues in the background", thread.getName());
+    }
+  }
+
+  private void stopLogWorker() {
+    try {
+      if (local.isBound()) {
+        LogWorkerStop.ifIdle(local.division().getRaftLog());
+      }
+    } catch (IllegalStateException e) {
+      LOG.debug("The server has not opened its log", e);
     }
   }
 
@@ -65,7 +78,8 @@ public final class ServerClosing {
   }
 
   private static boolean waitsForConnection(Thread thread) {
-    return Arrays.stream(thread.getStackTrace())
+    // The state is checked first, because taking a stack trace pauses the JVM.
+    return thread.getState() == Thread.State.TIMED_WAITING && Arrays.stream(thread.getStackTrace())
         .anyMatch(
             frame ->
                 frame.getClassName().equals(GrpcUtil.class.getName())
