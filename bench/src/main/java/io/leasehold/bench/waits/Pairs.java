@@ -1,0 +1,55 @@
+package io.leasehold.bench.waits;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.DoubleSupplier;
+
+/** One row of results: a value and a reference for each round. */
+final class Pairs {
+
+  static final String HEADER =
+      "| Row | Value | Reference | Ratio: median [min, max] |\n| --- | --: | --: | --: |";
+
+  private final List<Double> values = new ArrayList<>();
+  private final List<Double> references = new ArrayList<>();
+  private final List<Double> ratios = new ArrayList<>();
+
+  /** Alternates which side is measured first. */
+  static Pairs interleaved(int rounds, DoubleSupplier value, DoubleSupplier reference) {
+    Pairs pairs = new Pairs();
+    for (int round = 0; round < rounds; round++) {
+      if (round % 2 == 0) {
+        pairs.add(value.getAsDouble(), reference.getAsDouble());
+      } else {
+        double first = reference.getAsDouble();
+        pairs.add(value.getAsDouble(), first);
+      }
+    }
+    return pairs;
+  }
+
+  void add(double value, double reference) {
+    values.add(value);
+    references.add(reference);
+    ratios.add(value / reference);
+  }
+
+  String row(String name) {
+    return String.format(
+        Locale.ROOT,
+        "| %s | %.1f | %.1f | %.2f [%.2f, %.2f] |",
+        name,
+        median(values),
+        median(references),
+        median(ratios),
+        Collections.min(ratios),
+        Collections.max(ratios));
+  }
+
+  static double median(List<Double> samples) {
+    List<Double> sorted = samples.stream().sorted().toList();
+    return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
+  }
+}

@@ -1,0 +1,266 @@
+package io.leasehold.bench.waits;
+
+import static java.util.Objects.requireNonNull;
+
+import io.leasehold.harness.process.Patience;
+import io.leasehold.harness.process.WorkFolder;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Runs a cluster of this build beside one of another build, and measures both in turn. */
+@Command(
+    name = "Waits",
+    mixinStandardHelpOptions = true,
+    showDefaultValues = true,
+    description = "Compares waits and idle costs with another build.")
+public final class Waits implements Callable<Integer> {
+
+  enum Row {
+    READS,
+    IDLE,
+    CLOSE,
+    FAILOVER,
+    HEAP,
+    RESTART
+  }
+
+  private static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
+  private static final int WARM_UP_CYCLES = 2_000;
+  private static final int HEAP_LEASES = 20_000;
+  private static final Duration BETWEEN_CALLS = Duration.ofMillis(30);
+  private static final Duration IDLE_WINDOW = Duration.ofSeconds(5);
+
+  @Parameters(paramLabel = "JAR", description = "cluster-harness.jar of the other build.")
+  Path otherJar = Path.of("");
+
+  @Option(names = "--rows", split = ",", description = "The rows to measure.")
+  Set<Row> rows = EnumSet.allOf(Row.class);
+
+  @Option(names = "--rounds", description = "Rounds per row.")
+  int rounds = 3;
+
+  @Option(names = "--leases", description = "Leases held during the restart.")
+  int leases = 1_000_000;
+
+  private Waits() {}
+
+  public static void main(String[] args) {
+    System.exit(
+        new CommandLine(new Waits()).setCaseInsensitiveEnumValuesAllowed(true).execute(args));
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    if (!Files.isRegularFile(otherJar)) {
+      System.err.println("No such file: " + otherJar + "; pass a build's cluster-harness.jar");
+      return CommandLine.ExitCode.USAGE;
+    } else if (rounds < 1 || leases < 1) {
+      System.err.println("--rounds and --leases must be positive: " + rounds + " and " + leases);
+      return CommandLine.ExitCode.USAGE;
+    }
+    System.out.println(Pairs.HEADER);
+    try (WorkFolder work = WorkFolder.create("waits")) {
+      try (Nodes own = new Nodes(work.path().resolve("own"), OWN_CLASS_PATH);
+          Nodes other = new Nodes(work.path().resolve("other"), otherClassPath(work.path()))) {
+        compareBuilds(own, other);
+      }
+      if (rows.contains(Row.RESTART)) {
+        compareRestarts(work.path());
+      }
+    }
+    return 0;
+  }
+
+  private void compareBuilds(Nodes own, Nodes other) {
+    if (rows.contains(Row.READS) || rows.contains(Row.IDLE)) {
+      for (Nodes nodes : List.of(own, other)) {
+        nodes.start();
+        nodes.ask(nodes.followers().get(0), "warm " + WARM_UP_CYCLES);
+      }
+      Patience.rest(IDLE_WINDOW); // lets the compilers finish
+    }
+    if (rows.contains(Row.READS)) {
+      for (String call : List.of("find", "health", "watch")) {
+        compare(call + " on an idle follower, ms", own, other, nodes -> idleCall(nodes, call, 3));
+      }
+      for (String call : List.of("find", "health")) {
+        print(
+            call + " against this build's acquire, ms",
+            Pairs.interleaved(
+                rounds, () -> idleCall(own, call, 11), () -> idleCall(own, "acquire", 11)));
+      }
+    }
+    if (rows.contains(Row.IDLE)) {
+      compareIdleCpu(own, other);
+    }
+    if (rows.contains(Row.CLOSE)) {
+      compare("close on a follower, ms", own, other, n -> close(n, n.followers().get(0)));
+      compare("close on the leader, ms", own, other, n -> close(n, n.leader()));
+    }
+    if (rows.contains(Row.FAILOVER)) {
+      compare("leader killed until an acquire, ms", own, other, Waits::failover);
+    }
+    if (rows.contains(Row.HEAP)) {
+      compare("holder's heap per lease, bytes", own, other, Waits::heapPerLease);
+    }
+  }
+
+  private void compare(String name, Nodes own, Nodes other, ToDoubleFunction<Nodes> measure) {
+    ToDoubleFunction<Nodes> started =
+        nodes -> {
+          nodes.start();
+          return measure.applyAsDouble(nodes);
+        };
+    print(
+        name,
+        Pairs.interleaved(
+            rounds, () -> started.applyAsDouble(own), () -> started.applyAsDouble(other)));
+  }
+
+  private static void print(String name, Pairs pairs) {
+    System.out.println(pairs.row(name));
+  }
+
+  private static double idleCall(Nodes nodes, String call, int samples) {
+    String follower = nodes.followers().get(0);
+    List<Double> millis = new ArrayList<>();
+    for (int i = 0; i < samples; i++) {
+      Patience.rest(BETWEEN_CALLS);
+      millis.add(nodes.ask(follower, call) / 1e6);
+    }
+    return Pairs.median(millis);
+  }
+
+  /** Both clusters idle during the same windows. */
+  private void compareIdleCpu(Nodes own, Nodes other) {
+    Patience.rest(IDLE_WINDOW); // outlasts the timeouts of earlier requests
+    Pairs pairs = new Pairs();
+    for (int round = 0; round < rounds; round++) {
+      Map<Path, Long> ownBefore = own.cpuNanosByThread();
+      Map<Path, Long> otherBefore = other.cpuNanosByThread();
+      Patience.rest(IDLE_WINDOW);
+      pairs.add(cpuPercent(own, ownBefore), cpuPercent(other, otherBefore));
+    }
+    print("idle CPU of three nodes, % of a core", pairs);
+  }
+
+  private static double cpuPercent(Nodes nodes, Map<Path, Long> before) {
+    long nanos =
+        nodes.cpuNanosByThread().entrySet().stream()
+            .mapToLong(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0L))
+            .sum();
+    return 100.0 * nanos / IDLE_WINDOW.toNanos();
+  }
+
+  private static double close(Nodes nodes, String id) {
+    long nanos = nodes.ask(id, "close");
+    nodes.kill(id);
+    return nanos / 1e6;
+  }
+
+  private static double failover(Nodes nodes) {
+    nodes.ids().forEach(id -> nodes.ask(id, "find")); // every replica has caught up
+    Patience.rest(Duration.ofSeconds(1));
+    String survivor = nodes.followers().get(0);
+    String leader = nodes.leader();
+    long start = System.nanoTime();
+    nodes.kill(leader);
+    nodes.ask(survivor, "acquire");
+    return (System.nanoTime() - start) / 1e6;
+  }
+
+  /** Subtracts the other follower's growth, which is the replica's log and caches. */
+  private static double heapPerLease(Nodes nodes) {
+    List<String> followers = nodes.followers();
+    String holder = followers.get(0);
+    long before = nodes.ask(holder, "heap") - nodes.ask(followers.get(1), "heap");
+    nodes.ask(holder, "hold " + HEAP_LEASES);
+    long after = nodes.ask(holder, "heap") - nodes.ask(followers.get(1), "heap");
+    return (after - before) / (double) HEAP_LEASES;
+  }
+
+  private void compareRestarts(Path work) {
+    try (Nodes full = new Nodes(work.resolve("full"), OWN_CLASS_PATH);
+        Nodes empty = new Nodes(work.resolve("empty"), OWN_CLASS_PATH)) {
+      Path fullImage = crashImage(full, leases);
+      Path emptyImage = crashImage(empty, 0);
+      print(
+          "restart with " + leases + " leases against this build's with none, ms",
+          Pairs.interleaved(
+              rounds, () -> restart(full, fullImage, leases), () -> restart(empty, emptyImage, 0)));
+    }
+  }
+
+  /** Kills the nodes, since closing would release the leases, and copies their directories. */
+  private static Path crashImage(Nodes nodes, int count) {
+    nodes.start();
+    nodes.ask(nodes.leader(), "hold " + count);
+    nodes.ids().forEach(id -> nodes.ask(id, "find"));
+    nodes.killAll();
+    Path image = Path.of(nodes.folder() + "-image");
+    copy(nodes.folder(), image);
+    return image;
+  }
+
+  /** Times the processes from their launch until each has acquired a lease and read its replica. */
+  private static double restart(Nodes nodes, Path image, int count) {
+    WorkFolder.remove(nodes.folder());
+    copy(image, nodes.folder());
+    long start = System.nanoTime();
+    nodes.start();
+    for (String id : nodes.ids()) {
+      if (nodes.ask(id, "held " + (count - 1)) != Math.min(count, 1)) {
+        throw new IllegalStateException(id + " has the wrong leases after the restart");
+      }
+    }
+    double millis = (System.nanoTime() - start) / 1e6;
+    nodes.killAll();
+    return millis;
+  }
+
+  /** Syncs the copies, so that writing them back is not part of the next measurement. */
+  private static void copy(Path from, Path to) {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Path copy = Files.copy(file, to.resolve(from.relativize(file)));
+        if (Files.isRegularFile(copy)) {
+          try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
+            channel.force(true);
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Keeps every class of this build except the node's off the other build's class path. */
+  private String otherClassPath(Path work) throws IOException {
+    String name = WaitsNode.class.getName().replace('.', '/') + ".class";
+    Path classes = work.resolve("classes");
+    Files.createDirectories(classes.resolve(name).getParent());
+    try (InputStream in = requireNonNull(WaitsNode.class.getResourceAsStream("/" + name))) {
+      Files.copy(in, classes.resolve(name));
+    }
+    return otherJar.toRealPath() + File.pathSeparator + classes;
+  }
+}
