@@ -37,6 +37,12 @@ public final class RatisThreads {
   private final ServerView local;
   private int missesLeft = MISSES_AT_START_MAX;
 
+  /** The threads of the last complete search, which spare idle nodes the next. */
+  private Thread[] found = {};
+
+  /** The result of {@link #needed} for that search, or 0 if a thread was missing. */
+  private int foundFor;
+
   public RatisThreads(ServerView local) {
     this.local = local;
   }
@@ -46,7 +52,15 @@ public final class RatisThreads {
     if (!local.isBound() || !local.isAlive()) {
       return;
     }
-    Optional<String> missing = missing();
+    int needed = needed();
+    if (needed == foundFor && allRun(found)) {
+      return;
+    }
+    RaftGroupMemberId member = local.division().getMemberId();
+    found = of(member).toArray(Thread[]::new);
+    List<String> running = running(List.of(found));
+    Optional<String> missing = missing(member, running);
+    foundFor = missing.isEmpty() && hasRoleThread(running) && needed == needed() ? needed : 0;
     if (missing.isEmpty()) {
       missesLeft = MISSES_MAX;
     } else if (--missesLeft <= 0) {
@@ -54,9 +68,23 @@ public final class RatisThreads {
     }
   }
 
-  private Optional<String> missing() {
-    RaftGroupMemberId member = local.division().getMemberId();
-    List<String> running = running(member);
+  /** Returns the number of threads that the current role needs. */
+  private int needed() {
+    DivisionInfo info = local.division().getInfo();
+    long[] followers = info.isLeaderReady() ? info.getFollowerMatchIndices() : null;
+    return 1 + (followers == null ? 0 : followers.length);
+  }
+
+  private static boolean allRun(Thread[] threads) {
+    for (Thread thread : threads) {
+      if (!thread.isAlive() || hasLeftLogLoop(thread)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private Optional<String> missing(RaftGroupMemberId member, List<String> running) {
     for (String name : PERMANENT) {
       if (count(running, name) == 0) {
         return Optional.of(member + name);
@@ -81,7 +109,7 @@ public final class RatisThreads {
    */
   private boolean hasRoleThreadAfterRoleChange(RaftGroupMemberId member) {
     synchronized (RatisInternals.lock(local.division())) {
-      return hasRoleThread(running(member));
+      return hasRoleThread(running(of(member)));
     }
   }
 
@@ -89,8 +117,8 @@ public final class RatisThreads {
     return OF_ROLES.stream().anyMatch(name -> count(running, name) > 0);
   }
 
-  private static List<String> running(RaftGroupMemberId member) {
-    return of(member).stream()
+  private static List<String> running(List<Thread> threads) {
+    return threads.stream()
         .filter(thread -> !hasLeftLogLoop(thread))
         .map(Thread::getName)
         .toList();

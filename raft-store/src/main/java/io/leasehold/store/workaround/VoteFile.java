@@ -4,6 +4,9 @@ import io.leasehold.store.StoreStartException;
 import io.leasehold.store.disk.DurableFiles;
 import io.leasehold.store.disk.Remedies;
 import io.leasehold.store.workaround.TermFile.Noted;
+import java.nio.file.attribute.BasicFileAttributes;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -45,6 +48,12 @@ public final class VoteFile {
   private final TermFile note;
   private boolean missed;
   private boolean noted;
+
+  /** The file's attributes at the last check. */
+  private @Nullable BasicFileAttributes checked;
+
+  /** The term for which the file need not be read while its attributes are unchanged, or -1. */
+  private long verifiedTerm = -1;
 
   /**
    * @param root the data directory
@@ -146,10 +155,34 @@ public final class VoteFile {
    * @return whether the file was empty in two consecutive checks; once may be transient
    */
   public synchronized boolean isLost(LongSupplier term) throws IOException {
+    boolean unchanged = isUnchanged();
+    if (unchanged && verifiedTerm == term.getAsLong()) {
+      return false;
+    }
+    verifiedTerm = -1;
     boolean before = missed;
     missed = isEmpty();
-    keep(term.getAsLong());
+    long current = term.getAsLong();
+    keep(current);
+    // Only on the second check, because writes in quick succession can share a modification time.
+    if (unchanged && !missed && !noted) {
+      verifiedTerm = current;
+    }
     return missed && before;
+  }
+
+  private boolean isUnchanged() {
+    BasicFileAttributes before = checked;
+    try {
+      checked = Files.readAttributes(file, BasicFileAttributes.class);
+    } catch (IOException e) {
+      checked = null;
+      return false; // the full check handles a missing file
+    }
+    return before != null
+        && before.size() == checked.size()
+        && before.lastModifiedTime().equals(checked.lastModifiedTime())
+        && Objects.equals(before.fileKey(), checked.fileKey());
   }
 
   /** Records the server's term if the vote file lacks it. */

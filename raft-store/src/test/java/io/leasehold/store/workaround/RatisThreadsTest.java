@@ -77,6 +77,19 @@ final class RatisThreadsTest {
     assertThat(checks).succeedsWithin(LIMIT);
   }
 
+  @Test
+  void threadThatEndsAfterSuccessfulChecksIsReported() throws InterruptedException {
+    CompletableFuture<Void> death = new CompletableFuture<>();
+    Thread role = Threads.daemon(member + "-FollowerState", death::join);
+    role.start();
+    checkOften();
+
+    death.complete(null);
+    role.join();
+
+    assertThatThrownBy(this::checkOften).hasMessageContaining("for the role FOLLOWER");
+  }
+
   private void checkOften() {
     for (int i = 0; i < 200; i++) {
       threads.check();

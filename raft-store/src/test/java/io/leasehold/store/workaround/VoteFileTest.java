@@ -125,6 +125,25 @@ final class VoteFileTest {
     assertThat(TermFile.open(root).read().term()).isEqualTo(6);
   }
 
+  @Test
+  void changesAfterAQuietPeriodAreDetected() throws IOException {
+    write(file, "3 a");
+    VoteFile votes = open();
+    for (int i = 0; i < 3; i++) {
+      assertThat(votes.isLost(() -> 3)).isFalse();
+    }
+    assertThat(votes.isLost(() -> 4)).isFalse();
+    assertThat(TermFile.open(root).read().term()).isEqualTo(4);
+
+    write(file, "4 a");
+    for (int i = 0; i < 3; i++) {
+      assertThat(votes.isLost(() -> 4)).isFalse();
+    }
+    write(file, "?");
+    assertThat(votes.isLost(() -> 4)).isFalse();
+    assertThat(votes.isLost(() -> 4)).isTrue();
+  }
+
   /** As when it cannot be made, or a candidacy has written its own over it. */
   @Test
   void anOldOneIsNotedAndNotLost() throws IOException {
