@@ -2,89 +2,72 @@ package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
-import static io.leasehold.store.StoreCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import io.leasehold.Subscription;
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
-import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Reply;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A follower hears what concerns a session of its own long before the next heartbeat. */
+/** An idle follower applies the entries that its clients wait for without a regular heartbeat. */
 final class CommitNewsIT {
 
   private static final Duration TTL = Duration.ofMinutes(5);
-  private static final int HAND_OVERS = 10;
 
-  /** Heartbeats come every two seconds then, and so would each piece of news. */
-  private static final Duration ELECTION_MIN = Duration.ofSeconds(4);
+  /** Heartbeats are then 30 s apart, so a read that needs one fails with the read timeout. */
+  private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir Path root;
 
   @Test
-  void waiterOnAFollowerHearsAtOnceThatItsTurnHasCome() throws Exception {
-    try (StoreCluster cluster =
-        StoreCluster.start(
-            root,
-            config ->
-                config
-                    .withElectionTimeout(ELECTION_MIN, ELECTION_MIN.multipliedBy(2))
-                    .withCloseTimeout(Duration.ZERO))) {
-      StoreNode leader = cluster.leader();
-      List<StoreNode> followers =
-          cluster.nodes().stream().filter(node -> !node.equals(leader)).toList();
+  void followerAppliesReadsGrantsAndHandOvers() {
+    try (StoreCluster cluster = StoreCluster.start(root, CommitNewsIT::onlyN1Campaigns)) {
+      StoreNode first = cluster.leader();
+      StoreNode leader = cluster.node("n2");
+      StoreNode follower = cluster.node("n3");
       Client holder = new Client(1);
       Client waiter = new Client(2);
+      await()
+          .atMost(LIMIT)
+          .ignoreExceptions()
+          .until(() -> StoreCluster.get(first.transferLeadership("n2"), LIMIT));
+      cluster.stop("n1");
       holder.open(leader, TTL);
-      waiter.open(leader, TTL);
+      waiter.open(follower, TTL);
 
-      long start = System.nanoTime();
-      for (int i = 0; i < HAND_OVERS; i++) {
-        yieldLeadership("turn-" + i, leader, holder, waiter, followers.get(i % followers.size()));
+      for (int i = 1; i <= 10; i++) {
+        String name = "lease-" + i;
+        BatchReply barrier = waiter.call(follower, new Command.Confirm("barrier", 0));
+        assertThat(ownerAfter(barrier, follower, name)).isEmpty();
+
+        BatchReply granted = holder.call(leader, acquire(name, TTL, i));
+        assertThat(ownerAfter(granted, follower, name)).contains("owner");
+
+        waiter.call(follower, new Command.Acquire(name, "waiter", TTL.toNanos(), i, true, false));
+        long token = ((Reply.Granted) granted.replies().get(0)).token();
+        BatchReply released = holder.call(leader, new Command.Release(name, token));
+        assertThat(ownerAfter(released, follower, name)).contains("waiter");
       }
-
-      assertThat(Duration.ofNanos(System.nanoTime() - start))
-          .isLessThan(ELECTION_MIN.dividedBy(2).multipliedBy(HAND_OVERS / 2));
     }
   }
 
-  /** Has a lease handed over, and waits until the follower has told it. */
-  private static void yieldLeadership(
-      String name, StoreNode leader, Client holder, Client waiter, StoreNode follower)
-      throws Exception {
-    BatchReply granted = holder.call(leader, acquire(name, TTL, 1));
-    long token = ((Reply.Granted) granted.replies().get(0)).token();
-    waiter.call(leader, new Command.Acquire(name, "waiter", TTL.toNanos(), 1, true, false));
-    CompletableFuture<Void> heard = new CompletableFuture<>();
-    Subscription watching = follower.watch(new Hearing(name, heard));
-    holder.call(leader, new Command.Release(name, token));
-    get(heard, LIMIT);
-    watching.close();
+  private static StoreConfig onlyN1Campaigns(StoreConfig config) {
+    return config.nodeId().equals("n1")
+        ? config
+        : config
+            .withElectionTimeout(ELECTION_TIMEOUT.minusSeconds(1), ELECTION_TIMEOUT)
+            .withCloseTimeout(Duration.ZERO);
   }
 
-  /** Waits for the waiter's grant. */
-  private record Hearing(String name, CompletableFuture<Void> heard) implements LeaseStore.Watcher {
-
-    @Override
-    public void applied(long index, List<Event> events) {
-      for (Event event : events) {
-        if (event instanceof Event.Granted granted
-            && granted.name().equals(name)
-            && granted.holder().owner().equals("waiter")) {
-          heard.complete(null);
-        }
-      }
-    }
-
-    @Override
-    public void replaced(long index) {}
+  private static Optional<String> ownerAfter(BatchReply reply, StoreNode node, String name) {
+    return node.readAt(reply.index()).toCompletableFuture().join().find(name).leases().stream()
+        .map(reading -> reading.lease().holder().owner())
+        .findAny();
   }
 }

@@ -133,8 +133,7 @@ final class RatisSettings {
   }
 
   private static void replication(RaftProperties properties) {
-    // The pause between sends. The default of 1 ms adds latency, and 0 makes the appender spin.
-    // Ratis truncates its wait for a signal to whole milliseconds.
+    // The polling interval for a stream that is not ready. LogAppenders never pauses between sends.
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(
         properties, TimeDuration.valueOf(200, TimeUnit.MICROSECONDS));
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("3MB"));

@@ -86,8 +86,12 @@ final class ReplicaEvents implements LeaseStateMachine.Listener, Membership.List
     parts().expiryLog.applied(index, outcome.events());
     parts().watchers.applied(index, outcome.events());
     parts().reads.applied(index);
-    if (outcome.concernsOthers()) {
-      parts().appenders.tellCommit();
+    if (parts().appenders.hasFollowers()) {
+      switch (CommitUrgency.of(outcome, parts().config.nodeId())) {
+        case NOW -> parts().appenders.tellCommit(index);
+        case SOON -> parts().appenders.tellCommitSoon(index);
+        case NONE -> {}
+      }
     }
   }
 

@@ -104,7 +104,7 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
   }
 
   /** Returns the last index that a request covers. */
-  private static long lastEntry(AppendEntriesRequestProto request) {
+  static long lastEntry(AppendEntriesRequestProto request) {
     int count = request.getEntriesCount();
     if (count > 0) {
       return request.getEntries(count - 1).getIndex();

@@ -1,5 +1,10 @@
 package io.leasehold.store.workaround;
 
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,8 +28,9 @@ import org.apache.ratis.util.LifeCycle;
  * Extends Ratis' log appenders. Thread-safe.
  *
  * <p>Ratis sends the commit index only with the next append or heartbeat. In an idle cluster,
- * waiters and holders on followers would learn of grants and losses half an election timeout late.
- * These appenders send a heartbeat on demand.
+ * reads, watches, waiters and holders on followers would wait up to half an election timeout.
+ * These appenders send a heartbeat on demand. They wake only if there is something to send, and do
+ * not sleep between sends.
  *
  * <p>They also report log read errors, on which Ratis would restart an appender indefinitely.
  */
@@ -49,9 +55,19 @@ public final class LogAppenders {
     parameters.put(KEY, this, LogAppenders.class);
   }
 
-  /** Sends the commit index to all followers; no effect unless this server is the leader. */
-  public void tellCommit() {
-    appenders.forEach(Appender::tell);
+  /** Whether this server is a leader with followers. */
+  public boolean hasFollowers() {
+    return !appenders.isEmpty();
+  }
+
+  /** Tells all followers that an entry is committed. */
+  public void tellCommit(long index) {
+    appenders.forEach(appender -> appender.tell(index));
+  }
+
+  /** Like {@link #tellCommit}, but waits briefly for an append that would do the same. */
+  public void tellCommitSoon(long index) {
+    appenders.forEach(appender -> appender.tellSoon(index));
   }
 
   /** Ratis' gRPC transport with the custom appenders. */
@@ -79,7 +95,9 @@ public final class LogAppenders {
 
   private final class Appender extends GrpcLogAppender {
 
-    private volatile boolean toBeTold;
+    // Ratis' appenders run on real time.
+    private final CommitNotice notice = new CommitNotice(System.nanoTime());
+    private final AwaitForSignal signal = new LatchedSignal(this);
 
     Appender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
       super(server, state, follower);
@@ -111,16 +129,66 @@ public final class LogAppenders {
       return frames.length > 0 && frames[0].getClassName().equals("java.util.Timer");
     }
 
-    void tell() {
-      toBeTold = true;
+    void tell(long index) {
+      notice.requestNow(index);
       notifyLogAppender();
+    }
+
+    void tellSoon(long index) {
+      if (notice.requestSoon(index, System.nanoTime())) {
+        signal.signal();
+      }
+    }
+
+    @Override
+    public AwaitForSignal getEventAwaitForSignal() {
+      return signal;
+    }
+
+    /** Ratis also calls this for each response and each change of any member's commit index. */
+    @Override
+    public void notifyLogAppender() {
+      if (hasWork()) {
+        signal.signal();
+      }
+    }
+
+    private boolean hasWork() {
+      try {
+        return super.shouldSendAppendEntries()
+            || (notice.isDue(System.nanoTime()) && !hasPendingDataRequests());
+      } catch (IllegalStateException logClosed) {
+        return true;
+      }
+    }
+
+    @Override
+    public long getWaitTimeMs() {
+      // Read first: if the deferral ends meanwhile, the superclass finds the notice due.
+      long deferralMillis = TimeUnit.NANOSECONDS.toMillis(notice.waitNanos(System.nanoTime())) + 1;
+      return Math.min(deferralMillis, super.getWaitTimeMs());
+    }
+
+    /** The pause between two sends, which Java 17 would round up to a millisecond. */
+    @Override
+    protected TimeDuration getRemainingWaitTime() {
+      return TimeDuration.ZERO;
+    }
+
+    @Override
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(
+        long callId, boolean heartbeat) throws RaftLogIOException {
+      AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+      if (request != null) {
+        notice.sent(Math.min(request.getLeaderCommit(), AtomicAppends.lastEntry(request)));
+      }
+      return request;
     }
 
     /** A heartbeat cannot advance the commit index while appends are in flight. */
     @Override
     public boolean shouldSendAppendEntries() {
-      if (toBeTold && !hasPendingDataRequests()) {
-        toBeTold = false;
+      if (!hasPendingDataRequests() && notice.take(System.nanoTime())) {
         triggerHeartbeat();
       }
       return super.shouldSendAppendEntries();

@@ -1,0 +1,48 @@
+package io.leasehold.store.ratis;
+
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Change;
+import io.leasehold.store.core.EntryOutcome;
+import io.leasehold.store.core.Reply;
+
+/** How soon the followers must learn that an entry is committed. */
+enum CommitUrgency {
+
+  /** A waiter, holder or read may be blocked until a follower applies the entry. */
+  NOW,
+
+  /** Watches may report the entry. */
+  SOON,
+
+  /** The next append or regular heartbeat is early enough, as for renewals. */
+  NONE;
+
+  static CommitUrgency of(EntryOutcome outcome, String leader) {
+    boolean read = mayBeRead(outcome);
+    if (outcome.concernsOthers() || (read && isFromAnotherNode(outcome, leader))) {
+      return NOW;
+    }
+    return read || !outcome.events().isEmpty() ? SOON : NONE;
+  }
+
+  /** A read's barrier confirms a grant that cannot exist. */
+  private static boolean mayBeRead(EntryOutcome outcome) {
+    for (BatchReply batch : outcome.replies()) {
+      for (Reply reply : batch.replies()) {
+        if (reply instanceof Reply.NotHeld) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean isFromAnotherNode(EntryOutcome outcome, String leader) {
+    for (Change change : outcome.changes()) {
+      if (change instanceof Change.PutSession put && !put.session().node().equals(leader)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

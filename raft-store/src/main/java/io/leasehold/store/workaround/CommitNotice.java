@@ -1,0 +1,64 @@
+package io.leasehold.store.workaround;
+
+import java.time.Duration;
+
+/**
+ * Decides when one follower needs a heartbeat to learn of a commit. A deferred notice is dropped if
+ * an append carries the commit index first, so a busy log needs no extra messages. Thread-safe.
+ */
+final class CommitNotice {
+
+  /** Also limits the heartbeats for deferred notices to 100 a second. */
+  static final Duration DEFERRAL = Duration.ofMillis(10);
+
+  private long urgent = -1;
+  private long deferred = -1;
+  private long sent = -1;
+  private long dueNanos;
+
+  CommitNotice(long nowNanos) {
+    dueNanos = nowNanos;
+  }
+
+  synchronized void requestNow(long index) {
+    urgent = index;
+  }
+
+  /** Returns whether the appender must be woken to read {@link #waitNanos} again. */
+  synchronized boolean requestSoon(long index, long nowNanos) {
+    boolean wasWaiting = deferred > sent;
+    deferred = index;
+    if (wasWaiting) {
+      return false;
+    }
+    boolean hasTimeout = dueNanos - nowNanos > 0;
+    dueNanos = nowNanos + DEFERRAL.toNanos();
+    return !hasTimeout;
+  }
+
+  /** Records the commit index that a request conveys. */
+  synchronized void sent(long index) {
+    sent = Math.max(sent, index);
+  }
+
+  synchronized boolean isDue(long nowNanos) {
+    return urgent > sent || (deferred > sent && nowNanos - dueNanos >= 0);
+  }
+
+  /** Like {@link #isDue}, but true only once: a lagging follower learns the rest from appends. */
+  synchronized boolean take(long nowNanos) {
+    boolean due = isDue(nowNanos);
+    if (due) {
+      sent = Math.max(urgent, deferred);
+    }
+    return due;
+  }
+
+  /**
+   * Returns the time until the deferral ends, or {@link Long#MAX_VALUE} once it has. The timeout
+   * outlives a dropped notice, which spares the next one a wake-up.
+   */
+  synchronized long waitNanos(long nowNanos) {
+    return dueNanos - nowNanos > 0 ? dueNanos - nowNanos : Long.MAX_VALUE;
+  }
+}
