@@ -41,7 +41,8 @@ enum ConfigKey {
   CLIENT_MAX_CONNECTIONS,
   CLIENT_MAX_SESSIONS,
   CLIENT_MAX_LEASES,
-  CONNECT;
+  CONNECT,
+  DISCOVERY;
 
   /** Finds a key by its name without the prefix, ignoring case and separators as Spring does. */
   static Optional<ConfigKey> find(String name) {
@@ -65,6 +66,7 @@ enum ConfigKey {
   boolean appliesToRemoteClient() {
     return switch (this) {
       case CLUSTER,
+          DISCOVERY,
           CONNECT,
           ID,
           INSECURE_NETWORK,

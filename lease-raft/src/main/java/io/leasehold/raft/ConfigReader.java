@@ -16,6 +16,7 @@ import static io.leasehold.raft.ConfigKey.CLOSE_TIMEOUT;
 import static io.leasehold.raft.ConfigKey.CLUSTER;
 import static io.leasehold.raft.ConfigKey.CONNECT;
 import static io.leasehold.raft.ConfigKey.DIR;
+import static io.leasehold.raft.ConfigKey.DISCOVERY;
 import static io.leasehold.raft.ConfigKey.ELECTION_TIMEOUT_MAX;
 import static io.leasehold.raft.ConfigKey.ELECTION_TIMEOUT_MIN;
 import static io.leasehold.raft.ConfigKey.ID;
@@ -71,7 +72,7 @@ final class ConfigReader {
   }
 
   RaftLeasesConfig read() {
-    reject(key -> key == CONNECT, "a node", "RemoteLeasesConfig");
+    reject(key -> key == CONNECT || key == DISCOVERY, "a node", "RemoteLeasesConfig");
     checkKeys(CLUSTER, ID, MEMBERS, DIR);
     RaftLeasesConfig config = defaults();
     config = config.withStore(store(config.store()));
@@ -101,6 +102,8 @@ final class ConfigReader {
     config = set(config, SESSION_TTL, DurationText::parse, RemoteLeasesConfig::withSessionTtl);
     config = set(config, CLOSE_TIMEOUT, DurationText::parse, RemoteLeasesConfig::withCloseTimeout);
     config = set(config, CALLS_MAX, number(Integer::valueOf), RemoteLeasesConfig::withCallsMax);
+    config =
+        values.get(DISCOVERY, ConfigReader::flag).orElse(true) ? config : config.withoutDiscovery();
     config = isOn(INSECURE_NETWORK) ? config.withInsecureNetwork() : config;
     return hasAny(ConfigKey::isTls) ? config.withTls(tls()) : config;
   }

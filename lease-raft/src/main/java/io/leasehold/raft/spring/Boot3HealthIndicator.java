@@ -1,27 +1,22 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.raft.NodeHealth;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
+import java.util.concurrent.Callable;
 import org.springframework.boot.actuate.health.AbstractHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 
-/** Reports a node's health to the actuator of Spring Boot 3. */
+/** Reports a node's or client's health to the actuator of Spring Boot 3. */
 final class Boot3HealthIndicator extends AbstractHealthIndicator {
 
-  private final Supplier<CompletionStage<NodeHealth>> node;
+  private final Callable<HealthReport> check;
 
-  Boot3HealthIndicator(Supplier<CompletionStage<NodeHealth>> node) {
+  Boot3HealthIndicator(Callable<HealthReport> check) {
     super(HealthReport.CHECK_FAILED);
-    this.node = node;
+    this.check = check;
   }
 
   @Override
-  protected void doHealthCheck(Health.Builder health)
-      throws InterruptedException, ExecutionException, TimeoutException {
-    HealthReport report = HealthReport.of(node.get());
+  protected void doHealthCheck(Health.Builder health) throws Exception {
+    HealthReport report = check.call();
     health.status(report.status()).withDetails(report.details());
   }
 }

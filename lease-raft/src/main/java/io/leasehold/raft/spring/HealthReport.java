@@ -1,6 +1,8 @@
 package io.leasehold.raft.spring;
 
+import io.leasehold.raft.ClientHealth;
 import io.leasehold.raft.NodeHealth;
+import io.leasehold.raft.RemoteLeases;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -9,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A node's health in the actuator's terms, independent of the Spring Boot version. */
+/** A node's or client's health in the actuator's terms, independent of the Spring Boot version. */
 record HealthReport(String status, Map<String, Object> details) {
 
   static final String CHECK_FAILED = "Leasehold health check failed";
@@ -31,6 +33,19 @@ record HealthReport(String status, Map<String, Object> details) {
     if (!health.serves()) {
       details.put("needsRestart", health.needsRestart());
     }
+    return new HealthReport(health.serves() ? "UP" : "DOWN", details);
+  }
+
+  /** Checks a remote client and waits for the result. */
+  static HealthReport of(RemoteLeases client)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    ClientHealth health =
+        client.health().toCompletableFuture().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    Map<String, Object> details = new LinkedHashMap<>();
+    details.put("client", client.name());
+    health.member().ifPresent(member -> details.put("member", member));
+    health.leader().ifPresent(leader -> details.put("leader", leader));
+    health.problem().ifPresent(problem -> details.put("reason", problem));
     return new HealthReport(health.serves() ? "UP" : "DOWN", details);
   }
 }

@@ -22,13 +22,14 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration
 @Conditional(OnLeaseholdCondition.class)
 @ConditionalOnMissingBean(LeaseProvider.class)
-@EnableConfigurationProperties(LeaseholdProperties.class)
+@EnableConfigurationProperties({LeaseholdProperties.class, ClientPortProperties.class})
 public final class LeaseholdAutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean
-  RaftLeasesConfig raftLeasesConfig(LeaseholdProperties properties, Environment environment) {
-    return properties.config(MembersProperty.read(environment));
+  RaftLeasesConfig raftLeasesConfig(
+      LeaseholdProperties properties, ClientPortProperties clientPort, Environment environment) {
+    return clientPort.applyTo(properties.config(MembersProperty.read(environment)), environment);
   }
 
   /**

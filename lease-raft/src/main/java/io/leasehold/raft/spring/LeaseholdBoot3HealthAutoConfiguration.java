@@ -1,6 +1,7 @@
 package io.leasehold.raft.spring;
 
 import io.leasehold.raft.RaftLeases;
+import io.leasehold.raft.RemoteLeases;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -10,17 +11,24 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 
-/** Configures the node's health indicator on Spring Boot 3, whose health API Boot 4 moved. */
+/** Configures the health indicator on Spring Boot 3, whose health API Boot 4 moved. */
 @AutoConfiguration(after = LeaseholdAutoConfiguration.class)
 @ConditionalOnClass(HealthIndicator.class)
 @ConditionalOnMissingClass("org.springframework.boot.health.contributor.HealthIndicator")
-@ConditionalOnSingleCandidate(RaftLeases.class)
 @Conditional(OnHealthEnabledCondition.class)
 public final class LeaseholdBoot3HealthAutoConfiguration {
 
   @Bean
+  @ConditionalOnSingleCandidate(RaftLeases.class)
   @ConditionalOnMissingBean(name = "leaseholdHealthIndicator")
   HealthIndicator leaseholdHealthIndicator(RaftLeases leases) {
-    return new Boot3HealthIndicator(leases::health);
+    return new Boot3HealthIndicator(() -> HealthReport.of(leases.health()));
+  }
+
+  @Bean("leaseholdHealthIndicator")
+  @ConditionalOnSingleCandidate(RemoteLeases.class)
+  @ConditionalOnMissingBean(name = "leaseholdHealthIndicator")
+  HealthIndicator remoteHealthIndicator(RemoteLeases leases) {
+    return new Boot3HealthIndicator(() -> HealthReport.of(leases));
   }
 }

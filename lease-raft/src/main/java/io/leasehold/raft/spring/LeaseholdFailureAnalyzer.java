@@ -14,7 +14,7 @@ final class LeaseholdFailureAnalyzer extends AbstractFailureAnalyzer<RuntimeExce
     if (cause != null) {
       return new FailureAnalysis(
           cause.getMessage(),
-          "Correct the property, or set leasehold.enabled=false to run without a node.",
+          "Correct the property, or set leasehold.enabled=false to run without a node. A remote client needs leasehold.connect instead of members and dir.",
           cause);
     }
     cause = findCause(root, StoreStartException.class);

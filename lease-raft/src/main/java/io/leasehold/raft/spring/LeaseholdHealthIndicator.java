@@ -1,27 +1,22 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.raft.NodeHealth;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
+import java.util.concurrent.Callable;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
-/** Reports a node's health to the actuator of Spring Boot 4. */
+/** Reports a node's or client's health to the actuator of Spring Boot 4. */
 final class LeaseholdHealthIndicator extends AbstractHealthIndicator {
 
-  private final Supplier<CompletionStage<NodeHealth>> node;
+  private final Callable<HealthReport> check;
 
-  LeaseholdHealthIndicator(Supplier<CompletionStage<NodeHealth>> node) {
+  LeaseholdHealthIndicator(Callable<HealthReport> check) {
     super(HealthReport.CHECK_FAILED);
-    this.node = node;
+    this.check = check;
   }
 
   @Override
-  protected void doHealthCheck(Health.Builder health)
-      throws InterruptedException, ExecutionException, TimeoutException {
-    HealthReport report = HealthReport.of(node.get());
+  protected void doHealthCheck(Health.Builder health) throws Exception {
+    HealthReport report = check.call();
     health.status(report.status()).withDetails(report.details());
   }
 }

@@ -2,6 +2,7 @@ package io.leasehold.raft.spring;
 
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.RaftLeasesConfig;
+import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
@@ -26,12 +27,12 @@ import org.springframework.boot.convert.DurationStyle;
  * Durations are bound as text, because a converter would apply to the whole application.
  *
  * @param cluster Name of the cluster, the same on all its members.
- * @param id Which of the members this node is.
+ * @param id Which of the members this node is, or the name of a remote client.
  * @param dir Data directory of this node, on a persistent disk.
  * @param bindHost Address to listen on. Defaults to this node's host in the member list.
  * @param bindPort Port to listen on. Defaults to this node's port in the member list.
  * @param insecureNetwork Whether to allow plaintext on addresses other than loopback.
- * @param tls TLS between the members.
+ * @param tls Mutual TLS with members and clients.
  * @param listener Whether this node joins as a non-voting member.
  * @param margin Fraction of each TTL that a holder gives up early, from 0.01 to 0.9.
  * @param requestTimeout Timeout of an acquire, a release or a read.
@@ -44,6 +45,7 @@ import org.springframework.boot.convert.DurationStyle;
  * @param storeCloseTimeout How long a closing leader waits to transfer its leadership.
  * @param snapshotLogBytes Growth of the Raft log, in bytes, that triggers a snapshot.
  * @param allowUnsupportedRatis Whether to start with an unsupported version of Apache Ratis.
+ * @param discovery Whether a remote client also uses members that leasehold.connect does not list.
  * @param metersByLease Whether to tag meters with the lease name. Use only with few names.
  * @param locks Locks for Spring Integration and ShedLock.
  */
@@ -68,6 +70,7 @@ record LeaseholdProperties(
     @DefaultValue("1s") String storeCloseTimeout,
     @DefaultValue("16777216") long snapshotLogBytes,
     @DefaultValue("false") boolean allowUnsupportedRatis,
+    @DefaultValue("true") boolean discovery,
     @DefaultValue("false") boolean metersByLease,
     @DefaultValue Locks locks) {
 
@@ -171,6 +174,31 @@ record LeaseholdProperties(
         "leasehold.*", () -> applyTo(RaftLeasesConfig.of(name, self, all, Path.of(directory))));
   }
 
+  /**
+   * @throws LeaseholdPropertyException if a property is missing or invalid
+   */
+  RemoteLeasesConfig remoteConfig(String seeds) {
+    String name = required("cluster", cluster, "the name of the cluster at leasehold.connect");
+    RemoteLeasesConfig defaults =
+        checked("leasehold.cluster or leasehold.connect", () -> RemoteLeasesConfig.of(name, seeds));
+    return checked("leasehold.*", () -> applyTo(defaults));
+  }
+
+  private RemoteLeasesConfig applyTo(RemoteLeasesConfig defaults) {
+    RemoteLeasesConfig client =
+        defaults
+            .withMargin(margin)
+            .withRequestTimeout(
+                duration("request-timeout", requestTimeout, defaults.requestTimeout()))
+            .withSessionTtl(duration("session-ttl", sessionTtl, defaults.sessionTtl()))
+            .withCloseTimeout(duration("close-timeout", closeTimeout, defaults.closeTimeout()))
+            .withCallsMax(callsMax);
+    client = text(id).map(client::withName).orElse(client);
+    client = discovery ? client : client.withoutDiscovery();
+    client = insecureNetwork ? client.withInsecureNetwork() : client;
+    return tls.isSet() ? client.withTls(tls.files()) : client;
+  }
+
   private RaftLeasesConfig applyTo(RaftLeasesConfig defaults) {
     return defaults
         .withStore(applyTo(defaults.store()))
@@ -224,7 +252,7 @@ record LeaseholdProperties(
     }
   }
 
-  private static Optional<String> text(@Nullable String value) {
+  static Optional<String> text(@Nullable String value) {
     return Optional.ofNullable(value).filter(text -> !text.isBlank());
   }
 
@@ -236,7 +264,7 @@ record LeaseholdProperties(
                     "The property leasehold.%s must be set: %s".formatted(name, meaning), null));
   }
 
-  private static <T> T checked(String name, Supplier<T> value) {
+  static <T> T checked(String name, Supplier<T> value) {
     try {
       return value.get();
     } catch (IllegalArgumentException e) {

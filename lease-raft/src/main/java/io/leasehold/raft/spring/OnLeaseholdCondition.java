@@ -10,8 +10,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Matches if this process is a node: as {@code leasehold.enabled} says, or else if any node
- * property is set. An incomplete configuration therefore fails the start.
+ * Matches if this process is a node or a remote client: as {@code leasehold.enabled} says, or else
+ * if any of their properties is set. An incomplete configuration therefore fails the start.
  */
 final class OnLeaseholdCondition extends SpringBootCondition {
 
@@ -36,6 +36,8 @@ final class OnLeaseholdCondition extends SpringBootCondition {
   private static boolean hasNodeProperty(Environment environment) {
     Binder binder = Binder.get(environment);
     return !MembersProperty.read(environment).isBlank()
+        || ClientPortProperties.port(environment).isPresent()
+        || !OnConnectCondition.seeds(environment).isBlank()
         || Stream.concat(
                 names("leasehold.", LeaseholdProperties.class),
                 names("leasehold.tls.", LeaseholdProperties.Tls.class))

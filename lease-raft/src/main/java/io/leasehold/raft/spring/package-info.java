@@ -12,6 +12,9 @@
  * leasehold.tls.trusted = /etc/shop/ca.crt
  * </pre>
  *
+ * <p>With {@code leasehold.connect} instead of the members and the directory, the bean is a {@link
+ * io.leasehold.raft.RemoteLeases}.
+ *
  * <p>A health indicator, meters, a Spring Integration lock registry and a ShedLock provider are
  * added if their libraries are present. The application's own beans take precedence. See
  * docs/spring.md.

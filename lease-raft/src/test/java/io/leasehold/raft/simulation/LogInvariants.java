@@ -1,17 +1,16 @@
 package io.leasehold.raft.simulation;
 
-import io.leasehold.store.core.Session;
-import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.raft.simulation.Violation.Rule;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Change;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.HeldLease;
 import io.leasehold.store.core.MapLeaseTable;
-import io.leasehold.store.core.Outcome;
 import io.leasehold.store.core.Reply;
+import io.leasehold.store.core.Session;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.core.Waiter;
 import java.util.ArrayList;
@@ -56,31 +55,30 @@ final class LogInvariants implements SimulatedGroup.Observer {
       return;
     }
     while (outcomes.size() < position) {
-      outcomes.add(
-          new EntryOutcome(List.of(),
-              List.of(),
-              List.of()));
+      outcomes.add(new EntryOutcome(List.of(), List.of(), List.of()));
     }
     outcomes.add(outcome);
     committed(entry, outcome, replica);
   }
 
-  private void committed(SimulatedLog.LogEntry entry, EntryOutcome outcome, SimulatedReplica replica) {
+  private void committed(
+      SimulatedLog.LogEntry entry, EntryOutcome outcome, SimulatedReplica replica) {
     List<Batch> batches = entry.batches();
     checkLeaseTime(entry, replica.table().state().leaseTimeNanos());
-boolean allRepeated = true;
-for (int i = 0; i < batches.size(); i++) {
-BatchReply reply = outcome.replies().get(i);
-allRepeated &= isRepeated(batches.get(i), reply);
-noteArrivals(batches.get(i), reply);
-if (batches.size() > 1 && reply.index() == entry.entry().index()) {
-checkComplete(batches.get(i).origin().orElseThrow().session(), reply, replica.table());
-countCombined(reply, outcome.events());
-}
-}
-if (allRepeated && !outcome.events().isEmpty()) {
-throw new Violation(Rule.EXACTLY_ONCE, "duplicates %s caused %s".formatted(batches, outcome.events()));
-}
+    boolean allRepeated = true;
+    for (int i = 0; i < batches.size(); i++) {
+      BatchReply reply = outcome.replies().get(i);
+      allRepeated &= isRepeated(batches.get(i), reply);
+      noteArrivals(batches.get(i), reply);
+      if (batches.size() > 1 && reply.index() == entry.entry().index()) {
+        checkComplete(batches.get(i).origin().orElseThrow().session(), reply, replica.table());
+        countCombined(reply, outcome.events());
+      }
+    }
+    if (allRepeated && !outcome.events().isEmpty()) {
+      throw new Violation(
+          Rule.EXACTLY_ONCE, "duplicates %s caused %s".formatted(batches, outcome.events()));
+    }
     for (Event event : outcome.events()) {
       world.tell(() -> "entry %d: %s".formatted(entry.entry().index(), event));
       world.mark(event instanceof Event.Granted granted ? granted.token() : 1);
@@ -139,35 +137,43 @@ throw new Violation(Rule.EXACTLY_ONCE, "duplicates %s caused %s".formatted(batch
     }
   }
 
-/** Whether a batch was applied before, in which case its reply must be the same. */
-private boolean isRepeated(Batch batch, BatchReply reply) {
-if (batch.origin().isEmpty() || reply.status() != BatchReply.Status.APPLIED) {
-return false;
-}
-BatchReply former = replies.putIfAbsent(batch.origin().get(), reply);
-if (former == null) {
-return false;
-}
-world.count(Occurrence.BATCH_TWICE_IN_LOG);
-if (!former.equals(reply)) {
-throw new Violation(Rule.EXACTLY_ONCE, "%s was applied again: %s, and before: %s".formatted(batch, reply, former));
-}
-return true;
-}
+  /** Whether a batch was applied before, in which case its reply must be the same. */
+  private boolean isRepeated(Batch batch, BatchReply reply) {
+    if (batch.origin().isEmpty() || reply.status() != BatchReply.Status.APPLIED) {
+      return false;
+    }
+    BatchReply former = replies.putIfAbsent(batch.origin().get(), reply);
+    if (former == null) {
+      return false;
+    }
+    world.count(Occurrence.BATCH_TWICE_IN_LOG);
+    if (!former.equals(reply)) {
+      throw new Violation(
+          Rule.EXACTLY_ONCE,
+          "%s was applied again: %s, and before: %s".formatted(batch, reply, former));
+    }
+    return true;
+  }
 
-private static void checkComplete(SessionId id, BatchReply reply, MapLeaseTable table) {
-Optional<Session> session = table.session(id).filter(each -> !each.isClosed());
-if (reply.status() == BatchReply.Status.APPLIED && session.isPresent()
- && (session.get().heldDigest() != reply.heldDigest() || session.get().newsLost() || !table.news(id).isEmpty())) {
-throw new Violation(Rule.COMPLETE_REPLY, "%s omits part of its entry, which leaves %s".formatted(reply, session.get()));
-}
-}
+  private static void checkComplete(SessionId id, BatchReply reply, MapLeaseTable table) {
+    Optional<Session> session = table.session(id).filter(each -> !each.isClosed());
+    if (reply.status() == BatchReply.Status.APPLIED
+        && session.isPresent()
+        && (session.get().heldDigest() != reply.heldDigest()
+            || session.get().newsLost()
+            || !table.news(id).isEmpty())) {
+      throw new Violation(
+          Rule.COMPLETE_REPLY,
+          "%s omits part of its entry, which leaves %s".formatted(reply, session.get()));
+    }
+  }
 
-private void countCombined(BatchReply reply, List<Event> events) {
-world.count(Occurrence.REMOTE_ENTRY_COMBINED);
-if (reply.news().stream().anyMatch(event -> event instanceof Event.Granted && events.contains(event))) {
-world.count(Occurrence.REMOTE_HANDED_OVER_WITHIN_ENTRY);
-}
+  private void countCombined(BatchReply reply, List<Event> events) {
+    world.count(Occurrence.REMOTE_ENTRY_COMBINED);
+    if (reply.news().stream()
+        .anyMatch(event -> event instanceof Event.Granted && events.contains(event))) {
+      world.count(Occurrence.REMOTE_HANDED_OVER_WITHIN_ENTRY);
+    }
   }
 
   private void count(Batch batch, List<Event> events) {

@@ -1,13 +1,12 @@
 package io.leasehold.raft.simulation;
 
-import io.leasehold.store.core.BatchReply;
-import io.leasehold.store.core.EntryOutcome;
-import java.util.List;
 import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.Event;
-import io.leasehold.store.core.Outcome;
 import io.leasehold.store.core.Reply;
+import java.util.List;
 
 /** Checks that a session's entries and responses stay within limits set by the batch size. */
 final class MessageLimits implements SimulatedGroup.Observer {
@@ -22,12 +21,12 @@ final class MessageLimits implements SimulatedGroup.Observer {
 
   @Override
   public void applied(SimulatedReplica replica, SimulatedLog.LogEntry entry, EntryOutcome outcome) {
-for (int i = 0; i < entry.batches().size(); i++) {
-checkBatch(entry.batches().get(i), outcome.replies().get(i), outcome.events());
-}
-}
+    for (int i = 0; i < entry.batches().size(); i++) {
+      checkBatch(entry.batches().get(i), outcome.replies().get(i), outcome.events());
+    }
+  }
 
-private void checkBatch(Batch batch, BatchReply response, List<Event> events) {
+  private void checkBatch(Batch batch, BatchReply response, List<Event> events) {
     if (batch.origin().isEmpty()) {
       return;
     }
@@ -44,7 +43,10 @@ private void checkBatch(Batch batch, BatchReply response, List<Event> events) {
     }
     check(
         "releases",
-        events.stream().filter(Event.Released.class::isInstance).filter(event -> event.holder().session().equals(batch.origin().get().session())).count(),
+        events.stream()
+            .filter(Event.Released.class::isInstance)
+            .filter(event -> event.holder().session().equals(batch.origin().get().session()))
+            .count(),
         batch);
   }
 

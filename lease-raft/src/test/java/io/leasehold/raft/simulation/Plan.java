@@ -84,14 +84,14 @@ record Plan(
 
   boolean hasLargeSessions() {
     return hasLargeSessions(seed);
-}
+  }
 
-private static boolean hasLargeSessions(long seed) {
-return seed >= FIRST_REMOTE_SEED ? seed % 5 == 0 : seed >= FIRST_LARGE_SEED;
-}
+  private static boolean hasLargeSessions(long seed) {
+    return seed >= FIRST_REMOTE_SEED ? seed % 5 == 0 : seed >= FIRST_LARGE_SEED;
+  }
 
-int remoteClients() {
-return seed >= FIRST_REMOTE_SEED ? 6 : 0;
+  int remoteClients() {
+    return seed >= FIRST_REMOTE_SEED ? 6 : 0;
   }
 
   /**

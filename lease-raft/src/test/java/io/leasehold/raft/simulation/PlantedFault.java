@@ -195,12 +195,21 @@ enum PlantedFault {
   COMBINED_REPLY_BEFORE_LATER_BATCHES(
       EnumSet.of(Rule.COMPLETE_REPLY),
       core("LeaseMachine", "step.execute(rules);", ""),
-      core("LeaseMachine", "replies.add(step.reply(", "step.execute(rules); replies.add(step.reply(")),
+      core(
+          "LeaseMachine",
+          "replies.add(step.reply(",
+          "step.execute(rules); replies.add(step.reply(")),
 
   COMBINED_ENTRY_RENEWS_ONLY_ITS_FIRST_SESSION(
       EnumSet.of(Rule.EXCLUSION, Rule.LIVING_HOLDER),
-      core("Transaction", "  long leaseTimeNanos() {", "boolean isFirst() { return sessions.size() == 1; } long leaseTimeNanos() {"),
-      core("LeaseMachine", "session.renewed(draft.leaseTimeNanos(),", "session.renewed(draft.isFirst() ? draft.leaseTimeNanos() : session.renewedNanos(),")),
+      core(
+          "Transaction",
+          "  long leaseTimeNanos() {",
+          "boolean isFirst() { return sessions.size() == 1; } long leaseTimeNanos() {"),
+      core(
+          "LeaseMachine",
+          "session.renewed(draft.leaseTimeNanos(),",
+          "session.renewed(draft.isFirst() ? draft.leaseTimeNanos() : session.renewedNanos(),")),
 
   LEASE_TIME_FALLS(
       EnumSet.of(Rule.LEASE_TIME),

@@ -78,7 +78,10 @@ final class PlantedFaultsTest {
   private static Optional<Sighting> lookFor(PlantedFault fault) {
     FaultyBuild build = FaultyBuild.with(fault);
     long steps = 0;
-    long first = fault.name().startsWith("COMBINED_") ? Plan.FIRST_REMOTE_SEED : RARE.getOrDefault(fault, 1L);
+    long first =
+        fault.name().startsWith("COMBINED_")
+            ? Plan.FIRST_REMOTE_SEED
+            : RARE.getOrDefault(fault, 1L);
     for (long seed = first; seed < first + SEEDS_MAX; seed++) {
       FaultyBuild.Run run = build.run(seed);
       steps += run.steps();

@@ -1,11 +1,13 @@
 package io.leasehold.raft.simulation;
 
-import java.util.stream.Collectors;
-import java.util.EnumSet;
-import java.util.stream.LongStream;
-import java.util.Set;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
 /**
  * The simulation with remote clients, on the production transport, port and combiner. {@code
  * -Dseeds=N} runs more seeds; {@code -Dclients=N -Dmembers=N} sizes the {@link SessionScale} run.
@@ -23,13 +25,15 @@ final class RemoteSimulationTest {
             .collect(Collectors.toSet());
 
     assertThat(seen)
-        .containsAll(EnumSet.range(Occurrence.REMOTE_ENTRY_COMBINED, Occurrence.REMOTE_MEMBER_BEHIND))
+        .containsAll(
+            EnumSet.range(Occurrence.REMOTE_ENTRY_COMBINED, Occurrence.REMOTE_MEMBER_BEHIND))
         .contains(Occurrence.LARGE_SESSION_EVENTS_DROPPED);
   }
 
   @Test
   void sameSeedGivesTheSameRun() {
-    assertThat(Simulation.run(Plan.FIRST_REMOTE_SEED + 1)).isEqualTo(Simulation.run(Plan.FIRST_REMOTE_SEED + 1));
+    assertThat(Simulation.run(Plan.FIRST_REMOTE_SEED + 1))
+        .isEqualTo(Simulation.run(Plan.FIRST_REMOTE_SEED + 1));
   }
 
   @Test

@@ -1,22 +1,22 @@
 package io.leasehold.raft.simulation;
 
-import java.util.ArrayList;
-import io.leasehold.store.codec.BatchCodec;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import io.leasehold.store.codec.CombinedCodec;
-import java.time.Duration;
-import io.leasehold.store.codec.EntryCodec;
-import io.leasehold.raft.internal.lease.HolderSide;
-import java.util.stream.IntStream;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
-import io.leasehold.store.core.Limits;
-import java.util.List;
+import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.codec.CombinedCodec;
+import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.codec.Stamp;
+import io.leasehold.store.core.Limits;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+
 /**
- * Measures the log traffic and lease losses of many idle remote clients.
- * Each client holds 10 leases with a TTL of 10 s. Time is virtual, so CPU and disk limits
- * do not show.
+ * Measures the log traffic and lease losses of many idle remote clients. Each client holds 10
+ * leases with a TTL of 10 s. Time is virtual, so CPU and disk limits do not show.
  */
 final class SessionScale {
 
@@ -70,7 +70,8 @@ final class SessionScale {
   }
 
   private void startClient(String name) {
-    HolderSide client = SimulatedDialer.startClient(group, process(name), HolderSide.Patience.USUAL);
+    HolderSide client =
+        SimulatedDialer.startClient(group, process(name), HolderSide.Patience.USUAL);
     for (int i = 0; i < LEASES_PER_CLIENT; i++) {
       Lease lease = client.lease(LeaseSettings.of(name + "/" + i, name, TTL));
       var unusedHandler = lease.onLost(lost -> losses++);
@@ -89,13 +90,17 @@ final class SessionScale {
       bytes += size(group.log().at(index));
     }
     long seconds = PHASE.toSeconds();
-    return new Traffic((group.log().committed() - before) / seconds, batches / seconds, bytes / seconds);
+    return new Traffic(
+        (group.log().committed() - before) / seconds, batches / seconds, bytes / seconds);
   }
 
   private int size(SimulatedLog.LogEntry logged) {
-    List<ByteString> parts = logged.batches().stream().map(codec::encode).map(ByteString::copyFrom).toList();
+    List<ByteString> parts =
+        logged.batches().stream().map(codec::encode).map(ByteString::copyFrom).toList();
     int body = (parts.size() == 1 ? parts.get(0) : CombinedCodec.join(parts)).size();
-    Stamp stamp = new Stamp(logged.entry().stampNanos(), logged.entry().stampTerm(), logged.entry().tokenFloor());
+    Stamp stamp =
+        new Stamp(
+            logged.entry().stampNanos(), logged.entry().stampTerm(), logged.entry().tokenFloor());
     return entries.header(stamp, entries.format(logged.batches()), body).length + body;
   }
 }

@@ -1,22 +1,25 @@
 package io.leasehold.raft.simulation;
 
-import io.leasehold.raft.internal.remote.Address;
-import java.util.ArrayDeque;
-import io.leasehold.raft.meters.ClientMetrics;
-import io.leasehold.raft.internal.runtime.ClientRuntime;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import io.leasehold.raft.internal.lease.HolderSide;
-import java.util.List;
+import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.Network;
-import org.jspecify.annotations.Nullable;
-import java.util.Queue;
 import io.leasehold.raft.internal.remote.RemoteSettings;
 import io.leasehold.raft.internal.remote.RemoteTransport;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-/** A remote client's connections: ordered, reliable streams over the unreliable network, like TCP. */
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A remote client's connections: ordered, reliable streams over the unreliable network, like TCP.
+ */
 final class SimulatedDialer implements Network {
 
   private static final long RETRANSMIT_NANOS = 200_000_000L;
@@ -32,15 +35,28 @@ final class SimulatedDialer implements Network {
   }
 
   /** Starts the production remote client in a process, with all members as seeds. */
-  static HolderSide startClient(SimulatedGroup group, SimulatedProcess process, HolderSide.Patience patience) {
-    ClientRuntime runtime = new ClientRuntime(process, process, process, process,
-        error -> group.world().fail(new Violation(Violation.Rule.NO_ERROR, process + " aborted", error)));
+  static HolderSide startClient(
+      SimulatedGroup group, SimulatedProcess process, HolderSide.Patience patience) {
+    ClientRuntime runtime =
+        new ClientRuntime(
+            process,
+            process,
+            process,
+            process,
+            error ->
+                group
+                    .world()
+                    .fail(new Violation(Violation.Rule.NO_ERROR, process + " aborted", error)));
     List<Address> seeds = group.members().stream().map(SimulatedDialer::address).toList();
-    RemoteTransport transport = new RemoteTransport(
-        new SimulatedDialer(group, process), runtime,
-        new RemoteSettings(SimulatedPort.CLUSTER, process.node(), seeds, true, patience.requestTimeout()),
-        group.world().random().split());
-    return new HolderSide(transport, runtime, transport::newSessionId, patience, ClientMetrics.NONE);
+    RemoteTransport transport =
+        new RemoteTransport(
+            new SimulatedDialer(group, process),
+            runtime,
+            new RemoteSettings(
+                SimulatedPort.CLUSTER, process.node(), seeds, true, patience.requestTimeout()),
+            group.world().random().split());
+    return new HolderSide(
+        transport, runtime, transport::newSessionId, patience, ClientMetrics.NONE);
   }
 
   static Address address(String member) {
@@ -103,10 +119,11 @@ final class SimulatedDialer implements Network {
     }
 
     private void respond(Response response) {
-      responses.send(() -> {
-        count(response);
-        listener.onResponse(response);
-      });
+      responses.send(
+          () -> {
+            count(response);
+            listener.onResponse(response);
+          });
     }
 
     @Override

@@ -1,17 +1,16 @@
 package io.leasehold.raft.simulation;
 
-import io.leasehold.store.Member;
-import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.LeaseReading;
+import io.leasehold.store.Member;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.HeldLease;
 import io.leasehold.store.core.LeaseMachine;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.MapLeaseTable;
-import io.leasehold.store.core.Outcome;
 import io.leasehold.store.core.Waiter;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +67,7 @@ public final class SimulatedGroup {
     this.world = world;
     this.network = network;
     this.members = List.copyOf(members);
-this.addresses = members.stream().map(member -> Member.at(member, member + ":1")).toList();
+    this.addresses = members.stream().map(member -> Member.at(member, member + ":1")).toList();
     world.after(0, this::look);
   }
 
@@ -143,15 +142,16 @@ this.addresses = members.stream().map(member -> Member.at(member, member + ":1")
 
   /** Returns the client port of a member's latest process, opening it on first use. */
   SimulatedPort port(String node) {
-    return ports.computeIfAbsent(node, unused -> new SimulatedPort(new SimulatedStore(this, replica(node)), replica(node)));
+    return ports.computeIfAbsent(
+        node, unused -> new SimulatedPort(new SimulatedStore(this, replica(node)), replica(node)));
   }
 
   /** Starts a member, with what its disk has kept. */
   SimulatedReplica start(SimulatedProcess process) {
     MapLeaseTable durable = disks.computeIfAbsent(process.node(), node -> new MapLeaseTable());
     SimulatedReplica replica = new SimulatedReplica(this, process, durable.copy());
-replicas.put(process.node(), replica);
-ports.remove(process.node());
+    replicas.put(process.node(), replica);
+    ports.remove(process.node());
     if (replica.applied() > 0) {
       world.count(Occurrence.STARTED_FROM_SNAPSHOT);
     }
@@ -172,7 +172,9 @@ ports.remove(process.node());
 
   /** What a member has applied so far gets onto its disk. */
   void save(String node) {
-if (members.contains(node)) {disks.put(node, replica(node).table().copy());}
+    if (members.contains(node)) {
+      disks.put(node, replica(node).table().copy());
+    }
   }
 
   /** Sends something to every other member. */
@@ -233,7 +235,9 @@ if (members.contains(node)) {disks.put(node, replica(node).table().copy());}
                 network.send(
                     from,
                     to,
-                    () -> inProcess(to, leader -> leader.receive(List.of(expiry), (reply, e) -> {}))));
+                    () ->
+                        inProcess(
+                            to, leader -> leader.receive(List.of(expiry), (reply, e) -> {}))));
   }
 
   /** Somebody proposes to expire everything, as if nobody had renewed anything. */

@@ -60,7 +60,7 @@ final class SimulatedLog {
       long inTerm,
       LeaderDuties.Reading stamp,
       long tokenFloor,
-List<Batch> batches,
+      List<Batch> batches,
       long now) {
     if (!isLedBy(node, inTerm)) {
       return OptionalLong.empty();

@@ -68,13 +68,15 @@ final class SimulatedNode {
   private HolderSide newHolder() {
     lives++;
     HolderSide started =
-group.members().contains(name) ? new HolderSide(
-            new SimulatedStore(group, group.start(process)),
-            process,
-            process,
-            process,
-            () -> new SessionId(world.random().nextLong(), world.random().nextLong()),
-            plan.patience()) : SimulatedDialer.startClient(group, process, plan.patience());
+        group.members().contains(name)
+            ? new HolderSide(
+                new SimulatedStore(group, group.start(process)),
+                process,
+                process,
+                process,
+                () -> new SessionId(world.random().nextLong(), world.random().nextLong()),
+                plan.patience())
+            : SimulatedDialer.startClient(group, process, plan.patience());
     if (!plan.bootClock()) {
       process.goBy(SimulatedProcess.Clock.MONOTONIC);
       process.onWaking(started::distrustClock);

@@ -1,27 +1,28 @@
 package io.leasehold.raft.simulation;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
+import io.leasehold.Subscription;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.StoreStatus;
 import io.leasehold.store.clients.Backend;
+import io.leasehold.store.clients.InMemoryPort;
+import io.leasehold.store.clients.SessionRange;
+import io.leasehold.store.codec.proto.ClientProtos.Request;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.store.core.StoreState;
 import java.time.Duration;
-import io.leasehold.store.clients.InMemoryPort;
-import io.leasehold.store.LeaseStore;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import io.leasehold.store.codec.proto.ClientProtos.Request;
-import io.leasehold.store.codec.proto.ClientProtos.Response;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import io.leasehold.store.core.SessionId;
-import io.leasehold.store.clients.SessionRange;
-import io.leasehold.store.core.StoreState;
-import io.leasehold.store.StoreStatus;
-import io.leasehold.Subscription;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+
 /** A member's client port in one run of its process. */
 final class SimulatedPort implements Backend {
 
@@ -49,7 +50,9 @@ final class SimulatedPort implements Backend {
 
   ServerCall.Listener<Request> accept(Consumer<Response> responses, Runnable onClose) {
     int connection = connections++;
-    return port.accept(response -> write(connection, () -> responses.accept(response)), () -> write(connection, onClose));
+    return port.accept(
+        response -> write(connection, () -> responses.accept(response)),
+        () -> write(connection, onClose));
   }
 
   /** Keeps the order of tasks, unlike the process. */
@@ -60,34 +63,51 @@ final class SimulatedPort implements Backend {
 
   private void write(int connection, Runnable send) {
     if (output.isEmpty()) {
-      execute(() -> {
-        output.values().forEach(sends -> sends.forEach(Runnable::run));
-        output.clear();
-      });
+      execute(
+          () -> {
+            output.values().forEach(sends -> sends.forEach(Runnable::run));
+            output.clear();
+          });
     }
     output.computeIfAbsent(connection, unused -> new ArrayList<>()).add(send);
   }
 
-@Override
-public CompletionStage<BatchReply> propose(Batch batch, int attempt, Duration maxDelay) {return store.proposeCombined(batch, attempt, maxDelay);}
+  @Override
+  public CompletionStage<BatchReply> propose(Batch batch, int attempt, Duration maxDelay) {
+    return store.proposeCombined(batch, attempt, maxDelay);
+  }
 
-@Override
-public CompletionStage<LeaseStore.Reading> readAt(long index) {return store.readAt(index);}
+  @Override
+  public CompletionStage<LeaseStore.Reading> readAt(long index) {
+    return store.readAt(index);
+  }
 
-@Override
-public Subscription watch(LeaseStore.Watcher watcher) {return store.watch(watcher);}
+  @Override
+  public Subscription watch(LeaseStore.Watcher watcher) {
+    return store.watch(watcher);
+  }
 
-@Override
-public StoreStatus status() {return store.status();}
+  @Override
+  public StoreStatus status() {
+    return store.status();
+  }
 
-@Override
-public StoreState state() {return replica.table().state();}
+  @Override
+  public StoreState state() {
+    return replica.table().state();
+  }
 
-@Override
-public Optional<String> clientAddress(String member) {return Optional.of(SimulatedDialer.address(member).toString());}
+  @Override
+  public Optional<String> clientAddress(String member) {
+    return Optional.of(SimulatedDialer.address(member).toString());
+  }
 
-@Override
-public Usage usage(SessionRange client) {
-List<SessionId> own = replica.table().sessionIds(client.id(0), client.id(-1));
-return new Usage(replica.applied(), own.size(), own.stream().mapToInt(id -> replica.table().claims(id).size()).sum());}
+  @Override
+  public Usage usage(SessionRange client) {
+    List<SessionId> own = replica.table().sessionIds(client.id(0), client.id(-1));
+    return new Usage(
+        replica.applied(),
+        own.size(),
+        own.stream().mapToInt(id -> replica.table().claims(id).size()).sum());
+  }
 }

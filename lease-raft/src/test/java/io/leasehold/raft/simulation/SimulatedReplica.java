@@ -1,13 +1,12 @@
 package io.leasehold.raft.simulation;
 
-import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore.Watcher;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.MapLeaseTable;
-import io.leasehold.store.core.Outcome;
 import io.leasehold.store.ratis.LeaderDuties;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -130,7 +129,9 @@ final class SimulatedReplica {
   }
 
   /** A proposal has arrived. What answers it may never be called. */
-  void receive(List<Batch> batches, BiConsumer<@Nullable List<BatchReply>, @Nullable ProposeException> answer) {
+  void receive(
+      List<Batch> batches,
+      BiConsumer<@Nullable List<BatchReply>, @Nullable ProposeException> answer) {
     if (!isReady()) {
       answer.accept(null, new ProposeException("this member does not lead", true, null));
       return;
@@ -157,7 +158,8 @@ final class SimulatedReplica {
   private CompletableFuture<BatchReply> proposeToItself(Batch batch) {
     CompletableFuture<BatchReply> result = new CompletableFuture<>();
     receive(
-List.of(batch),        (reply, failure) -> {
+        List.of(batch),
+        (reply, failure) -> {
           if (failure != null) {
             result.completeExceptionally(failure);
           } else {
@@ -169,7 +171,8 @@ List.of(batch),        (reply, failure) -> {
   }
 
   private void append(
-List<Batch> batches,      LeaderDuties.Reading stamp,
+      List<Batch> batches,
+      LeaderDuties.Reading stamp,
       long stampedAt,
       BiConsumer<@Nullable List<BatchReply>, @Nullable ProposeException> answer) {
     if (!isReady()) {

@@ -1,10 +1,5 @@
 package io.leasehold.raft.simulation;
 
-import io.leasehold.store.codec.BatchCodec;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import io.leasehold.store.ratis.Combiner;
-import java.time.Duration;
-import io.leasehold.store.core.Limits;
 import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
@@ -12,17 +7,22 @@ import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreFigures;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
+import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Claim;
 import io.leasehold.store.core.ClaimPage;
+import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.ratis.Combiner;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /** The store as one process sees it: its own replica, and the others over the network. */
@@ -32,12 +32,13 @@ final class SimulatedStore implements LeaseStore, Combiner.Log {
 
   private final SimulatedGroup group;
   private final SimulatedReplica replica;
-private final Combiner combiner;
+  private final Combiner combiner;
 
   SimulatedStore(SimulatedGroup group, SimulatedReplica replica) {
     this.group = group;
     this.replica = replica;
-this.combiner = new Combiner(this, new BatchCodec(Limits.DEFAULT), replica.process(), replica.process());
+    this.combiner =
+        new Combiner(this, new BatchCodec(Limits.DEFAULT), replica.process(), replica.process());
   }
 
   @Override
@@ -47,25 +48,26 @@ this.combiner = new Combiner(this, new BatchCodec(Limits.DEFAULT), replica.proce
 
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
-return submit(List.of(batch), attempt).thenApply(replies -> replies.get(0));
-}
+    return submit(List.of(batch), attempt).thenApply(replies -> replies.get(0));
+  }
 
-@Override
-public CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt, Duration maxDelay) {
-return combiner.propose(batch, attempt, maxDelay);
-}
+  @Override
+  public CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt, Duration maxDelay) {
+    return combiner.propose(batch, attempt, maxDelay);
+  }
 
-@Override
-public CompletionStage<List<BatchReply>> proposeAll(List<Batch> batches, ByteString encoded, int attempt) {
-if (!group.allMembersRead(batches)) {
-group.world().count(Occurrence.REMOTE_ENTRY_SPLIT);
-return CompletableFuture.completedFuture(List.of());
-}
-return submit(batches, replica.knownLeader().isPresent() ? 0 : attempt);
-}
+  @Override
+  public CompletionStage<List<BatchReply>> proposeAll(
+      List<Batch> batches, ByteString encoded, int attempt) {
+    if (!group.allMembersRead(batches)) {
+      group.world().count(Occurrence.REMOTE_ENTRY_SPLIT);
+      return CompletableFuture.completedFuture(List.of());
+    }
+    return submit(batches, replica.knownLeader().isPresent() ? 0 : attempt);
+  }
 
-private CompletionStage<List<BatchReply>> submit(List<Batch> batches, int attempt) {
-CompletableFuture<List<BatchReply>> result = new CompletableFuture<>();
+  private CompletionStage<List<BatchReply>> submit(List<Batch> batches, int attempt) {
+    CompletableFuture<List<BatchReply>> result = new CompletableFuture<>();
     String to = target(attempt);
     // The transport has a thread of its own, and the process may pause before it gets to this.
     replica.process().execute(() -> send(batches, to, result));
@@ -84,7 +86,8 @@ CompletableFuture<List<BatchReply>> result = new CompletableFuture<>();
                     to,
                     member ->
                         member.receive(
-                       batches,                            (reply, failure) ->
+                            batches,
+                            (reply, failure) ->
                                 group
                                     .network()
                                     .send(to, node(), () -> answer(result, reply, failure)))));

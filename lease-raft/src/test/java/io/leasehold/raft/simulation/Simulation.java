@@ -52,9 +52,9 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
     group.observe(new LogInvariants(world, tenures));
     group.observe(new MessageLimits(world, plan.patience().batchSize()));
     names.forEach(name -> nodes.add(new SimulatedNode(world, group, plan, name, List.of(this))));
-for (int i = 1; i <= plan.remoteClients(); i++) {
-nodes.add(new SimulatedNode(world, group, plan, "c" + i, List.of(this)));
-}
+    for (int i = 1; i <= plan.remoteClients(); i++) {
+      nodes.add(new SimulatedNode(world, group, plan, "c" + i, List.of(this)));
+    }
     faults = new Faults(world, group, nodes, plan);
   }
 

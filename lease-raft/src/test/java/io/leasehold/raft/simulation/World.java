@@ -40,12 +40,12 @@ public final class World implements Ticker {
    * @param seed decides everything that is left to chance
    */
   public World(long seed) {
-this(seed, STEPS_MAX);
-}
+    this(seed, STEPS_MAX);
+  }
 
-World(long seed, long stepsMax) {
-this.random = new SplittableRandom(seed);
-this.stepsMax = stepsMax;
+  World(long seed, long stepsMax) {
+    this.random = new SplittableRandom(seed);
+    this.stepsMax = stepsMax;
   }
 
   /** Returns real time. */

@@ -82,6 +82,23 @@ final class LeaseholdAutoConfigurationTest {
   }
 
   @Test
+  void remoteClientBacksOffLikeANode() {
+    String connect = "leasehold.connect=invalid";
+    application
+        .withPropertyValues(connect)
+        .run(
+            context ->
+                assertThat(analysisOf(context.getStartupFailure()).getDescription())
+                    .contains("leasehold.cluster", "leasehold.connect"));
+    application
+        .withPropertyValues(connect, "leasehold.enabled=false")
+        .run(context -> assertThat(context).doesNotHaveBean(LeaseProvider.class));
+    withLeases
+        .withPropertyValues(connect)
+        .run(context -> assertThat(context).hasSingleBean(LeaseProvider.class));
+  }
+
+  @Test
   void applicationWithoutNodePropertiesIsLeftAlone() {
     application
         .withPropertyValues(

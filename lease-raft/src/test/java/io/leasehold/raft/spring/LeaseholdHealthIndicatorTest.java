@@ -34,7 +34,9 @@ final class LeaseholdHealthIndicatorTest {
 
   private static Health shown(NodeHealth.State state, String... reasons) {
     NodeHealth found = new NodeHealth(state, List.of(reasons), STATUS);
-    return new LeaseholdHealthIndicator(() -> CompletableFuture.completedFuture(found)).health();
+    return new LeaseholdHealthIndicator(
+            () -> HealthReport.of(CompletableFuture.completedFuture(found)))
+        .health();
   }
 
   @Test
@@ -70,7 +72,9 @@ final class LeaseholdHealthIndicatorTest {
   void nodeThatCannotBeLookedIntoIsDown() {
     Health health =
         new LeaseholdHealthIndicator(
-                () -> CompletableFuture.failedFuture(new IllegalStateException("gone")))
+                () ->
+                    HealthReport.of(
+                        CompletableFuture.failedFuture(new IllegalStateException("gone"))))
             .health();
 
     assertThat(health.getStatus()).isEqualTo(Status.DOWN);

@@ -212,7 +212,7 @@ final class LeaseholdPropertiesTest {
             .filter(name -> !name.equals("locks") && !name.equals("tls"))
             .toList();
     assertThat(names)
-        .hasSize(19)
+        .hasSize(20)
         .allSatisfy(name -> assertThat(metadata).contains("\"leasehold." + name + "\""));
     assertThat(metadata)
         .contains(

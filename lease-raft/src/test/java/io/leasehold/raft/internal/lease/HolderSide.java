@@ -1,6 +1,5 @@
 package io.leasehold.raft.internal.lease;
 
-import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.Lease;
 import io.leasehold.LeaseInspector;
@@ -9,6 +8,7 @@ import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.session.LiveSession;
 import io.leasehold.raft.internal.transport.LocalTransport;
+import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.SessionId;
@@ -94,14 +94,25 @@ public final class HolderSide {
       Supplier<SessionId> sessionIds,
       Patience patience,
       ClientMetrics meters) {
-this(new LocalTransport(store), new ClientRuntime(ticker, timer, callbacks, task -> timer.schedule(Duration.ZERO, task), store::abort), sessionIds, patience, meters);
-}
+    this(
+        new LocalTransport(store),
+        new ClientRuntime(
+            ticker, timer, callbacks, task -> timer.schedule(Duration.ZERO, task), store::abort),
+        sessionIds,
+        patience,
+        meters);
+  }
 
-public HolderSide(Transport transport, ClientRuntime runtime, Supplier<SessionId> sessionIds, Patience patience, ClientMetrics meters) {
-this.runtime = runtime;
+  public HolderSide(
+      Transport transport,
+      ClientRuntime runtime,
+      Supplier<SessionId> sessionIds,
+      Patience patience,
+      ClientMetrics meters) {
+    this.runtime = runtime;
     this.node =
         new LeaseClient(
-transport,
+            transport,
             runtime,
             sessionIds,
             new ClientSettings(

@@ -1,0 +1,156 @@
+package io.leasehold.raft.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.leasehold.raft.RaftLeasesConfig;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.store.ClientPortConfig;
+import io.leasehold.store.TlsFiles;
+import io.leasehold.store.TlsIdentity;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+/** The settings of the client port and of remote clients mean the same with and without Spring. */
+final class ClientPropertiesTest {
+
+  private static final String NODE = "cluster=shop id=n1 dir=data members=n1=127.0.0.1:7101 ";
+
+  @ParameterizedTest
+  @CsvSource({"'client-revokers=ops,admin'", "client-revokers[0]=ops client-revokers[1]=admin"})
+  void everyPortPropertyReachesItsSetting(String revokers) {
+    Map<String, String> properties =
+        properties(
+            NODE
+                + "client-port=7201 client-bind-host=::1 client-advertised-address=lb.example:443 "
+                + "client-identity=dns:{id}.example client-max-connections=5 client-max-sessions=6 "
+                + "client-max-leases=7 tls.key=k tls.trusted=t "
+                + revokers);
+
+    RaftLeasesConfig plain = RaftLeasesConfig.fromProperties(properties);
+
+    assertThat(plain.store().clientPort())
+        .hasValue(
+            new ClientPortConfig(
+                7201,
+                Optional.of("::1"),
+                Optional.of("lb.example:443"),
+                Optional.of(TlsIdentity.parse("dns:{id}.example")),
+                Set.of("ops", "admin"),
+                5,
+                6,
+                7));
+    assertThat(node(environment(properties))).isEqualTo(plain);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'connect=a:1,b:2'", "connect[0]=a:1 connect[1]=b:2"})
+  void everyClientPropertyReachesItsSetting(String seeds) {
+    Map<String, String> properties =
+        properties(
+            "cluster=shop id=pod-7 margin=0.3 request-timeout=1s session-ttl=2s close-timeout=3s "
+                + "calls-max=4 discovery=false insecure-network=true tls.key=k tls.trusted=t "
+                + seeds);
+    RemoteLeasesConfig expected =
+        RemoteLeasesConfig.of("shop", "a:1,b:2")
+            .withName("pod-7")
+            .withMargin(0.3)
+            .withRequestTimeout(Duration.ofSeconds(1))
+            .withSessionTtl(Duration.ofSeconds(2))
+            .withCloseTimeout(Duration.ofSeconds(3))
+            .withCallsMax(4)
+            .withoutDiscovery()
+            .withInsecureNetwork()
+            .withTls(new TlsFiles(Path.of("k"), Path.of("k"), Path.of("t")));
+
+    assertThat(RemoteLeasesConfig.fromProperties(properties))
+        .usingRecursiveComparison()
+        .isEqualTo(expected);
+    assertThat(client(environment(properties))).usingRecursiveComparison().isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cluster=shop, leasehold.connect",
+    "connect=a:1, leasehold.cluster",
+    "cluster=shop connect=a:b, leasehold.connect",
+    "cluster=shop connect=a:1 members=n1=a:2, leasehold.members"
+  })
+  void badClientPropertyIsNamed(String text, String named) {
+    assertThatThrownBy(() -> RemoteLeasesConfig.fromProperties(properties(text)))
+        .hasMessageContaining(named);
+    assertThatThrownBy(() -> client(environment(properties(text)))).hasMessageContaining(named);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "client-port=70000, leasehold.client-port",
+    "client-max-leases=5, leasehold.client-port",
+    "connect=a:1, leasehold.connect"
+  })
+  void badNodePropertyIsNamed(String text, String named) {
+    assertThatThrownBy(() -> RaftLeasesConfig.fromProperties(properties(NODE + text)))
+        .hasMessageContaining(named);
+  }
+
+  @Test
+  void injectedVariablesAreIgnored() {
+    Map<String, String> variables =
+        Map.of(
+            "LEASEHOLD_CLUSTER", "shop",
+            "LEASEHOLD_CONNECT", "a:1",
+            "LEASEHOLD_FENCING_TOKEN", "7",
+            "LEASEHOLD_CLIENT_PORT", "tcp://10.0.0.1:80");
+    StandardEnvironment environment = environment(properties("client-port=7201"));
+    environment
+        .getPropertySources()
+        .addFirst(new SystemEnvironmentPropertySource("systemEnvironment", Map.copyOf(variables)));
+
+    assertThat(RemoteLeasesConfig.fromEnvironment(variables).seeds()).containsExactly("a:1");
+    assertThat(client(environment).seeds()).containsExactly("a:1");
+    assertThat(ClientPortProperties.port(environment)).hasValue(7201);
+  }
+
+  private static Map<String, String> properties(String text) {
+    return Stream.of(text.split(" ", -1))
+        .map(entry -> entry.split("=", 2))
+        .collect(Collectors.toMap(entry -> "leasehold." + entry[0], entry -> entry[1]));
+  }
+
+  private static StandardEnvironment environment(Map<String, String> properties) {
+    StandardEnvironment environment = new StandardEnvironment();
+    environment
+        .getPropertySources()
+        .addFirst(new MapPropertySource("test", Map.copyOf(properties)));
+    return environment;
+  }
+
+  private static RaftLeasesConfig node(StandardEnvironment environment) {
+    return new LeaseholdAutoConfiguration()
+        .raftLeasesConfig(
+            bind(environment, LeaseholdProperties.class),
+            bind(environment, ClientPortProperties.class),
+            environment);
+  }
+
+  private static RemoteLeasesConfig client(StandardEnvironment environment) {
+    return new LeaseholdRemoteAutoConfiguration()
+        .remoteLeasesConfig(bind(environment, LeaseholdProperties.class), environment);
+  }
+
+  private static <T> T bind(StandardEnvironment environment, Class<T> type) {
+    return Binder.get(environment).bindOrCreate("leasehold", type);
+  }
+}
