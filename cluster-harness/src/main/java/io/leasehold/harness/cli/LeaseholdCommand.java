@@ -1,5 +1,7 @@
 package io.leasehold.harness.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import io.leasehold.harness.chaos.ChaosCommand;
 import io.leasehold.harness.check.CheckCommand;
 import io.leasehold.harness.client.NodeCallException;
@@ -34,6 +36,7 @@ import picocli.CommandLine.Spec;
       LeasesCommand.class,
       WatchCommand.class,
       RevokeCommand.class,
+      RunCommand.class,
       MembersCommand.class,
       TransferCommand.class,
       SnapshotCommand.class,
@@ -60,6 +63,7 @@ public final class LeaseholdCommand implements Callable<Integer> {
     commandLine.getSubcommands().values().forEach(CommandText::register);
     CommandText.register(commandLine);
     commandLine.setExpandAtFiles(false);
+    requireNonNull(commandLine.getSubcommands().get("run")).setStopAtPositional(true);
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
     commandLine.setUsageHelpAutoWidth(true);
     commandLine.setParameterExceptionHandler(LeaseholdCommand::wrongUsage);

@@ -30,6 +30,8 @@ import picocli.CommandLine.Spec;
     })
 final class NodeCommand implements Callable<Integer> {
 
+  static final String DEFAULT_CLUSTER = "leasehold";
+
   @Spec private CommandSpec spec;
 
   @Option(
@@ -104,7 +106,7 @@ final class NodeCommand implements Callable<Integer> {
 
   @Option(
       names = "--cluster",
-      defaultValue = "leasehold",
+      defaultValue = DEFAULT_CLUSTER,
       paramLabel = "NAME",
       description = "The cluster's name, the same on every node (default: ${DEFAULT-VALUE}).")
   private String cluster;

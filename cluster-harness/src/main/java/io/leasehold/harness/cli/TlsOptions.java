@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The TLS options of a node. Passwords come from files, because a command line is visible to other
- * users.
+ * The TLS options of a node or a client. Passwords come from files, because a command line is
+ * visible to other users.
  */
 final class TlsOptions {
 
@@ -18,15 +18,15 @@ final class TlsOptions {
       names = "--tls-key",
       required = true,
       paramLabel = "FILE",
-      description = "This node's private key, as PEM or PKCS12. TLS files reload when they change.")
+      description = "The private key, as PEM or PKCS12. TLS files reload when they change.")
   private Path key;
 
   @Option(
       names = "--tls-certificate",
       paramLabel = "FILE",
       description =
-          "Its certificate chain, with the alternative name URI:leasehold:CLUSTER/ID or one"
-              + " that --tls-identity maps (default: the key file).")
+          "Its certificate chain, with the alternative name URI:leasehold:CLUSTER/ID (node),"
+              + " URI:leasehold-client:CLUSTER/ID (client) or a mapped one (default: the key file).")
   private @Nullable Path certificate;
 
   @Option(

@@ -1,0 +1,143 @@
+package io.leasehold.harness.run;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseLost;
+import io.leasehold.LeaseSettings;
+import io.leasehold.Subscription;
+import io.leasehold.raft.RemoteLeases;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.raft.internal.lease.ManualRelease;
+import io.leasehold.text.Quoted;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/** Acquires a lease, runs a command, and releases the lease once all its processes are gone. */
+public final class GuardedCommand {
+
+  private static final int NOT_ACQUIRED = 75;
+  private static final int LOST = 76;
+  private static final int NOT_EXECUTABLE = 126;
+  private static final int NOT_FOUND = 127;
+
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final int POLLS_PER_TRACK = 25;
+
+  /** Java reports the errno of a failed exec only in the message. */
+  private static final Pattern ENOENT = Pattern.compile("error(=|: )2\\b");
+
+  private final List<String> command;
+  private final Duration killAfter;
+  private final Consumer<String> messages;
+  private final CompletableFuture<Void> stopRequested = new CompletableFuture<>();
+
+  /**
+   * @param killAfter the time between SIGTERM and SIGKILL while the lease is held
+   * @param messages receives one line for each problem
+   */
+  public GuardedCommand(List<String> command, Duration killAfter, Consumer<String> messages) {
+    this.command = List.copyOf(command);
+    this.killAfter = killAfter;
+    this.messages = messages;
+  }
+
+  /** Returns the exit code. A JVM shutdown stops the command and waits for the release. */
+  public int run(RemoteLeasesConfig config, LeaseSettings settings, Duration maxWait) {
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    Runnable stop =
+        () -> {
+          stopRequested.complete(null);
+          closed.join();
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(stop, "run-shutdown"));
+    // The grace period precedes the usual margin, which stays reserved for clock drift. More
+    // frequent renewals make up for the earlier deadline.
+    try (RemoteLeases leases =
+        RemoteLeases.connect(config.withMargin(config.margin() + Supervisor.LOSS_GRACE))) {
+      Lease lease = leases.lease(settings.withRenewalInterval(settings.ttl().dividedBy(5)));
+      ManualRelease.enable(lease);
+      return acquire(lease, maxWait) ? runHolding(lease) : NOT_ACQUIRED;
+    } finally {
+      closed.complete(null);
+    }
+  }
+
+  private boolean acquire(Lease lease, Duration maxWait) {
+    CompletableFuture<Boolean> acquired = lease.acquire(maxWait).toCompletableFuture();
+    try {
+      CompletableFuture.anyOf(acquired, stopRequested).join();
+    } catch (CompletionException e) {
+      report(lease, "was not acquired: " + causeOf(e));
+      return false;
+    }
+    if (stopRequested.isDone()) {
+      return false;
+    }
+    if (!acquired.join()) {
+      report(lease, "is held by another owner; try again later, or raise --wait");
+    }
+    return acquired.join();
+  }
+
+  private int runHolding(Lease lease) {
+    CompletableFuture<LeaseLost> loss = new CompletableFuture<>();
+    Subscription unused = lease.onLost(loss::complete);
+    OptionalLong token = lease.fencingToken();
+    if (token.isEmpty()) {
+      report(lease, "was lost before the command started; try again, or raise --ttl");
+      return NOT_ACQUIRED;
+    }
+    ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+    builder.environment().put("LEASEHOLD_FENCING_TOKEN", Long.toString(token.getAsLong()));
+    try (ProcessTree tree = ProcessTree.start(builder, messages)) {
+      if (supervise(lease, tree, loss) == Supervisor.State.FINISHED) {
+        return tree.exitCode();
+      }
+      // Reported last, because a write to a full stderr pipe blocks.
+      String reason =
+          loss.thenApply(LeaseLost::message)
+              .completeOnTimeout("The local deadline passed", 1, TimeUnit.SECONDS)
+              .join();
+      report(lease, "was lost, so the command was stopped: " + reason);
+      return LOST;
+    } catch (IOException e) {
+      messages.accept("cannot start " + Quoted.text(command.get(0)) + ": " + causeOf(e));
+      return ENOENT.matcher(causeOf(e)).find() ? NOT_FOUND : NOT_EXECUTABLE;
+    } catch (RuntimeException | Error e) {
+      lease.expireOnClose(); // the processes may still be running
+      throw e;
+    }
+  }
+
+  private Supervisor.State supervise(
+      Lease lease, ProcessTree tree, CompletableFuture<LeaseLost> loss) {
+    Supervisor supervisor = new Supervisor(lease, tree, System::nanoTime, killAfter);
+    CompletableFuture<Void> unused = loss.thenAccept(lost -> supervisor.lost(lost.reason()));
+    for (long polls = 1; ; polls++) {
+      Supervisor.State state = supervisor.poll(stopRequested.isDone());
+      if (state != Supervisor.State.RUNNING) {
+        return state;
+      }
+      if (polls % POLLS_PER_TRACK == 0) {
+        tree.track();
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+
+  private void report(Lease lease, String problem) {
+    messages.accept("lease " + Quoted.text(lease.settings().name()) + " " + problem);
+  }
+
+  private static String causeOf(Exception e) {
+    return String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage());
+  }
+}

@@ -1,0 +1,74 @@
+package io.leasehold.harness.run;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseLost;
+import io.leasehold.time.Ticker;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** Decides when a job is terminated and when it is killed. One thread calls {@link #poll}. */
+final class Supervisor {
+
+  /** The fraction of the TTL between SIGTERM and SIGKILL after a loss. */
+  static final double LOSS_GRACE = 0.1;
+
+  enum State {
+    RUNNING,
+    /** The job is gone, and the lease was held throughout. */
+    FINISHED,
+    /** The job is gone, but the lease was lost first. */
+    LOST
+  }
+
+  private final Lease lease;
+  private final Job job;
+  private final Ticker ticker;
+  private final long killAfterNanos;
+  private final long lossGraceNanos;
+
+  private volatile boolean alreadyFree;
+  private long lastHeldNanos;
+  private boolean terminated;
+  private long terminatedNanos;
+
+  /**
+   * @param killAfter the time between SIGTERM and SIGKILL while the lease is held
+   */
+  Supervisor(Lease lease, Job job, Ticker ticker, Duration killAfter) {
+    this.lease = lease;
+    this.job = job;
+    this.ticker = ticker;
+    this.killAfterNanos = TimeUnit.NANOSECONDS.convert(killAfter);
+    this.lossGraceNanos = (long) (lease.settings().ttl().toNanos() * LOSS_GRACE);
+    this.lastHeldNanos = ticker.nanos() - lossGraceNanos; // no grace until the lease is seen held
+  }
+
+  /** Cancels the grace period if the store has already freed the lease. Safe on any thread. */
+  void lost(LeaseLost.Reason reason) {
+    alreadyFree = reason != LeaseLost.Reason.UNREACHABLE && reason != LeaseLost.Reason.REVOKED;
+  }
+
+  State poll(boolean stopRequested) {
+    long nowNanos = ticker.nanos();
+    boolean held = lease.checkAlive();
+    if (held) {
+      lastHeldNanos = nowNanos;
+    }
+    if (held && !stopRequested && !job.hasExited()) {
+      return State.RUNNING;
+    }
+    // Counted from the last successful check, so that a pause of this process uses up the grace.
+    boolean overdue = !held && (alreadyFree || nowNanos - lastHeldNanos >= lossGraceNanos);
+    if (overdue || (terminated && nowNanos - terminatedNanos >= killAfterNanos)) {
+      job.kill();
+    } else if (!terminated) {
+      terminated = true;
+      terminatedNanos = nowNanos;
+      job.terminate();
+    }
+    if (!job.isGone()) {
+      return State.RUNNING;
+    }
+    return lease.checkAlive() ? State.FINISHED : State.LOST;
+  }
+}
