@@ -21,10 +21,10 @@ import java.util.List;
 import java.util.UUID;
 
 /** A real kube-apiserver and its etcd on loopback, with TLS and RBAC. */
-final class ApiServer implements AutoCloseable {
+public final class ApiServer implements AutoCloseable {
 
-  static final String IS_INSTALLED = "io.leasehold.kubernetes.ApiServer#isInstalled";
-  static final String IS_MISSING = "kube-apiserver or etcd is not on the path";
+  public static final String IS_INSTALLED = "io.leasehold.kubernetes.ApiServer#isInstalled";
+  public static final String IS_MISSING = "kube-apiserver or etcd is not on the path";
   static final String NAMESPACE = "default";
 
   static {
@@ -32,7 +32,7 @@ final class ApiServer implements AutoCloseable {
     System.setProperty(Config.KUBERNETES_DISABLE_AUTO_CONFIG_SYSTEM_PROPERTY, "true");
   }
 
-  enum User {
+  public enum User {
     ADMIN,
     /** Has exactly the documented permissions. */
     APPLICATION,
@@ -51,7 +51,7 @@ final class ApiServer implements AutoCloseable {
     return Programs.areInstalled("kube-apiserver", "etcd");
   }
 
-  static ApiServer start(Path directory) throws IOException, GeneralSecurityException {
+  public static ApiServer start(Path directory) throws IOException, GeneralSecurityException {
     ApiServer server = new ApiServer(directory);
     try {
       server.prepare();
@@ -157,7 +157,7 @@ final class ApiServer implements AutoCloseable {
     return port;
   }
 
-  KubernetesClient client(User user) {
+  public KubernetesClient client(User user) {
     return client(user, port);
   }
 

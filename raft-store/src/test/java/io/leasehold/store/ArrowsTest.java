@@ -139,7 +139,7 @@ final class ArrowsTest {
     String[] order =
         Stream.of(
                 "ratis",
-"clients",
+                "clients",
                 "members",
                 "guard",
                 "folder",

@@ -1,57 +1,58 @@
 package io.leasehold.store;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
-import io.leasehold.store.core.BatchReply;
-import org.junit.jupiter.api.BeforeAll;
-import io.leasehold.store.codec.ClientCodec;
-import io.leasehold.store.clients.ClientProtocol;
-import io.leasehold.store.guard.ClientTls;
-import io.leasehold.store.core.Command;
-import java.util.concurrent.ConcurrentHashMap;
-import io.leasehold.store.codec.proto.ClientProtos.Endpoint;
-import io.leasehold.store.core.Event;
-import java.nio.file.Files;
-import io.leasehold.store.core.HeldLease;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.nio.file.Path;
-import io.leasehold.store.codec.proto.ClientProtos.Read;
-import io.leasehold.store.core.Reply;
-import io.leasehold.store.codec.proto.ClientProtos.Response;
-import io.leasehold.store.core.SessionId;
-import java.util.Set;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
-import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.leasehold.store.codec.proto.ClientProtos.Topology;
+import static io.leasehold.store.clients.Requests.OPEN;
+import static io.leasehold.store.clients.Requests.acquire;
+import static io.leasehold.store.clients.Requests.assertRefused;
+import static io.leasehold.store.clients.Requests.hello;
+import static io.leasehold.store.clients.Requests.propose;
+import static io.leasehold.store.clients.Requests.read;
+import static io.leasehold.store.clients.Requests.session;
+import static io.leasehold.store.clients.Requests.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import static io.leasehold.store.clients.Requests.assertRefused;
-import static io.leasehold.store.clients.Requests.acquire;
-import static io.leasehold.store.clients.Requests.watch;
-import static io.leasehold.store.clients.Requests.read;
-import static io.leasehold.store.clients.Requests.propose;
-import static io.leasehold.store.clients.Requests.hello;
-import static io.leasehold.store.clients.Requests.session;
-import static io.leasehold.store.clients.Requests.TTL_NANOS;
-import static io.leasehold.store.clients.Requests.OPEN;
+import io.leasehold.store.clients.ClientProtocol;
+import io.leasehold.store.codec.ClientCodec;
+import io.leasehold.store.codec.proto.ClientProtos.Endpoint;
+import io.leasehold.store.codec.proto.ClientProtos.Read;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.codec.proto.ClientProtos.Topology;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Event;
+import io.leasehold.store.core.HeldLease;
+import io.leasehold.store.core.Reply;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.store.guard.ClientTls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** The client ports of three members with TLS, whose Raft ports trust the clients' CAs too. */
 final class ClientPortIT {
 
-  private static final Map<String, TlsFiles> MEMBERS = Map.of(
-      "n1", TlsFixtures.files("rsa-pkcs1.key", "rsa.crt"),
-      "n2", TlsFixtures.files("ec-sec1.key", "ec.crt"),
-      "n3", TlsFixtures.files("ed25519.key", "ed25519.crt"));
+  private static final Map<String, TlsFiles> MEMBERS =
+      Map.of(
+          "n1", TlsFixtures.files("rsa-pkcs1.key", "rsa.crt"),
+          "n2", TlsFixtures.files("ec-sec1.key", "ec.crt"),
+          "n3", TlsFixtures.files("ed25519.key", "ed25519.crt"));
   private static final TlsFiles OPS = TlsFixtures.files("ec-sec1.key", "mapped-n3.crt");
 
   /** Matches both the members' and the clients' identity mapping. */
@@ -67,12 +68,24 @@ final class ClientPortIT {
 
   @BeforeAll
   static void start() throws IOException {
-    TlsFiles issued = new TestCertificates(root).authority("ca").certificate("billing", "ca", "leasehold-client:test/billing");
-    Path trusted = Files.writeString(root.resolve("both.crt"), Files.readString(issued.trusted()) + Files.readString(OPS.trusted()));
+    TlsFiles issued =
+        new TestCertificates(root)
+            .authority("ca")
+            .certificate("billing", "ca", "leasehold-client:test/billing");
+    Path trusted =
+        Files.writeString(
+            root.resolve("both.crt"),
+            Files.readString(issued.trusted()) + Files.readString(OPS.trusted()));
     billing = trusting(issued, trusted);
-    cluster = StoreCluster.start(root, config -> config
-        .withTls(trusting(MEMBERS.get(config.nodeId()), trusted).withIdentity(TlsIdentity.parse("dns:{id}.shop.example")))
-        .withClientPort(portConfig(config.nodeId())));
+    cluster =
+        StoreCluster.start(
+            root,
+            config ->
+                config
+                    .withTls(
+                        trusting(MEMBERS.get(config.nodeId()), trusted)
+                            .withIdentity(TlsIdentity.parse("dns:{id}.shop.example")))
+                    .withClientPort(portConfig(config.nodeId())));
     cluster.leader();
   }
 
@@ -81,9 +94,11 @@ final class ClientPortIT {
   }
 
   private static ClientPortConfig portConfig(String id) {
-    ClientPortConfig config = ClientPortConfig.of(port(id))
-        .withIdentity(TlsIdentity.parse("ops=dns:gamma.example, alpha=dns:alpha.example"))
-        .withRevokers(Set.of("ops")).withMaxLeasesPerClient(2);
+    ClientPortConfig config =
+        ClientPortConfig.of(port(id))
+            .withIdentity(TlsIdentity.parse("ops=dns:gamma.example, alpha=dns:alpha.example"))
+            .withRevokers(Set.of("ops"))
+            .withMaxLeasesPerClient(2);
     return id.equals("n3") ? config.withAdvertisedAddress("localhost:" + port(id)) : config;
   }
 
@@ -123,7 +138,8 @@ final class ClientPortIT {
     long opened = ops.commit(session("operator", 0), 1, OPEN).index();
     RawClient first = connect("n1", billing, "pod");
     SessionId id = session("pod", -1);
-    BatchReply held = first.commit(id, first.commit(id, 1, OPEN).index() + 1, acquire("a"), acquire("b"));
+    BatchReply held =
+        first.commit(id, first.commit(id, 1, OPEN).index() + 1, acquire("a"), acquire("b"));
 
     RawClient moved = connect("n2", billing, "pod");
     Response found = moved.ask(read(Read.newBuilder().setIndex(held.index()).setFind("a")));
@@ -134,9 +150,13 @@ final class ClientPortIT {
     assertRefused(refused.get(0), "limit of 2 leases");
     assertRefused(refused.get(1), "no right to revoke");
 
-    assertThat(connect("n2", OPS, "operator").commit(session("operator", 0), opened + 1, revoke, acquire("c"), acquire("d")).replies())
+    assertThat(
+            connect("n2", OPS, "operator")
+                .commit(session("operator", 0), opened + 1, revoke, acquire("c"), acquire("d"))
+                .replies())
         .hasExactlyElementsOfTypes(Reply.Revoked.class, Reply.Granted.class, Reply.Granted.class);
-    assertThat(ClientCodec.events(moved.next(Response::hasEvents).getEvents())).hasExactlyElementsOfTypes(Event.Revoked.class);
+    assertThat(ClientCodec.events(moved.next(Response::hasEvents).getEvents()))
+        .hasExactlyElementsOfTypes(Event.Revoked.class);
   }
 
   @Test
@@ -146,8 +166,10 @@ final class ClientPortIT {
     while (topology.getMembersCount() < 3) {
       topology = client.next(Response::hasTopology).getTopology();
     }
-    assertThat(topology.getMembersList()).extracting(Endpoint::getAddress)
-        .containsExactlyInAnyOrder("127.0.0.1:" + port("n1"), "127.0.0.1:" + port("n2"), "localhost:" + port("n3"));
+    assertThat(topology.getMembersList())
+        .extracting(Endpoint::getAddress)
+        .containsExactlyInAnyOrder(
+            "127.0.0.1:" + port("n1"), "127.0.0.1:" + port("n2"), "localhost:" + port("n3"));
   }
 
   @Test
@@ -164,10 +186,13 @@ final class ClientPortIT {
   @Test
   void theClientPortAcceptsOnlyClientCertificates() throws Exception {
     TlsFiles unmapped = TlsFixtures.files("ec-sec1.key", "mapped-n2.crt");
-    for (Optional<SslContext> tls : List.of(tls(MEMBERS.get("n2")), tls(AMBIGUOUS), tls(unmapped), Optional.<SslContext>empty())) {
+    for (Optional<SslContext> tls :
+        List.of(
+            tls(MEMBERS.get("n2")), tls(AMBIGUOUS), tls(unmapped), Optional.<SslContext>empty())) {
       long before = cluster.node("n1").clientRejections();
       try (RawClient client = dial(port("n1"), tls)) {
-        assertThatThrownBy(() -> client.ask(hello("test", "a"))).isInstanceOf(StatusRuntimeException.class);
+        assertThatThrownBy(() -> client.ask(hello("test", "a")))
+            .isInstanceOf(StatusRuntimeException.class);
       }
       await().until(() -> cluster.node("n1").clientRejections() > before);
     }
@@ -175,7 +200,8 @@ final class ClientPortIT {
 
   @Test
   void aClientRejectsAnotherClustersMember() throws Exception {
-    assertThat(dial(port("n1"), Optional.of(ClientTls.load("other", billing))).end().getCause()).hasMessageContaining("not a member of cluster other");
+    assertThat(dial(port("n1"), Optional.of(ClientTls.load("other", billing))).end().getCause())
+        .hasMessageContaining("not a member of cluster other");
   }
 
   @Test
@@ -194,10 +220,20 @@ final class ClientPortIT {
     StoreCluster.Client writer = new StoreCluster.Client(1);
     writer.open(node, StoreCluster.LIMIT);
     AtomicLong ids = new AtomicLong();
-    await().atMost(StoreCluster.LIMIT).until(() -> {
-      writer.call(node, Stream.generate(() -> StoreCluster.acquire("x".repeat(500), StoreCluster.LIMIT, ids.incrementAndGet())).limit(500).toArray(Command[]::new));
-      return node.clientRejections() > before;
-    });
+    await()
+        .atMost(StoreCluster.LIMIT)
+        .until(
+            () -> {
+              writer.call(
+                  node,
+                  Stream.generate(
+                          () ->
+                              StoreCluster.acquire(
+                                  "x".repeat(500), StoreCluster.LIMIT, ids.incrementAndGet()))
+                      .limit(500)
+                      .toArray(Command[]::new));
+              return node.clientRejections() > before;
+            });
     assertThat(stalled.end().getDescription()).contains("reads too slowly");
   }
 
@@ -210,16 +246,22 @@ final class ClientPortIT {
       assertThat(node.connectedClients()).isOne();
     }
     assertThat(client.end().getDescription()).contains("shutting down");
-    await().until(() -> Thread.getAllStackTraces().keySet().stream().noneMatch(thread -> thread.getName().startsWith("leasehold-solo-clients")));
+    await()
+        .until(
+            () ->
+                Thread.getAllStackTraces().keySet().stream()
+                    .noneMatch(thread -> thread.getName().startsWith("leasehold-solo-clients")));
   }
 
   @Test
   void anOccupiedPortFailsTheStart() {
     assertThatThrownBy(() -> StoreNode.start(single("late", ClientPortConfig.of(port("n1")))))
-        .isInstanceOf(StoreStartException.class).hasMessageContaining("client port " + port("n1"));
+        .isInstanceOf(StoreStartException.class)
+        .hasMessageContaining("client port " + port("n1"));
   }
 
   private static StoreConfig single(String id, ClientPortConfig port) {
-    return StoreConfig.of("test", id, List.of(FreeMembers.named(id)), root.resolve(id)).withClientPort(port);
+    return StoreConfig.of("test", id, List.of(FreeMembers.named(id)), root.resolve(id))
+        .withClientPort(port);
   }
 }

@@ -1,24 +1,25 @@
 package io.leasehold.store;
 
-import java.util.ArrayList;
-import io.leasehold.store.core.Batch;
-import io.leasehold.store.core.BatchReply;
-import io.leasehold.store.core.Command;
-import java.util.concurrent.CompletionStage;
-import java.time.Duration;
-import java.util.HashSet;
-import java.util.List;
-import java.nio.file.Path;
-import io.leasehold.store.core.Reply;
-import io.leasehold.store.core.SessionId;
-import java.util.Set;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Reply;
+import io.leasehold.store.core.SessionId;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Combined entries through the leader and the followers of a real cluster. */
 final class CombinedEntriesIT {
@@ -34,22 +35,32 @@ final class CombinedEntriesIT {
       long index = 0;
       for (StoreNode node : cluster.nodes()) {
         // Entries are single until the members have exchanged their formats.
-        List<BatchReply> replies = await().atMost(LIMIT).ignoreExceptions()
-            .until(() -> contend(node), all -> all.stream().map(BatchReply::index).distinct().count() == 1);
+        List<BatchReply> replies =
+            await()
+                .atMost(LIMIT)
+                .ignoreExceptions()
+                .until(
+                    () -> contend(node),
+                    all -> all.stream().map(BatchReply::index).distinct().count() == 1);
 
         assertThat(replies.get(0).replies()).hasExactlyElementsOfTypes(Reply.Granted.class);
-        assertThat(replies.subList(1, SESSIONS)).flatExtracting(BatchReply::replies).hasOnlyElementsOfType(Reply.HeldByOther.class);
+        assertThat(replies.subList(1, SESSIONS))
+            .flatExtracting(BatchReply::replies)
+            .hasOnlyElementsOfType(Reply.HeldByOther.class);
         index = replies.get(0).index();
       }
 
       long last = index;
-      await().atMost(LIMIT).untilAsserted(() -> {
-        Set<TableDigest> digests = new HashSet<>();
-        for (StoreNode node : cluster.nodes()) {
-          digests.add(get(node.digestAt(last), LIMIT));
-        }
-        assertThat(digests).hasSize(1);
-      });
+      await()
+          .atMost(LIMIT)
+          .untilAsserted(
+              () -> {
+                Set<TableDigest> digests = new HashSet<>();
+                for (StoreNode node : cluster.nodes()) {
+                  digests.add(get(node.digestAt(last), LIMIT));
+                }
+                assertThat(digests).hasSize(1);
+              });
     }
   }
 
@@ -61,7 +72,8 @@ final class CombinedEntriesIT {
     return fromEachSession(node, sequence, acquire("lease-" + groups, TTL, 1));
   }
 
-  private List<BatchReply> fromEachSession(StoreNode node, long sequence, Command command) throws Exception {
+  private List<BatchReply> fromEachSession(StoreNode node, long sequence, Command command)
+      throws Exception {
     List<CompletionStage<BatchReply>> pending = new ArrayList<>();
     for (int i = 1; i <= SESSIONS; i++) {
       Batch batch = Batch.of(new SessionId(groups, i), sequence, List.of(command));

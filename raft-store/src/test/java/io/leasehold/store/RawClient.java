@@ -1,34 +1,35 @@
 package io.leasehold.store;
 
-import io.leasehold.store.core.Batch;
-import io.leasehold.store.core.BatchReply;
-import java.util.concurrent.BlockingQueue;
-import org.apache.ratis.thirdparty.io.grpc.CallOptions;
-import org.apache.ratis.thirdparty.io.grpc.ClientCall;
-import io.leasehold.store.clients.ClientProtocol;
-import io.leasehold.store.core.Command;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.List;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
-import java.util.Optional;
-import java.util.function.Predicate;
-import io.leasehold.store.codec.proto.ClientProtos.Request;
-import io.leasehold.store.clients.Requests;
-import io.leasehold.store.codec.proto.ClientProtos.Response;
-import io.leasehold.store.core.SessionId;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
-import org.apache.ratis.thirdparty.io.grpc.Status;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
+
+import io.leasehold.store.clients.ClientProtocol;
+import io.leasehold.store.clients.Requests;
+import io.leasehold.store.codec.proto.ClientProtos.Request;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.SessionId;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
 /** One stream to a port on loopback, which reads only on demand. */
 final class RawClient extends ClientCall.Listener<Response> implements AutoCloseable {
@@ -43,7 +44,11 @@ final class RawClient extends ClientCall.Listener<Response> implements AutoClose
   private long lastId;
 
   RawClient(int port, Optional<SslContext> tls) {
-    NettyChannelBuilder builder = NettyChannelBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)).directExecutor().flowControlWindow(64 << 10);
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forAddress(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+            .directExecutor()
+            .flowControlWindow(64 << 10);
     tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
     channel = builder.build();
     call = channel.newCall(ClientProtocol.CONNECT, CallOptions.DEFAULT);
@@ -63,7 +68,8 @@ final class RawClient extends ClientCall.Listener<Response> implements AutoClose
     while (true) {
       call.request(1);
       Response response =
-          requireNonNull(received.poll(StoreCluster.LIMIT.toSeconds(), TimeUnit.SECONDS), "no response")
+          requireNonNull(
+                  received.poll(StoreCluster.LIMIT.toSeconds(), TimeUnit.SECONDS), "no response")
               .orElseThrow(() -> status.join().asRuntimeException());
       if (wanted.test(response)) {
         return response;
@@ -74,7 +80,11 @@ final class RawClient extends ClientCall.Listener<Response> implements AutoClose
   /** Retries through elections. */
   BatchReply commit(SessionId session, long sequence, Command... commands) {
     Request.Builder request = Requests.propose(Batch.of(session, sequence, List.of(commands)));
-    return Requests.reply(await().atMost(StoreCluster.LIMIT).pollDelay(Duration.ZERO).until(() -> ask(request), Response::hasReply));
+    return Requests.reply(
+        await()
+            .atMost(StoreCluster.LIMIT)
+            .pollDelay(Duration.ZERO)
+            .until(() -> ask(request), Response::hasReply));
   }
 
   /** Reads to the end of the stream. */

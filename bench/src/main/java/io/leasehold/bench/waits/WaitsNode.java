@@ -105,7 +105,9 @@ final class WaitsNode {
     CompletableFuture<LeaseEvent> initial = new CompletableFuture<>();
     CompletableFuture<LeaseEvent> next = new CompletableFuture<>();
     var watch =
-        leases.inspector().watch(name, event -> (initial.isDone() ? next : initial).complete(event));
+        leases
+            .inspector()
+            .watch(name, event -> (initial.isDone() ? next : initial).complete(event));
     join(initial);
     long nanos = nanos(() -> join(lease.release().thenCompose(released -> next)));
     watch.close();

@@ -1,21 +1,20 @@
 package io.leasehold.store.ratis;
 
-import java.util.Comparator;
-import io.leasehold.store.core.ExpiryView;
-import org.jspecify.annotations.Nullable;
-import io.leasehold.store.core.StoreState;
-import java.util.TreeSet;
 import io.leasehold.store.core.Change;
 import io.leasehold.store.core.Claim;
+import io.leasehold.store.core.ExpiryView;
 import io.leasehold.store.core.Session;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.core.StoreState;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the earliest possible expiry of each session from applied changes. Not thread-safe.
@@ -64,7 +63,7 @@ final class ExpiryIndex {
     @Override
     public int compareTo(Row other) {
       int order = Long.compare(queuedNanos, other.queuedNanos);
-return order != 0 ? order : id.compareTo(other.id);
+      return order != 0 ? order : id.compareTo(other.id);
     }
   }
 
@@ -196,7 +195,7 @@ return order != 0 ? order : id.compareTo(other.id);
         break;
       }
       Row row = queue.first();
-queue.remove(row);
+      queue.remove(row);
       row.queued = false;
       due.add(row);
     }

@@ -236,13 +236,13 @@ final class ExpiryProposer {
       ExpiryView view, List<ExpiryIndex.Suspect> suspects, long now, int limit) {
     observe(suspects, view);
     if (!isAnythingDueBy(now)) {
-return List.of();
-}
-ExpiryView restricted;
-synchronized (lock) {
-restricted = index.restrict(view, suspects);
-}
-return Expiry.due(restricted, now, limit);
+      return List.of();
+    }
+    ExpiryView restricted;
+    synchronized (lock) {
+      restricted = index.restrict(view, suspects);
+    }
+    return Expiry.due(restricted, now, limit);
   }
 
   private void observe(List<ExpiryIndex.Suspect> suspects, ExpiryView view) {

@@ -59,7 +59,9 @@ final class ReplicaShutdown {
   }
 
   private void stopServer() {
-    new ServerClosing("leasehold-" + parts.config.nodeId() + "-stop", parts.local, this::closeServer).run();
+    new ServerClosing(
+            "leasehold-" + parts.config.nodeId() + "-stop", parts.local, this::closeServer)
+        .run();
     parts.supervisor.close();
     parts.roster.close();
   }
@@ -70,7 +72,9 @@ final class ReplicaShutdown {
     try {
       yieldLeadership();
     } finally {
-      new ServerClosing("leasehold-" + parts.config.nodeId() + "-close", parts.local, this::closeAll).run();
+      new ServerClosing(
+              "leasehold-" + parts.config.nodeId() + "-close", parts.local, this::closeAll)
+          .run();
       parts.ratisMeters.close();
       ratisGlobals.close();
     }

@@ -1,20 +1,17 @@
 package io.leasehold.store.workaround;
 
-import java.util.concurrent.TimeUnit;
-import org.apache.ratis.util.AwaitForSignal;
-import org.apache.ratis.util.TimeDuration;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -22,15 +19,18 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.TimeDuration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Extends Ratis' log appenders. Thread-safe.
  *
  * <p>Ratis sends the commit index only with the next append or heartbeat. In an idle cluster,
- * reads, watches, waiters and holders on followers would wait up to half an election timeout.
- * These appenders send a heartbeat on demand. They wake only if there is something to send, and do
- * not sleep between sends.
+ * reads, watches, waiters and holders on followers would wait up to half an election timeout. These
+ * appenders send a heartbeat on demand. They wake only if there is something to send, and do not
+ * sleep between sends.
  *
  * <p>They also report log read errors, on which Ratis would restart an appender indefinitely.
  */

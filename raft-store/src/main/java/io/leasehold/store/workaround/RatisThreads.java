@@ -118,10 +118,7 @@ public final class RatisThreads {
   }
 
   private static List<String> running(List<Thread> threads) {
-    return threads.stream()
-        .filter(thread -> !hasLeftLogLoop(thread))
-        .map(Thread::getName)
-        .toList();
+    return threads.stream().filter(thread -> !hasLeftLogLoop(thread)).map(Thread::getName).toList();
   }
 
   private static long count(List<String> names, String part) {

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Ratis waits up to 3 s for each of its two connections to an unresponsive member. Its waiting
  * threads are not exposed, but inherit the closing thread's group. After a grace period, this class
- * interrupts only those that wait for a connection, and Ratis then drops it. It also ends the
- * idle log worker.
+ * interrupts only those that wait for a connection, and Ratis then drops it. It also ends the idle
+ * log worker.
  */
 public final class ServerClosing {
 
@@ -79,10 +79,11 @@ public final class ServerClosing {
 
   private static boolean waitsForConnection(Thread thread) {
     // The state is checked first, because taking a stack trace pauses the JVM.
-    return thread.getState() == Thread.State.TIMED_WAITING && Arrays.stream(thread.getStackTrace())
-        .anyMatch(
-            frame ->
-                frame.getClassName().equals(GrpcUtil.class.getName())
-                    && frame.getMethodName().equals("shutdownManagedChannel"));
+    return thread.getState() == Thread.State.TIMED_WAITING
+        && Arrays.stream(thread.getStackTrace())
+            .anyMatch(
+                frame ->
+                    frame.getClassName().equals(GrpcUtil.class.getName())
+                        && frame.getMethodName().equals("shutdownManagedChannel"));
   }
 }

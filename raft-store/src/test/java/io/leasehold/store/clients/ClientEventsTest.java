@@ -1,37 +1,34 @@
 package io.leasehold.store.clients;
 
-import io.leasehold.store.core.Claim;
-import io.leasehold.store.codec.ClientCodec;
-import java.util.Collections;
-import io.leasehold.store.core.Command;
-import io.leasehold.store.codec.proto.ClientProtos.Endpoint;
-import io.leasehold.store.core.Event;
-import io.leasehold.store.core.Holder;
-import java.util.stream.IntStream;
+import static io.leasehold.store.clients.Requests.TTL_NANOS;
+import static io.leasehold.store.clients.Requests.acquire;
+import static io.leasehold.store.clients.Requests.read;
+import static io.leasehold.store.clients.Requests.watch;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.leasehold.store.LeaseReading;
-import java.util.List;
-import java.util.Optional;
+import io.leasehold.store.codec.ClientCodec;
+import io.leasehold.store.codec.proto.ClientProtos.Endpoint;
 import io.leasehold.store.codec.proto.ClientProtos.Read;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.core.Claim;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Event;
+import io.leasehold.store.core.Holder;
 import io.leasehold.store.core.SessionId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import static io.leasehold.store.clients.Requests.assertRefused;
-import static io.leasehold.store.clients.Requests.acquire;
-import static io.leasehold.store.clients.Requests.watch;
-import static io.leasehold.store.clients.Requests.read;
-import static io.leasehold.store.clients.Requests.propose;
-import static io.leasehold.store.clients.Requests.hello;
-import static io.leasehold.store.clients.Requests.session;
-import static io.leasehold.store.clients.Requests.TTL_NANOS;
-import static io.leasehold.store.clients.Requests.OPEN;
 /** Pushed events, their order relative to reads, and clients that stop reading. */
 final class ClientEventsTest {
 
-  private static final Event LARGE = new Event.Released("x".repeat(500), new Holder(new SessionId(1, 1), "n1", "o"), 1);
+  private static final Event LARGE =
+      new Event.Released("x".repeat(500), new Holder(new SessionId(1, 1), "n1", "o"), 1);
 
   private final FakeMember member = new FakeMember(config -> config);
   private final FakeClient client = member.connect("a").open();
@@ -42,11 +39,18 @@ final class ClientEventsTest {
     observer.send(watch("jobs/", true));
     observer.send(watch("jobs/1", false));
     observer.send(watch("leader", false));
-    client.call(acquire("jobs/1"), acquire("jobs/"), acquire("jobs"), acquire("leader"), acquire("leaders"));
+    client.call(
+        acquire("jobs/1"),
+        acquire("jobs/"),
+        acquire("jobs"),
+        acquire("leader"),
+        acquire("leaders"));
     observer.send(Request.newBuilder().setUnwatch(watch("jobs/", true).getWatch()));
     client.hold("jobs/2");
 
-    assertThat(observer.events()).extracting(Event::name).containsExactly("jobs/1", "jobs/", "leader");
+    assertThat(observer.events())
+        .extracting(Event::name)
+        .containsExactly("jobs/1", "jobs/", "leader");
     assertThat(client.events()).filteredOn(Event.Granted.class::isInstance).hasSize(6);
   }
 
@@ -55,19 +59,28 @@ final class ClientEventsTest {
     client.received.clear();
     long index = member.apply(client.batch(acquire("a"))).index();
     client.send(read(Read.newBuilder().setIndex(index)));
-    assertThat(client.received).extracting(Response::getBodyCase).containsExactly(Response.BodyCase.EVENTS, Response.BodyCase.BODY_NOT_SET);
+    assertThat(client.received)
+        .extracting(Response::getBodyCase)
+        .containsExactly(Response.BodyCase.EVENTS, Response.BodyCase.BODY_NOT_SET);
   }
 
   @Test
   void readsMatchTheTable() {
-    client.call(new Command.Acquire("a", "owner", TTL_NANOS, 1, false, false, "value", ""), acquire("b"), acquire("c"));
+    client.call(
+        new Command.Acquire("a", "owner", TTL_NANOS, 1, false, false, "value", ""),
+        acquire("b"),
+        acquire("c"));
     observer.open().call(acquire("a"));
     Response all = client.ask(read(Read.newBuilder().setAll(Read.All.getDefaultInstance())));
-    assertThat(ClientCodec.leases(all.getLeases())).isEqualTo(member.table.leases().stream().map(LeaseReading::withoutQueue).toList());
+    assertThat(ClientCodec.leases(all.getLeases()))
+        .isEqualTo(member.table.leases().stream().map(LeaseReading::withoutQueue).toList());
 
     Optional<Claim> after = member.claims(client.session, Optional.empty(), 1).next();
-    Response claims = client.ask(read(Read.newBuilder().setClaims(ClientCodec.claimsQuery(client.session, after, 1))));
-    assertThat(ClientCodec.claims(client.session, claims.getClaims())).isEqualTo(member.claims(client.session, after, 1));
+    Response claims =
+        client.ask(
+            read(Read.newBuilder().setClaims(ClientCodec.claimsQuery(client.session, after, 1))));
+    assertThat(ClientCodec.claims(client.session, claims.getClaims()))
+        .isEqualTo(member.claims(client.session, after, 1));
   }
 
   @Test
@@ -123,7 +136,8 @@ final class ClientEventsTest {
   @Test
   void theTotalBacklogEvictsOnlyStalledClients() {
     client.send(watch("", true));
-    List<FakeClient> stalled = IntStream.range(0, 32).mapToObj(i -> member.connect("s" + i)).toList();
+    List<FakeClient> stalled =
+        IntStream.range(0, 32).mapToObj(i -> member.connect("s" + i)).toList();
     for (FakeClient each : stalled) {
       each.send(watch("", true));
       each.reading = false;
@@ -131,7 +145,9 @@ final class ClientEventsTest {
     publish(2, 2_000);
 
     long fitting = Outbound.TOTAL_BYTES_MAX / client.last().getSerializedSize();
-    assertThat(stalled.stream().filter(each -> !each.disconnected).count()).isEqualTo(fitting).isLessThan(32);
+    assertThat(stalled.stream().filter(each -> !each.disconnected).count())
+        .isEqualTo(fitting)
+        .isLessThan(32);
     assertThat(client.closed).isEmpty();
   }
 
@@ -139,7 +155,9 @@ final class ClientEventsTest {
   void clientsLearnOfTopologyChangesAndOfAStop() {
     member.addresses.put("n2", "two:7");
     member.time.advance(ClientHub.POLL_INTERVAL);
-    assertThat(client.last().getTopology().getMembersList()).extracting(Endpoint::getAddress).containsExactly("one:7", "two:7");
+    assertThat(client.last().getTopology().getMembersList())
+        .extracting(Endpoint::getAddress)
+        .containsExactly("one:7", "two:7");
 
     member.leader = Optional.empty();
     member.hub.leaderChanged(member.leader);

@@ -1,32 +1,34 @@
 package io.leasehold.store.clients;
 
+import static io.leasehold.store.clients.Requests.OPEN;
+import static io.leasehold.store.clients.Requests.acquire;
+import static io.leasehold.store.clients.Requests.assertRefused;
+import static io.leasehold.store.clients.Requests.propose;
+import static io.leasehold.store.clients.Requests.read;
+import static io.leasehold.store.clients.Requests.session;
+import static io.leasehold.store.clients.Requests.watch;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.store.codec.proto.ClientProtos.Failure;
+import io.leasehold.store.codec.proto.ClientProtos.Read;
+import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
-import io.leasehold.store.codec.proto.ClientProtos.Failure;
+import io.leasehold.store.core.Reply;
+import io.leasehold.store.core.StoreState;
 import java.util.List;
 import java.util.Optional;
-import io.leasehold.store.codec.proto.ClientProtos.Read;
-import io.leasehold.store.core.Reply;
-import io.leasehold.store.codec.proto.ClientProtos.Request;
 import org.apache.ratis.thirdparty.io.grpc.Status;
-import io.leasehold.store.core.StoreState;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import static io.leasehold.store.clients.Requests.assertRefused;
-import static io.leasehold.store.clients.Requests.acquire;
-import static io.leasehold.store.clients.Requests.watch;
-import static io.leasehold.store.clients.Requests.read;
-import static io.leasehold.store.clients.Requests.propose;
-import static io.leasehold.store.clients.Requests.hello;
-import static io.leasehold.store.clients.Requests.session;
-import static io.leasehold.store.clients.Requests.TTL_NANOS;
-import static io.leasehold.store.clients.Requests.OPEN;
 /** A client at a limit gets an error, and it and the others keep renewing. */
 final class ClientLimitsTest {
 
-  private final FakeMember member = new FakeMember(config -> config.withMaxConnections(2).withMaxSessionsPerClient(2).withMaxLeasesPerClient(2));
+  private final FakeMember member =
+      new FakeMember(
+          config ->
+              config.withMaxConnections(2).withMaxSessionsPerClient(2).withMaxLeasesPerClient(2));
   private final FakeClient client = member.connect("a").open();
 
   @Test
@@ -53,7 +55,8 @@ final class ClientLimitsTest {
   @Test
   void theLeaseLimitCountsWaitsAndSurvivesAReconnect() {
     member.connect("b").open().hold("taken");
-    assertThat(client.call(acquire("a"), acquire("taken"), acquire("c"))).hasExactlyElementsOfTypes(Reply.Granted.class, Reply.Queued.class, Reply.Refused.class);
+    assertThat(client.call(acquire("a"), acquire("taken"), acquire("c")))
+        .hasExactlyElementsOfTypes(Reply.Granted.class, Reply.Queued.class, Reply.Refused.class);
 
     FakeClient again = member.connect("a");
     assertRefused(again.call(acquire("c")).get(0), "limit of 2 leases");
@@ -74,7 +77,8 @@ final class ClientLimitsTest {
     member.partitioned = true;
     client.send(propose(batch));
     member.partitioned = false;
-    assertThat(client.propose(batch).replies()).hasExactlyElementsOfTypes(Reply.Granted.class, Reply.Granted.class);
+    assertThat(client.propose(batch).replies())
+        .hasExactlyElementsOfTypes(Reply.Granted.class, Reply.Granted.class);
   }
 
   @Test
@@ -91,7 +95,8 @@ final class ClientLimitsTest {
     Batch release = client.batch(new Command.Release("b", client.hold("b")));
     client.propose(release);
     client.propose(release);
-    assertThat(client.call(acquire("c"), acquire("d"))).hasExactlyElementsOfTypes(Reply.Granted.class, Reply.Refused.class);
+    assertThat(client.call(acquire("c"), acquire("d")))
+        .hasExactlyElementsOfTypes(Reply.Granted.class, Reply.Refused.class);
   }
 
   @Test
@@ -117,7 +122,9 @@ final class ClientLimitsTest {
 
   @Test
   void clientsLeaveRoomInTheStoreForMembers() {
-    member.totals = Optional.of(new StoreState(0, 0, 0, ClientQuota.STORE_SESSIONS_MAX, ClientQuota.STORE_LEASES_MAX));
+    member.totals =
+        Optional.of(
+            new StoreState(0, 0, 0, ClientQuota.STORE_SESSIONS_MAX, ClientQuota.STORE_LEASES_MAX));
     assertThat(openAnother(client, 1)).isEqualTo(BatchReply.Status.REFUSED);
     assertRefused(client.call(acquire("a")).get(0), "nearly full");
   }
@@ -136,7 +143,8 @@ final class ClientLimitsTest {
   @Test
   void otherClientsRequestsDoNotPreventARenewal() {
     member.port.pendingBytes().set(PendingRequests.TOTAL_BYTES_MAX);
-    assertThat(client.ask(propose(new byte[10_000])).getFailure().getCode()).isEqualTo(Failure.Code.LIMIT);
+    assertThat(client.ask(propose(new byte[10_000])).getFailure().getCode())
+        .isEqualTo(Failure.Code.LIMIT);
     assertThat(client.call()).isEmpty();
   }
 
@@ -156,7 +164,8 @@ final class ClientLimitsTest {
       client.send(watch("w" + i, false));
     }
     assertThat(client.rejections).isEmpty();
-    assertThat(client.ask(watch("more", true)).getFailure().getCode()).isEqualTo(Failure.Code.LIMIT);
+    assertThat(client.ask(watch("more", true)).getFailure().getCode())
+        .isEqualTo(Failure.Code.LIMIT);
     assertThat(member.connect("b").ask(watch("more", true)).hasFailure()).isFalse();
   }
 

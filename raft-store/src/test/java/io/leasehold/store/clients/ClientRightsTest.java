@@ -1,34 +1,34 @@
 package io.leasehold.store.clients;
 
-import io.leasehold.store.core.Batch;
+import static io.leasehold.store.clients.Requests.OPEN;
+import static io.leasehold.store.clients.Requests.acquire;
+import static io.leasehold.store.clients.Requests.assertRefused;
+import static io.leasehold.store.clients.Requests.hello;
+import static io.leasehold.store.clients.Requests.propose;
+import static io.leasehold.store.clients.Requests.read;
+import static io.leasehold.store.clients.Requests.watch;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.leasehold.store.codec.ClientCodec;
-import io.leasehold.store.core.Command;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
-import java.util.List;
-import java.util.Optional;
 import io.leasehold.store.codec.proto.ClientProtos.Read;
-import io.leasehold.store.core.Reply;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.Session;
 import io.leasehold.store.core.SessionId;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import static io.leasehold.store.clients.Requests.assertRefused;
-import static io.leasehold.store.clients.Requests.acquire;
-import static io.leasehold.store.clients.Requests.watch;
-import static io.leasehold.store.clients.Requests.read;
-import static io.leasehold.store.clients.Requests.propose;
-import static io.leasehold.store.clients.Requests.hello;
-import static io.leasehold.store.clients.Requests.session;
-import static io.leasehold.store.clients.Requests.TTL_NANOS;
-import static io.leasehold.store.clients.Requests.OPEN;
 /** A client is confined to its own sessions and identity. */
 final class ClientRightsTest {
 
-  private final FakeMember member = new FakeMember(config -> config.withRevokers(Set.of("ops", "client")));
+  private final FakeMember member =
+      new FakeMember(config -> config.withRevokers(Set.of("ops", "client")));
 
   @Test
   void aStreamNeedsAValidHelloForThisCluster() {
@@ -58,13 +58,16 @@ final class ClientRightsTest {
     FakeClient client = member.connect("a").open();
     long index = member.table.appliedIndex();
 
-    for (Request.Builder request : List.of(
-        propose(other.batch(new Command.CloseSession())),
-        propose(Batch.ofStore(List.of())),
-        propose(client.batch(new Command.Expire("a", other.session, 1))),
-        propose(client.batch(new Command.ExpireSession(other.session))),
-        propose(client.batch(new Command.Reconcile(), new Command.Reconcile())),
-        read(Read.newBuilder().setClaims(ClientCodec.claimsQuery(other.session, Optional.empty(), 1))))) {
+    for (Request.Builder request :
+        List.of(
+            propose(other.batch(new Command.CloseSession())),
+            propose(Batch.ofStore(List.of())),
+            propose(client.batch(new Command.Expire("a", other.session, 1))),
+            propose(client.batch(new Command.ExpireSession(other.session))),
+            propose(client.batch(new Command.Reconcile(), new Command.Reconcile())),
+            read(
+                Read.newBuilder()
+                    .setClaims(ClientCodec.claimsQuery(other.session, Optional.empty(), 1))))) {
       assertThat(client.ask(request).getFailure().getCode()).isEqualTo(Failure.Code.DENIED);
     }
 
@@ -75,11 +78,17 @@ final class ClientRightsTest {
   @Test
   void aMalformedRequestFailsAlone() {
     FakeClient client = member.connect("a").open();
-    for (Request.Builder request : List.of(
-        propose(new byte[] {-1}), Request.newBuilder(), hello("test", "b"), watch("x".repeat(513), false),
-        read(Read.newBuilder().setFind("x".repeat(5_000))),
-        read(Read.newBuilder().setPage(Read.Page.newBuilder().setLimit(0))),
-        read(Read.newBuilder().setPage(Read.Page.newBuilder().setLimit(ClientProtocol.ROWS_MAX + 1))))) {
+    for (Request.Builder request :
+        List.of(
+            propose(new byte[] {-1}),
+            Request.newBuilder(),
+            hello("test", "b"),
+            watch("x".repeat(513), false),
+            read(Read.newBuilder().setFind("x".repeat(5_000))),
+            read(Read.newBuilder().setPage(Read.Page.newBuilder().setLimit(0))),
+            read(
+                Read.newBuilder()
+                    .setPage(Read.Page.newBuilder().setLimit(ClientProtocol.ROWS_MAX + 1))))) {
       assertThat(client.ask(request).getFailure().getCode()).isEqualTo(Failure.Code.INVALID);
     }
     assertThat(client.hold("a")).isPositive();
@@ -87,19 +96,24 @@ final class ClientRightsTest {
 
   @Test
   void revokingNeedsTheRightButTheRestOfTheBatchDoesNot() {
-    Command revoke = new Command.Revoke("a", member.connect("holder").open().hold("a"), "why", true);
-    for (FakeClient client : List.of(member.connect("ops"), member.connect(Optional.of("billing"), "b"))) {
+    Command revoke =
+        new Command.Revoke("a", member.connect("holder").open().hold("a"), "why", true);
+    for (FakeClient client :
+        List.of(member.connect("ops"), member.connect(Optional.of("billing"), "b"))) {
       List<Reply> replies = client.open().call(revoke, acquire("a"));
       assertRefused(replies.get(0), "no right to revoke");
       assertThat(replies.get(1)).isEqualTo(new Reply.Queued());
     }
-    assertThat(member.connect(Optional.of("ops"), "c").open().call(revoke)).containsExactly(new Reply.Revoked());
+    assertThat(member.connect(Optional.of("ops"), "c").open().call(revoke))
+        .containsExactly(new Reply.Revoked());
   }
 
   @Test
   void theWildcardLetsPlaintextClientsRevoke() {
-    FakeClient client = new FakeMember(config -> config.withRevokers(Set.of("*"))).connect("a").open();
-    assertThat(client.call(new Command.Revoke("a", client.hold("a"), "why", true))).containsExactly(new Reply.Revoked());
+    FakeClient client =
+        new FakeMember(config -> config.withRevokers(Set.of("*"))).connect("a").open();
+    assertThat(client.call(new Command.Revoke("a", client.hold("a"), "why", true)))
+        .containsExactly(new Reply.Revoked());
   }
 
   @Test
@@ -110,9 +124,16 @@ final class ClientRightsTest {
     member.connect(Optional.of("n10"), "a").open().hold("other");
     member.connect(Optional.of("n1"), "b").open().hold("own");
 
-    List<Reply> replies = member.connect(Optional.of("n1"), "c").open().call(
-        acquire("member").withReclaim(true, ""), acquire("other").withReclaim(true, "n10/"), acquire("own").withReclaim(true, ""));
+    List<Reply> replies =
+        member
+            .connect(Optional.of("n1"), "c")
+            .open()
+            .call(
+                acquire("member").withReclaim(true, ""),
+                acquire("other").withReclaim(true, "n10/"),
+                acquire("own").withReclaim(true, ""));
 
-    assertThat(replies).hasExactlyElementsOfTypes(Reply.Queued.class, Reply.Queued.class, Reply.Granted.class);
+    assertThat(replies)
+        .hasExactlyElementsOfTypes(Reply.Queued.class, Reply.Queued.class, Reply.Granted.class);
   }
 }

@@ -1,23 +1,24 @@
 package io.leasehold.store.clients;
 
-import java.util.ArrayList;
-import io.leasehold.store.core.Batch;
-import io.leasehold.store.core.BatchReply;
-import io.leasehold.store.guard.Caller;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.leasehold.store.codec.ClientCodec;
-import io.leasehold.store.core.Command;
-import io.leasehold.store.core.Event;
-import java.util.List;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
-import java.util.Optional;
-import io.leasehold.store.core.Reply;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Event;
+import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.guard.Caller;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Status;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** A call to a {@link FakeMember} that records its responses. */
 final class FakeClient extends ServerCall<Request, Response> implements Caller {
@@ -80,7 +81,9 @@ final class FakeClient extends ServerCall<Request, Response> implements Caller {
   }
 
   List<Event> events() {
-    return received.stream().flatMap(each -> ClientCodec.events(each.getEvents()).stream()).toList();
+    return received.stream()
+        .flatMap(each -> ClientCodec.events(each.getEvents()).stream())
+        .toList();
   }
 
   @Override

@@ -1,33 +1,33 @@
 package io.leasehold.store.clients;
 
-import java.util.concurrent.atomic.AtomicLong;
+import io.leasehold.Subscription;
+import io.leasehold.store.ClientPortConfig;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.Member;
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreStatus;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
-import io.leasehold.store.ClientPortConfig;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.time.Duration;
 import io.leasehold.store.core.Entry;
-import java.util.concurrent.Executor;
-import java.util.HashMap;
 import io.leasehold.store.core.LeaseMachine;
-import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.Limits;
-import java.util.List;
-import java.util.Map;
 import io.leasehold.store.core.MapLeaseTable;
-import io.leasehold.store.Member;
-import java.util.Optional;
 import io.leasehold.store.core.Outcome;
-import java.nio.file.Path;
 import io.leasehold.store.core.Session;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.store.StoreConfig;
 import io.leasehold.store.core.StoreState;
-import io.leasehold.store.StoreStatus;
-import io.leasehold.Subscription;
-import java.util.function.UnaryOperator;
 import io.leasehold.time.VirtualTime;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 
 /** A client port without a network, on the real rules, a table in memory and virtual time. */
 final class FakeMember implements Backend, LeaseStore.Reading {
@@ -44,9 +44,19 @@ final class FakeMember implements Backend, LeaseStore.Reading {
   int queries;
 
   FakeMember(UnaryOperator<ClientPortConfig> settings) {
-    StoreConfig store = StoreConfig.of("test", "n1", Member.parseAll("n1=one:1,n2=two:1"), Path.of("unused"));
+    StoreConfig store =
+        StoreConfig.of("test", "n1", Member.parseAll("n1=one:1,n2=two:1"), Path.of("unused"));
     Executor loop = task -> time.schedule(Duration.ZERO, task);
-    port = new PortContext(store, settings.apply(ClientPortConfig.of(7)), this, loop, time, loop, loop, new AtomicLong());
+    port =
+        new PortContext(
+            store,
+            settings.apply(ClientPortConfig.of(7)),
+            this,
+            loop,
+            time,
+            loop,
+            loop,
+            new AtomicLong());
     hub = new ClientHub(port);
   }
 
@@ -63,7 +73,8 @@ final class FakeMember implements Backend, LeaseStore.Reading {
 
   BatchReply apply(Batch batch) {
     long index = table.appliedIndex() + 1;
-    Outcome outcome = new LeaseMachine(Limits.DEFAULT).apply(table, batch, new Entry(index, 1, index, 1, 0));
+    Outcome outcome =
+        new LeaseMachine(Limits.DEFAULT).apply(table, batch, new Entry(index, 1, index, 1, 0));
     table.write(outcome.changes(), 1, index);
     hub.applied(index, outcome.events());
     return outcome.reply();
@@ -71,12 +82,16 @@ final class FakeMember implements Backend, LeaseStore.Reading {
 
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, int attempt, Duration maxDelay) {
-    return partitioned ? new CompletableFuture<>() : CompletableFuture.completedFuture(apply(batch));
+    return partitioned
+        ? new CompletableFuture<>()
+        : CompletableFuture.completedFuture(apply(batch));
   }
 
   @Override
   public CompletionStage<LeaseStore.Reading> readAt(long index) {
-    return index > table.appliedIndex() ? new CompletableFuture<>() : CompletableFuture.completedFuture(this);
+    return index > table.appliedIndex()
+        ? new CompletableFuture<>()
+        : CompletableFuture.completedFuture(this);
   }
 
   @Override
@@ -86,7 +101,20 @@ final class FakeMember implements Backend, LeaseStore.Reading {
 
   @Override
   public StoreStatus status() {
-    return new StoreStatus("n1", StoreStatus.Role.FOLLOWER, leader, 1, table.appliedIndex(), 0, port.store().members(), List.of(), Optional.empty(), Optional.empty(), Map.of(), Optional.empty(), false);
+    return new StoreStatus(
+        "n1",
+        StoreStatus.Role.FOLLOWER,
+        leader,
+        1,
+        table.appliedIndex(),
+        0,
+        port.store().members(),
+        List.of(),
+        Optional.empty(),
+        Optional.empty(),
+        Map.of(),
+        Optional.empty(),
+        false);
   }
 
   @Override
@@ -102,8 +130,12 @@ final class FakeMember implements Backend, LeaseStore.Reading {
   @Override
   public Usage usage(SessionRange client) {
     counts++;
-    List<SessionId> own = table.sessions().stream().map(Session::id).filter(client::contains).toList();
-    return new Usage(table.appliedIndex(), own.size(), own.stream().mapToInt(id -> table.claims(id).size()).sum());
+    List<SessionId> own =
+        table.sessions().stream().map(Session::id).filter(client::contains).toList();
+    return new Usage(
+        table.appliedIndex(),
+        own.size(),
+        own.stream().mapToInt(id -> table.claims(id).size()).sum());
   }
 
   @Override

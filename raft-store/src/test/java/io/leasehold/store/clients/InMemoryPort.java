@@ -1,23 +1,24 @@
 package io.leasehold.store.clients;
 
-import java.util.concurrent.atomic.AtomicLong;
-import io.leasehold.store.guard.Caller;
 import io.leasehold.store.ClientPortConfig;
-import java.util.function.Consumer;
-import java.util.concurrent.Executor;
-import java.util.List;
 import io.leasehold.store.Member;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
-import java.util.Optional;
-import java.nio.file.Path;
+import io.leasehold.store.StoreConfig;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import java.util.Set;
-import org.apache.ratis.thirdparty.io.grpc.Status;
-import io.leasehold.store.StoreConfig;
+import io.leasehold.store.guard.Caller;
 import io.leasehold.time.Timer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
 /** The production client port without gRPC and threads, for the simulation. Not thread-safe. */
 public final class InMemoryPort {
 
@@ -26,8 +27,10 @@ public final class InMemoryPort {
 
   /** Creates a port on which every client may revoke. The loop must run its tasks in order. */
   public InMemoryPort(String cluster, String node, Backend backend, Executor loop, Timer timer) {
-    StoreConfig store = StoreConfig.of(cluster, node, List.of(Member.at(node, node + ":1")), Path.of("unused"));
-    ClientPortConfig config = ClientPortConfig.of(2).withRevokers(Set.of("*")).withMaxConnections(20_000);
+    StoreConfig store =
+        StoreConfig.of(cluster, node, List.of(Member.at(node, node + ":1")), Path.of("unused"));
+    ClientPortConfig config =
+        ClientPortConfig.of(2).withRevokers(Set.of("*")).withMaxConnections(20_000);
     port = new PortContext(store, config, backend, loop, timer, loop, loop, new AtomicLong());
     hub = new ClientHub(port);
     var unused = backend.watch(hub);
@@ -48,31 +51,43 @@ public final class InMemoryPort {
       this.onClose = onClose;
     }
 
-@Override
-public Optional<String> identity() {return Optional.empty();}
+    @Override
+    public Optional<String> identity() {
+      return Optional.empty();
+    }
 
-@Override
-public void rejected(String why) {}
+    @Override
+    public void rejected(String why) {}
 
-@Override
-public void disconnect() {onClose.run();}
+    @Override
+    public void disconnect() {
+      onClose.run();
+    }
 
-@Override
-public void request(int messages) {}
+    @Override
+    public void request(int messages) {}
 
-@Override
-public void sendHeaders(Metadata headers) {}
+    @Override
+    public void sendHeaders(Metadata headers) {}
 
-@Override
-public void sendMessage(Response response) {responses.accept(response);}
+    @Override
+    public void sendMessage(Response response) {
+      responses.accept(response);
+    }
 
-@Override
-public void close(Status status, Metadata trailers) {onClose.run();}
+    @Override
+    public void close(Status status, Metadata trailers) {
+      onClose.run();
+    }
 
-@Override
-public boolean isCancelled() {return false;}
+    @Override
+    public boolean isCancelled() {
+      return false;
+    }
 
-@Override
-public MethodDescriptor<Request, Response> getMethodDescriptor() {return ClientProtocol.CONNECT;}
-}
+    @Override
+    public MethodDescriptor<Request, Response> getMethodDescriptor() {
+      return ClientProtocol.CONNECT;
+    }
+  }
 }

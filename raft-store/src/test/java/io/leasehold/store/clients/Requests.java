@@ -1,24 +1,25 @@
 package io.leasehold.store.clients;
 
-import java.util.Arrays;
-import io.leasehold.store.core.Batch;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.leasehold.store.codec.BatchCodec;
-import io.leasehold.store.core.BatchReply;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import io.leasehold.store.core.Command;
-import java.time.Duration;
+import io.leasehold.store.codec.ReplyCodec;
 import io.leasehold.store.codec.proto.ClientProtos.Hello;
-import io.leasehold.store.core.Limits;
 import io.leasehold.store.codec.proto.ClientProtos.Propose;
 import io.leasehold.store.codec.proto.ClientProtos.Read;
-import io.leasehold.store.core.Reply;
-import io.leasehold.store.codec.ReplyCodec;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.codec.proto.ClientProtos.Watch;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Limits;
+import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
 import java.nio.charset.StandardCharsets;
-import io.leasehold.store.codec.proto.ClientProtos.Watch;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.time.Duration;
+import java.util.Arrays;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /** Builds the messages of test clients. */
 public final class Requests {
@@ -39,7 +40,12 @@ public final class Requests {
   }
 
   public static Request.Builder hello(String cluster, String name) {
-    return Request.newBuilder().setHello(Hello.newBuilder().setCluster(cluster).setName(name).setSecret(ByteString.copyFrom(secret(name))));
+    return Request.newBuilder()
+        .setHello(
+            Hello.newBuilder()
+                .setCluster(cluster)
+                .setName(name)
+                .setSecret(ByteString.copyFrom(secret(name))));
   }
 
   public static Request.Builder propose(Batch batch) {
@@ -47,7 +53,8 @@ public final class Requests {
   }
 
   public static Request.Builder propose(byte[] batch) {
-    return Request.newBuilder().setPropose(Propose.newBuilder().setBatch(ByteString.copyFrom(batch)));
+    return Request.newBuilder()
+        .setPropose(Propose.newBuilder().setBatch(ByteString.copyFrom(batch)));
   }
 
   public static Request.Builder read(Read.Builder read) {
@@ -68,6 +75,8 @@ public final class Requests {
   }
 
   public static void assertRefused(Reply reply, String reason) {
-    assertThat(reply).isInstanceOfSatisfying(Reply.Refused.class, refused -> assertThat(refused.reason()).contains(reason));
+    assertThat(reply)
+        .isInstanceOfSatisfying(
+            Reply.Refused.class, refused -> assertThat(refused.reason()).contains(reason));
   }
 }

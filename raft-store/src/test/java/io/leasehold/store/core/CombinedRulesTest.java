@@ -1,20 +1,21 @@
 package io.leasehold.store.core;
 
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.leasehold.store.core.Cast.A;
 import static io.leasehold.store.core.Cast.B;
 import static io.leasehold.store.core.Cast.C;
 import static io.leasehold.store.core.Cast.acquire;
-import static io.leasehold.store.core.Cast.queue;
-import static io.leasehold.store.core.Cast.release;
-import static io.leasehold.store.core.Cast.reclaim;
-import static io.leasehold.store.core.Cast.revoke;
 import static io.leasehold.store.core.Cast.granted;
+import static io.leasehold.store.core.Cast.queue;
+import static io.leasehold.store.core.Cast.reclaim;
+import static io.leasehold.store.core.Cast.release;
+import static io.leasehold.store.core.Cast.revoke;
 import static io.leasehold.store.core.Cast.revoked;
 import static io.leasehold.store.core.Cast.takenOver;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** Entries with the batches of several sessions. */
 final class CombinedRulesTest {
@@ -83,7 +84,10 @@ final class CombinedRulesTest {
 
     assertThat(outcome.replies())
         .extracting(BatchReply::status)
-        .containsExactly(BatchReply.Status.REFUSED, BatchReply.Status.SESSION_UNKNOWN, BatchReply.Status.APPLIED);
+        .containsExactly(
+            BatchReply.Status.REFUSED,
+            BatchReply.Status.SESSION_UNKNOWN,
+            BatchReply.Status.APPLIED);
     assertThat(outcome.events()).containsExactly(granted(B, "b", 1, 1));
   }
 
@@ -91,7 +95,10 @@ final class CombinedRulesTest {
   void tokenFloorAppliesOnceToTheWholeEntry() {
     List<Batch> batches = List.of(batch(A, acquire("a", 1)), batch(B, reclaim("a", 1)));
 
-    assertThat(new LeaseMachine(LIMITS).applyAll(story.table(), batches, new Entry(4, 3, 0, 3, 70)).replies())
+    assertThat(
+            new LeaseMachine(LIMITS)
+                .applyAll(story.table(), batches, new Entry(4, 3, 0, 3, 70))
+                .replies())
         .flatExtracting(BatchReply::replies)
         .containsExactly(new Reply.Granted(71), new Reply.Granted(72));
   }
@@ -108,7 +115,8 @@ final class CombinedRulesTest {
   private EntryOutcome apply(Batch... batches) {
     Entry entry = story.nextEntry();
     StoreState before = story.table().state();
-    EntryOutcome outcome = new LeaseMachine(LIMITS).applyAll(story.table(), List.of(batches), entry);
+    EntryOutcome outcome =
+        new LeaseMachine(LIMITS).applyAll(story.table(), List.of(batches), entry);
     story.table().write(outcome.changes(), entry.term(), entry.index());
     Invariants.check(before, story.table());
     return outcome;

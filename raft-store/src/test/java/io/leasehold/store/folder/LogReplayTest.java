@@ -1,23 +1,25 @@
 package io.leasehold.store.folder;
 
-import io.leasehold.store.core.Batch;
-import io.leasehold.store.codec.BatchCodec;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import io.leasehold.store.codec.CombinedCodec;
-import io.leasehold.store.core.Command;
-import java.time.Duration;
-import io.leasehold.store.codec.EntryCodec;
-import java.util.stream.IntStream;
-import io.leasehold.store.core.Limits;
-import java.util.List;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import java.nio.file.Path;
-import io.leasehold.store.core.SessionId;
-import io.leasehold.store.codec.Stamp;
-import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.codec.CombinedCodec;
+import io.leasehold.store.codec.EntryCodec;
+import io.leasehold.store.codec.Stamp;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Limits;
+import io.leasehold.store.core.SessionId;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** The replay that backups and recovery use. */
 final class LogReplayTest {
 
@@ -41,14 +43,20 @@ final class LogReplayTest {
 
   /** Returns an entry with one session per command. */
   private LogEntryProto entry(long index, Command... commands) {
-    ByteString body = CombinedCodec.join(
-        IntStream.range(0, commands.length)
-            .mapToObj(i -> Batch.of(new SessionId(1, i), index, List.of(commands[i])))
-            .map(batch -> ByteString.copyFrom(codec.encode(batch)))
-            .toList());
-    byte[] header = new EntryCodec(codec).header(new Stamp(0, 1, 0), CombinedCodec.FORMAT, body.size());
-    return LogEntryProto.newBuilder().setTerm(1).setIndex(index)
-        .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(header).concat(body)))
+    ByteString body =
+        CombinedCodec.join(
+            IntStream.range(0, commands.length)
+                .mapToObj(i -> Batch.of(new SessionId(1, i), index, List.of(commands[i])))
+                .map(batch -> ByteString.copyFrom(codec.encode(batch)))
+                .toList());
+    byte[] header =
+        new EntryCodec(codec).header(new Stamp(0, 1, 0), CombinedCodec.FORMAT, body.size());
+    return LogEntryProto.newBuilder()
+        .setTerm(1)
+        .setIndex(index)
+        .setStateMachineLogEntry(
+            StateMachineLogEntryProto.newBuilder()
+                .setLogData(ByteString.copyFrom(header).concat(body)))
         .build();
   }
 }

@@ -1,27 +1,29 @@
 package io.leasehold.store.ratis;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.concurrent.Futures;
+import io.leasehold.store.ProposeException;
+import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.codec.CombinedCodec;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Limits;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import io.leasehold.store.core.Batch;
-import io.leasehold.store.codec.BatchCodec;
-import io.leasehold.store.core.BatchReply;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import io.leasehold.store.codec.CombinedCodec;
-import io.leasehold.store.core.Command;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Duration;
-import io.leasehold.concurrent.Futures;
 import java.util.stream.IntStream;
-import io.leasehold.store.core.Limits;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.leasehold.store.ProposeException;
-import io.leasehold.store.core.SessionId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
-import io.leasehold.time.VirtualTime;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 /** Grouping, timing and failure isolation of combined proposals. */
 final class CombinerTest {
 
@@ -99,7 +101,8 @@ final class CombinerTest {
   @Test
   void malformedAndUncombinableBatchesLeaveTheOthersAlone() {
     propose(1, DELAY);
-    CompletionStage<BatchReply> malformed = propose(2, DELAY, new Command.Release("n".repeat(9_999), 1));
+    CompletionStage<BatchReply> malformed =
+        propose(2, DELAY, new Command.Release("n".repeat(9_999), 1));
     propose(3, DELAY, new Command.Reconcile());
     propose(4, DELAY, RELEASE);
     time.advance(DELAY);
@@ -152,7 +155,9 @@ final class CombinerTest {
   }
 
   private void answer(int entry, int... sessions) {
-    sent.get(entry).replies().complete(IntStream.of(sessions).mapToObj(CombinerTest::reply).toList());
+    sent.get(entry)
+        .replies()
+        .complete(IntStream.of(sessions).mapToObj(CombinerTest::reply).toList());
   }
 
   private void reject(int entry) {
@@ -165,7 +170,8 @@ final class CombinerTest {
 
   private static ProposeException failure(CompletionStage<BatchReply> reply) {
     assertThat(reply).isCompletedExceptionally();
-    return (ProposeException) reply.handle((unused, e) -> Futures.unwrap(e)).toCompletableFuture().join();
+    return (ProposeException)
+        reply.handle((unused, e) -> Futures.unwrap(e)).toCompletableFuture().join();
   }
 
   private List<Integer> sizes() {
@@ -182,7 +188,8 @@ final class CombinerTest {
     }
 
     @Override
-    public CompletionStage<List<BatchReply>> proposeAll(List<Batch> batches, ByteString encoded, int attempt) {
+    public CompletionStage<List<BatchReply>> proposeAll(
+        List<Batch> batches, ByteString encoded, int attempt) {
       assertThat(CombinedCodec.decodeBatches(codec, encoded)).isEqualTo(batches);
       return record(batches.size());
     }

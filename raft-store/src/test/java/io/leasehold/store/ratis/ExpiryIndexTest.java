@@ -1,10 +1,10 @@
 package io.leasehold.store.ratis;
 
-import io.leasehold.store.core.MapLeaseTable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.core.Change;
 import io.leasehold.store.core.Claim;
+import io.leasehold.store.core.MapLeaseTable;
 import io.leasehold.store.core.Session;
 import io.leasehold.store.core.SessionId;
 import java.util.List;

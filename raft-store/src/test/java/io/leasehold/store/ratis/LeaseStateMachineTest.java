@@ -1,6 +1,5 @@
 package io.leasehold.store.ratis;
 
-import io.leasehold.store.codec.CombinedCodec;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +10,7 @@ import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.codec.BatchCodec;
+import io.leasehold.store.codec.CombinedCodec;
 import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.codec.Stamp;
 import io.leasehold.store.codec.StampedBatch;
@@ -348,11 +348,16 @@ final class LeaseStateMachineTest {
   void combinedEntryIsRejectedUntilAllMembersReadFormatTwo() {
     leadership.ready = true;
     Batch other = Batch.of(new SessionId(77, 77), 2, List.of());
-    ByteString combined = CombinedCodec.join(List.of(ByteString.copyFrom(batches.encode(open())), ByteString.copyFrom(batches.encode(other))));
+    ByteString combined =
+        CombinedCodec.join(
+            List.of(
+                ByteString.copyFrom(batches.encode(open())),
+                ByteString.copyFrom(batches.encode(other))));
 
     assertThat(refusal(combined)).contains("it needs format 2");
     sharedFormat = 2;
-    assertThat(machine.startTransaction(request(Message.valueOf(combined))).getException()).isNull();
+    assertThat(machine.startTransaction(request(Message.valueOf(combined))).getException())
+        .isNull();
   }
 
   @Test

@@ -1,0 +1,141 @@
+package io.leasehold.harness.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.FieldValidateable.Validation;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.leasehold.kubernetes.ApiServer;
+import io.leasehold.servers.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the files in docs/deploy. Only Linux has more than one loopback address by default. */
+@EnabledOnOs(OS.LINUX)
+final class DeploymentIT {
+
+  @TempDir Path directory;
+
+  @Test
+  @EnabledIf(value = ApiServer.IS_INSTALLED, disabledReason = ApiServer.IS_MISSING)
+  void apiServerAcceptsTheManifestsAndRejectsAMisspelledField() throws Exception {
+    try (ApiServer server = ApiServer.start(directory);
+        KubernetesClient client = server.client(ApiServer.User.ADMIN)) {
+      String misspelled =
+          Files.readString(LocalPods.FILES.resolve("clients.yaml")).replace("readOnly", "readonly");
+      assertThatThrownBy(
+              () -> client.resource(misspelled).fieldValidation(Validation.STRICT).create())
+          .hasMessageContainingAll("unknown field", "readonly");
+
+      for (HasMetadata resource : read("members.yaml", "clients.yaml", "witness.yaml")) {
+        client.resource(resource).fieldValidation(Validation.STRICT).create();
+      }
+
+      List<StatefulSet> sets = client.apps().statefulSets().list().getItems();
+      assertThat(client.policy().v1().podDisruptionBudget().list().getItems())
+          .map(budget -> podsUnder(budget, sets))
+          .containsExactly(3, 3);
+    }
+  }
+
+  @Test
+  void clientsTakeTurnsWhileAMemberIsDown() throws Exception {
+    try (LocalPods pods = pods("members.yaml", "clients.yaml")) {
+      pods.start("leasehold-0");
+      waiting(pods).until(() -> pods.probe("leasehold-0", Container::getStartupProbe) == 200);
+      assertThat(pods.probe("leasehold-0", Container::getLivenessProbe)).isEqualTo(200);
+      assertThat(pods.probe("leasehold-0", Container::getReadinessProbe))
+          .as("OrderedReady would wait for this probe")
+          .isEqualTo(503);
+      pods.start("leasehold-1", "leasehold-2");
+      for (String member : List.of("leasehold-0", "leasehold-1", "leasehold-2")) {
+        waiting(pods).until(() -> pods.probe(member, Container::getReadinessProbe) == 200);
+      }
+
+      pods.delete("leasehold-0");
+      pods.start("worker-0", "worker-1");
+
+      assertFailover(pods, "worker-0", "worker-1");
+    }
+  }
+
+  @Test
+  void witnessLetsOneOfTwoApplicationsContinue() throws Exception {
+    try (LocalPods pods = pods("witness.yaml")) {
+      pods.start("shop-0", "shop-1", "witness-0");
+      waiting(pods).until(() -> pods.probe("witness-0", Container::getReadinessProbe) == 200);
+      assertThat(pods.probe("witness-0", Container::getStartupProbe)).isEqualTo(200);
+      assertThat(pods.probe("witness-0", Container::getLivenessProbe)).isEqualTo(200);
+
+      assertFailover(pods, "shop-0", "shop-1");
+    }
+  }
+
+  private static void assertFailover(LocalPods pods, String one, String other) throws Exception {
+    waiting(pods).until(() -> token(pods, one) > 0 || token(pods, other) > 0);
+    String holder = token(pods, one) > 0 ? one : other;
+    String standby = holder.equals(one) ? other : one;
+    assertThat(token(pods, standby)).isZero();
+
+    pods.delete(holder);
+
+    waiting(pods).until(() -> token(pods, standby) > token(pods, holder));
+  }
+
+  private static long token(LocalPods pods, String name) throws IOException {
+    Matcher line = Pattern.compile("working with token (\\d+)\n").matcher(pods.output(name));
+    return line.find() ? Long.parseLong(line.group(1)) : 0;
+  }
+
+  private static int podsUnder(PodDisruptionBudget budget, List<StatefulSet> sets) {
+    var selector = budget.getSpec().getSelector().getMatchLabels().entrySet();
+    return sets.stream()
+        .map(StatefulSet::getSpec)
+        .filter(set -> set.getTemplate().getMetadata().getLabels().entrySet().containsAll(selector))
+        .mapToInt(set -> set.getReplicas())
+        .sum();
+  }
+
+  private static ConditionFactory waiting(LocalPods pods) {
+    return await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .failFast(pods::assertRunning);
+  }
+
+  private LocalPods pods(String... files) throws Exception {
+    assumeTrue(Programs.areInstalled("openssl"), "openssl is not on the path");
+    return new LocalPods(directory, read(files));
+  }
+
+  private static List<HasMetadata> read(String... files) throws IOException {
+    KubernetesSerialization yaml = new KubernetesSerialization();
+    List<HasMetadata> resources = new ArrayList<>();
+    for (String file : files) {
+      for (String document :
+          Files.readString(LocalPods.FILES.resolve(file)).split("(?m)^---$", -1)) {
+        resources.add(yaml.<HasMetadata>unmarshal(document));
+      }
+    }
+    return resources;
+  }
+}

@@ -1,0 +1,242 @@
+package io.leasehold.harness.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Probe;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.leasehold.Lease;
+import io.leasehold.LeaseSettings;
+import io.leasehold.harness.Main;
+import io.leasehold.harness.process.FreePorts;
+import io.leasehold.harness.process.NodePlan;
+import io.leasehold.harness.process.Program;
+import io.leasehold.raft.RaftLeases;
+import io.leasehold.raft.RaftLeasesConfig;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Runs the pods of a manifest as local processes. Each gets a loopback address in place of the
+ * wildcard, free ports in place of its declared ones, and directories in place of its volumes.
+ */
+final class LocalPods implements AutoCloseable {
+
+  private record Pod(PodTemplateSpec template, String address) {
+    Container container() {
+      return template.getSpec().getContainers().get(0);
+    }
+  }
+
+  /** Stands in for the user's image. */
+  static final class Application {
+    private Application() {}
+
+    public static void main(String[] args) {
+      RaftLeasesConfig config = RaftLeasesConfig.fromEnvironment();
+      RaftLeases leases = RaftLeases.start(config);
+      Lease lease =
+          leases.lease(LeaseSettings.of("orders", config.store().nodeId(), Duration.ofSeconds(2)));
+      while (!lease
+          .acquire(Duration.ofHours(1))
+          .exceptionally(noQuorum -> false)
+          .toCompletableFuture()
+          .join()) {
+        System.out.println("retrying");
+      }
+      System.out.println("working with token " + lease.fencingToken().orElseThrow());
+    }
+  }
+
+  static final Path FILES =
+      Path.of(System.getProperty("basedir", "."), "../docs/deploy").toAbsolutePath();
+
+  private final Path directory;
+  private final Map<String, Pod> pods = new LinkedHashMap<>();
+  private final Map<String, String> ports = new HashMap<>();
+  private final Map<String, Process> processes = new HashMap<>();
+
+  LocalPods(Path directory, List<HasMetadata> resources) throws IOException, InterruptedException {
+    this.directory = directory;
+    List<String> hosts = new ArrayList<>(List.of("127.0.0.1 localhost"));
+    List<String> script =
+        new ArrayList<>(List.of("sh", FILES.resolve("secrets.sh").toString(), "shop"));
+    for (HasMetadata resource : resources) {
+      if (resource instanceof Deployment deployment) {
+        add(deployment, deployment.getSpec().getTemplate(), deployment.getSpec().getReplicas());
+      } else if (resource instanceof StatefulSet set) {
+        assertThat(set.getSpec().getPodManagementPolicy()).isEqualTo("Parallel");
+        String service = set.getSpec().getServiceName();
+        assertThat(resources).anyMatch(other -> publishes(other, set), "publishes the pods' names");
+        for (String name : add(set, set.getSpec().getTemplate(), set.getSpec().getReplicas())) {
+          hosts.add(
+              "%s %s.%s %2$s.%3$s.default.svc %3$s"
+                  .formatted(pods.get(name).address(), name, service));
+          script.add(name);
+        }
+      }
+    }
+    Files.write(directory.resolve("hosts"), hosts);
+    assertThat(launch("secrets", new ProcessBuilder(script)).waitFor())
+        .as(output("secrets"))
+        .isZero();
+  }
+
+  private static boolean publishes(HasMetadata resource, StatefulSet set) {
+    Map<String, String> labels = set.getSpec().getTemplate().getMetadata().getLabels();
+    return resource instanceof Service service
+        && service.getMetadata().getName().equals(set.getSpec().getServiceName())
+        && "None".equals(service.getSpec().getClusterIP())
+        && Boolean.TRUE.equals(service.getSpec().getPublishNotReadyAddresses())
+        && labels.entrySet().containsAll(service.getSpec().getSelector().entrySet());
+  }
+
+  private List<String> add(HasMetadata owner, PodTemplateSpec template, int replicas) {
+    List<String> names = new ArrayList<>();
+    for (int i = 0; i < replicas; i++) {
+      Pod pod = new Pod(template, "127.0.0." + (pods.size() + 2));
+      names.add(owner.getMetadata().getName() + "-" + i);
+      pods.put(names.get(i), pod);
+      pod.container()
+          .getPorts()
+          .forEach(
+              port ->
+                  ports.computeIfAbsent(
+                      port.getContainerPort().toString(),
+                      declared -> FreePorts.find(1).get(0).toString()));
+    }
+    return names;
+  }
+
+  void start(String... names) throws IOException {
+    for (String name : names) {
+      Container container = pods.get(name).container();
+      Map<String, String> fields = Map.of("metadata.name", name, "metadata.namespace", "default");
+      Map<String, String> variables = new HashMap<>();
+      for (EnvVar variable : container.getEnv()) {
+        variables.put(
+            variable.getName(),
+            variable.getValueFrom() == null
+                ? localized(variable.getValue(), name, variables)
+                : fields.get(variable.getValueFrom().getFieldRef().getFieldPath()));
+      }
+      List<String> command = new ArrayList<>(entryPoint(container));
+      for (String argument : container.getArgs()) {
+        command.add(localized(argument, name, variables));
+      }
+      ProcessBuilder builder = new ProcessBuilder(command);
+      builder.environment().putAll(variables);
+      processes.put(name, launch(name, builder));
+    }
+  }
+
+  private List<String> entryPoint(Container container) throws IOException {
+    assertThat(container.getCommand()).isEmpty();
+    List<String> jvm = new ArrayList<>(NodePlan.SMALL_JVM);
+    jvm.add("-Djdk.net.hosts.file=" + directory.resolve("hosts"));
+    if (!container.getImage().startsWith("leasehold:")) {
+      List<String> command = new ArrayList<>(Program.command(jvm, Application.class));
+      command.set(command.indexOf("-cp") + 1, System.getProperty("java.class.path"));
+      return command;
+    }
+    String json =
+        Files.readString(FILES.resolve("Dockerfile")).replaceFirst("(?s).*ENTRYPOINT", "");
+    List<String> words = List.of(new ObjectMapper().readValue(json, String[].class));
+    jvm.addAll(words.subList(1, words.indexOf("-jar")));
+    return Program.command(jvm, Main.class);
+  }
+
+  private String localized(String original, String name, Map<String, String> variables)
+      throws IOException {
+    Pod pod = pods.get(name);
+    String text =
+        Pattern.compile("\\d+")
+            .matcher(original.replace("0.0.0.0", pod.address()))
+            .replaceAll(number -> ports.getOrDefault(number.group(), number.group()));
+    for (VolumeMount mount : pod.container().getVolumeMounts()) {
+      Path local = Files.createDirectories(directory.resolve(name + "/lost+found")).getParent();
+      for (Volume volume : pod.template().getSpec().getVolumes()) {
+        if (volume.getName().equals(mount.getName())) {
+          local = directory.resolve(volume.getSecret().getSecretName());
+        }
+      }
+      text = text.replace(mount.getMountPath(), local.toString());
+    }
+    return Pattern.compile("\\$\\((\\w+)\\)")
+        .matcher(text)
+        .replaceAll(reference -> Matcher.quoteReplacement(variables.get(reference.group(1))));
+  }
+
+  private Process launch(String name, ProcessBuilder builder) throws IOException {
+    return builder
+        .directory(directory.toFile())
+        .redirectErrorStream(true)
+        .redirectOutput(directory.resolve(name + ".out").toFile())
+        .start();
+  }
+
+  /** Returns the HTTP status of one of the pod's probes. */
+  int probe(String name, Function<Container, Probe> which) throws IOException {
+    Pod pod = pods.get(name);
+    Probe probe = which.apply(pod.container());
+    String port =
+        pod.container().getPorts().stream()
+            .filter(declared -> declared.getName().equals(probe.getHttpGet().getPort().getStrVal()))
+            .map(declared -> ports.get(declared.getContainerPort().toString()))
+            .findFirst()
+            .orElseThrow();
+    URI uri = URI.create("http://" + pod.address() + ":" + port + probe.getHttpGet().getPath());
+    HttpURLConnection request = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+    request.setReadTimeout(probe.getTimeoutSeconds() * 1000);
+    try {
+      return request.getResponseCode();
+    } finally {
+      request.disconnect();
+    }
+  }
+
+  String output(String name) throws IOException {
+    return Files.readString(directory.resolve(name + ".out"));
+  }
+
+  void assertRunning() throws IOException {
+    for (Map.Entry<String, Process> pod : processes.entrySet()) {
+      assertThat(pod.getValue().isAlive())
+          .as("%s: %s", pod.getKey(), output(pod.getKey()))
+          .isTrue();
+    }
+  }
+
+  /** Sends SIGTERM and waits for the exit. */
+  void delete(String name) throws InterruptedException {
+    processes.get(name).destroy();
+    processes.get(name).waitFor();
+    processes.remove(name);
+  }
+
+  @Override
+  public void close() {
+    processes.values().forEach(process -> process.destroyForcibly().onExit().join());
+  }
+}

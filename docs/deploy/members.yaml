@@ -1,0 +1,98 @@
+# Three members that serve remote clients. See ../deployment.md.
+apiVersion: v1
+kind: Service
+metadata:
+  name: leasehold
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true # members must find each other before any is ready
+  selector: {member-of: leasehold}
+  ports:
+    - {name: raft, port: 7101}
+    - {name: client, port: 7201}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: leasehold
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {member-of: leasehold}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: leasehold
+spec:
+  serviceName: leasehold
+  replicas: 3
+  podManagementPolicy: Parallel # the first pod cannot become ready alone
+  minReadySeconds: 10
+  selector:
+    matchLabels: {app: leasehold}
+  template:
+    metadata:
+      labels: {app: leasehold, member-of: leasehold}
+    spec:
+      securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {member-of: leasehold}
+      containers:
+        - name: node
+          image: leasehold:local
+          env:
+            - name: POD
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+          args:
+            - node
+            - --cluster=shop
+            - --id=$(POD)
+            - --members=leasehold-0=leasehold-0.leasehold:7101,leasehold-1=leasehold-1.leasehold:7101,leasehold-2=leasehold-2.leasehold:7101
+            - --dir=/var/lib/leasehold
+            - --bind-host=0.0.0.0
+            - --client-port=7201
+            - --client-advertised-address=$(POD).leasehold.$(NAMESPACE).svc:7201
+            - --http=0.0.0.0:8080
+            - --http-token-file=/etc/leasehold/http-token
+            - --tls-key=/etc/leasehold/$(POD).key
+            - --tls-certificate=/etc/leasehold/$(POD).crt
+            - --tls-trusted=/etc/leasehold/ca.crt
+          ports:
+            - {name: raft, containerPort: 7101}
+            - {name: client, containerPort: 7201}
+            - {name: http, containerPort: 8080}
+          startupProbe:
+            httpGet: {path: /live, port: http}
+            timeoutSeconds: 5
+            periodSeconds: 5
+            failureThreshold: 60
+          livenessProbe:
+            httpGet: {path: /live, port: http}
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: {path: /health, port: http}
+            timeoutSeconds: 5
+            periodSeconds: 5
+          resources:
+            requests: {cpu: 500m, memory: 1Gi}
+            limits: {memory: 1Gi}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/leasehold}
+            - {name: secrets, mountPath: /etc/leasehold, readOnly: true}
+      volumes:
+        - name: secrets
+          secret: {secretName: leasehold-members}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 2Gi}

@@ -1,0 +1,152 @@
+# Two application instances that embed a member, and a third voter. See ../deployment.md.
+apiVersion: v1
+kind: Service
+metadata:
+  name: shop-raft
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true # members must find each other before any is ready
+  selector: {member-of: shop-raft}
+  ports:
+    - {name: raft, port: 7101}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: shop-raft
+spec:
+  minAvailable: 2
+  selector:
+    matchLabels: {member-of: shop-raft}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: shop
+spec:
+  serviceName: shop-raft
+  replicas: 2
+  podManagementPolicy: Parallel # the first pod cannot become ready alone
+  minReadySeconds: 10
+  selector:
+    matchLabels: {app: shop}
+  template:
+    metadata:
+      labels: {app: shop, member-of: shop-raft}
+    spec:
+      securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {member-of: shop-raft}
+      containers:
+        - name: shop
+          image: shop:local # your application; add its ports, probes and resources
+          env:
+            - name: POD
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: LEASEHOLD_CLUSTER
+              value: shop
+            - name: LEASEHOLD_ID
+              value: $(POD)
+            - name: LEASEHOLD_MEMBERS
+              value: shop-0=shop-0.shop-raft:7101,shop-1=shop-1.shop-raft:7101,witness-0=witness-0.shop-raft:7101
+            - name: LEASEHOLD_DIR
+              value: /var/lib/leasehold
+            - name: LEASEHOLD_BIND_HOST
+              value: 0.0.0.0
+            - name: LEASEHOLD_TLS_KEY
+              value: /etc/leasehold/$(POD).key
+            - name: LEASEHOLD_TLS_CERTIFICATES
+              value: /etc/leasehold/$(POD).crt
+            - name: LEASEHOLD_TLS_TRUSTED
+              value: /etc/leasehold/ca.crt
+          ports:
+            - {name: raft, containerPort: 7101}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/leasehold}
+            - {name: secrets, mountPath: /etc/leasehold, readOnly: true}
+      volumes:
+        - name: secrets
+          secret: {secretName: leasehold-members}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 2Gi}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: witness
+spec:
+  serviceName: shop-raft
+  replicas: 1
+  podManagementPolicy: Parallel # the first pod cannot become ready alone
+  minReadySeconds: 10
+  selector:
+    matchLabels: {app: witness}
+  template:
+    metadata:
+      labels: {app: witness, member-of: shop-raft}
+    spec:
+      securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {member-of: shop-raft}
+      containers:
+        - name: node
+          image: leasehold:local
+          env:
+            - name: POD
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+          args:
+            - node
+            - --cluster=shop
+            - --id=$(POD)
+            - --members=shop-0=shop-0.shop-raft:7101,shop-1=shop-1.shop-raft:7101,witness-0=witness-0.shop-raft:7101
+            - --dir=/var/lib/leasehold
+            - --bind-host=0.0.0.0
+            - --http=0.0.0.0:8080
+            - --http-token-file=/etc/leasehold/http-token
+            - --tls-key=/etc/leasehold/$(POD).key
+            - --tls-certificate=/etc/leasehold/$(POD).crt
+            - --tls-trusted=/etc/leasehold/ca.crt
+          ports:
+            - {name: raft, containerPort: 7101}
+            - {name: http, containerPort: 8080}
+          startupProbe:
+            httpGet: {path: /live, port: http}
+            timeoutSeconds: 5
+            periodSeconds: 5
+            failureThreshold: 60
+          livenessProbe:
+            httpGet: {path: /live, port: http}
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: {path: /health, port: http}
+            timeoutSeconds: 5
+            periodSeconds: 5
+          resources:
+            requests: {cpu: 500m, memory: 1Gi}
+            limits: {memory: 1Gi}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/leasehold}
+            - {name: secrets, mountPath: /etc/leasehold, readOnly: true}
+      volumes:
+        - name: secrets
+          secret: {secretName: leasehold-members}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 2Gi}
