@@ -1,5 +1,6 @@
 package io.leasehold.harness.chaos;
 
+import io.leasehold.harness.check.history.HistoryHeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The nodes of a run and what they stand on: their network, disks and clocks, by the best means
@@ -30,7 +32,8 @@ final class ChaosCluster implements AutoCloseable {
   private final ChaosSettings settings;
   private final Path work;
   private final Map<String, String> notes = new TreeMap<>();
-  private final List<ChaosNode> nodes = new ArrayList<>();
+  private final List<ChaosNode> members = new ArrayList<>();
+  private final List<ChaosNode> clients = new ArrayList<>();
   private final Deque<Runnable> cleanUp = new ArrayDeque<>();
 
   /**
@@ -47,9 +50,9 @@ final class ChaosCluster implements AutoCloseable {
    * @return what does harm to it
    */
   FaultRunner build(RunLog log) throws IOException {
-    List<String> ids =
-        IntStream.rangeClosed(1, settings.nodes()).mapToObj(number -> "n" + number).toList();
-    Network network = network(ids);
+    List<String> ids = ids("n", settings.nodes());
+    List<String> clientIds = ids("c", settings.clients());
+    Network network = network(ids, clientIds);
     atTheEnd(network::close);
     Shims shims = Shims.compile(work);
     TimeSpace time = TimeSpace.probe();
@@ -69,17 +72,36 @@ final class ChaosCluster implements AutoCloseable {
       notes.put("disks", disk.means());
       ChaosNode node = new ChaosNode(ids.get(place), place, rates.get(place), disk, around);
       atTheEnd(node::destroy);
-      nodes.add(node);
+      members.add(node);
     }
-    FaultRunner faults = new FaultRunner(nodes, network, shims, log);
+    for (String id : clientIds) {
+      // The slowest rate is the dangerous one for a holder: its deadlines come late.
+      ChaosNode client = new ChaosNode(id, ids.size() + clients.size(), 1.0, null, around);
+      atTheEnd(client::destroy);
+      clients.add(client);
+      notes.merge(HistoryHeader.CLIENTS_NOTE, id, (others, added) -> others + "," + added);
+    }
+    FaultRunner faults = new FaultRunner(members, clients, network, shims, log);
     noteDrift(log, faults);
     notes.forEach((what, how) -> log.say("%s: %s", what, how));
     return faults;
   }
 
-  /** Those that have been built. */
+  private static List<String> ids(String prefix, int count) {
+    return IntStream.rangeClosed(1, count).mapToObj(number -> prefix + number).toList();
+  }
+
+  /** The members, then the remote clients. */
   List<ChaosNode> nodes() {
-    return Collections.unmodifiableList(nodes);
+    return Stream.concat(members.stream(), clients.stream()).toList();
+  }
+
+  List<ChaosNode> members() {
+    return Collections.unmodifiableList(members);
+  }
+
+  List<ChaosNode> clients() {
+    return Collections.unmodifiableList(clients);
   }
 
   /** By what means it was built. */
@@ -110,15 +132,17 @@ final class ChaosCluster implements AutoCloseable {
     return Optional.of(images);
   }
 
-  private Network network(List<String> ids) throws IOException {
+  private Network network(List<String> ids, List<String> clientIds) throws IOException {
     try {
       return NamespaceNetwork.open(
           ProcessHandle.current().pid(),
           ids,
+          clientIds,
           ProgramCommand.relay(),
           settings.folder().resolve("relays.log"));
     } catch (IOException e) {
-      return LoopbackNetwork.open(ids, "network namespaces unavailable (" + e.getMessage() + ")");
+      return LoopbackNetwork.open(
+          ids, clientIds, "network namespaces unavailable (" + e.getMessage() + ")");
     }
   }
 
@@ -137,7 +161,7 @@ final class ChaosCluster implements AutoCloseable {
     if (!settings.kinds().contains(FaultKind.DRIFT)) {
       return;
     }
-    List<ChaosNode> drifting = nodes.stream().filter(node -> node.rate() != 1).toList();
+    List<ChaosNode> drifting = members.stream().filter(node -> node.rate() != 1).toList();
     Map<String, String> parameters = new TreeMap<>();
     drifting.forEach(node -> parameters.put(node.id(), "x" + node.rate()));
     List<String> targets = drifting.stream().map(ChaosNode::id).toList();

@@ -28,9 +28,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Inject faults into a local cluster under load and check the recorded history.",
-      "Clients on every node acquire, hold and release leases while a singleton"
-          + " task runs on one node. Half of the kills, pauses, partitions and restarts"
-          + " target that node.",
+      "Members and remote clients acquire, hold and release the same leases while a"
+          + " singleton task runs on one of them. Half of the members' kills, pauses,"
+          + " partitions and restarts target the member that runs it.",
       "The seed determines the fault schedule. Packet loss, full disks and power"
           + " loss need root; wall-clock jumps and fsync faults need a C compiler; clock"
           + " drift needs libfaketime. Faults that cannot be injected are reported."
@@ -71,7 +71,8 @@ public final class ChaosCommand implements Callable<Integer> {
       description =
           "Comma-separated faults: kill, pause, partition, holder, leader, slow,"
               + " delay, lossy, transfer, wall, drift, fsync, disk, restart, restart-all,"
-              + " power, wipe, heap, large-session; or all, or none (default: ${DEFAULT-VALUE}).")
+              + " power, wipe, heap, large-session, client-kill, client-pause,"
+              + " client-partition, client-link; or all, or none (default: ${DEFAULT-VALUE}).")
   private List<String> faults;
 
   @Option(
@@ -82,11 +83,18 @@ public final class ChaosCommand implements Callable<Integer> {
   private int nodes;
 
   @Option(
+      names = "--clients",
+      defaultValue = "2",
+      paramLabel = "COUNT",
+      description = "Number of remote client processes (default: ${DEFAULT-VALUE}).")
+  private int clients;
+
+  @Option(
       names = "--leases",
       defaultValue = "20",
       paramLabel = "COUNT",
       description =
-          "Number of leases, each contended by three owners per node (default:"
+          "Number of leases, each contended by three owners per process (default:"
               + " ${DEFAULT-VALUE}).")
   private int leases;
 
@@ -157,6 +165,7 @@ public final class ChaosCommand implements Callable<Integer> {
           duration("--duration", duration),
           kinds(),
           nodes,
+          clients,
           leases,
           checkedTtl(),
           SNAPSHOT_LOG_BYTES,
@@ -189,7 +198,9 @@ public final class ChaosCommand implements Callable<Integer> {
     Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
     for (String word : faults) {
       if (word.equals("all")) {
-        kinds.addAll(EnumSet.allOf(FaultKind.class));
+        EnumSet.allOf(FaultKind.class).stream()
+            .filter(kind -> clients > 0 || !kind.targetsClient())
+            .forEach(kinds::add);
       } else if (!word.equals("none")) {
         kinds.add(
             FaultKind.of(word)
@@ -206,7 +217,7 @@ public final class ChaosCommand implements Callable<Integer> {
   }
 
   private String again() {
-    return "java -jar cluster-harness/target/cluster-harness.jar chaos --duration %s --seed %s --faults %s --nodes %s --leases %s --ttl %s"
-        .formatted(duration, seed, String.join(",", faults), nodes, leases, ttl);
+    return "java -jar cluster-harness/target/cluster-harness.jar chaos --duration %s --seed %s --faults %s --nodes %s --clients %s --leases %s --ttl %s"
+        .formatted(duration, seed, String.join(",", faults), nodes, clients, leases, ttl);
   }
 }

@@ -9,11 +9,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node of a run through all its starts: its place in the network, its disk, its clock, its
- * process. Confined to the run's thread.
+ * One member or remote client of a run through all its starts: its place in the network, its disk,
+ * its clock, its process. Confined to the run's thread.
  */
 final class ChaosNode {
 
@@ -23,6 +24,7 @@ final class ChaosNode {
   private static final Duration ADD_PAUSE = Duration.ofSeconds(3);
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+  private static final Duration CLOCK_LIMIT = Duration.ofSeconds(30);
   private static final int HEAP_ATTEMPTS = 15;
 
   /** What all nodes of a run share. */
@@ -39,7 +41,7 @@ final class ChaosNode {
   private final String id;
   private final int place;
   private final double rate;
-  private final NodeDisk disk;
+  private final @Nullable NodeDisk disk;
   private final Path control;
   private final Surroundings around;
   private final List<HistoryMerge.Part> parts = new ArrayList<>();
@@ -57,7 +59,10 @@ final class ChaosNode {
 
   private long askedAt;
 
-  ChaosNode(String id, int place, double rate, NodeDisk disk, Surroundings around)
+  /**
+   * @param disk null for a remote client
+   */
+  ChaosNode(String id, int place, double rate, @Nullable NodeDisk disk, Surroundings around)
       throws IOException {
     this.id = id;
     this.place = place;
@@ -77,7 +82,7 @@ final class ChaosNode {
   }
 
   NodeDisk disk() {
-    return disk;
+    return Objects.requireNonNull(disk, "a remote client has no disk");
   }
 
   Path control() {
@@ -129,21 +134,36 @@ final class ChaosNode {
       command.add("env");
       environment.forEach((name, value) -> command.add(name + "=" + value));
     }
-    List<Member> members = around.network().members(id);
     command.addAll(around.program().words());
     command.addAll(
         List.of(
             "--id", id,
             "--run", String.valueOf(run),
-            "--members", Member.textOf(members),
-            "--dir", disk.state().toString(),
+            "--position", String.valueOf(place + 1),
             "--history", part.toString(),
             "--guarded", around.guarded().toString(),
             "--leases", String.valueOf(around.settings().leases()),
             "--ttl-millis", String.valueOf(around.settings().ttl().toMillis()),
-            "--snapshot-log-bytes", String.valueOf(around.settings().snapshotLogBytes()),
             "--seed", String.valueOf(around.settings().seed() * 1_000 + place * 100L + run)));
+    command.addAll(disk == null ? clientOptions() : memberOptions());
     return command;
+  }
+
+  private List<String> clientOptions() {
+    return List.of(
+        "--members=" + Member.textOf(around.network().seeds(id)),
+        "--discovery=" + around.network().allowsDiscovery());
+  }
+
+  private List<String> memberOptions() {
+    List<String> options = new ArrayList<>();
+    options.add("--members=" + Member.textOf(around.network().members(id)));
+    options.add("--dir=" + disk().state());
+    options.add("--snapshot-log-bytes=" + around.settings().snapshotLogBytes());
+    if (around.settings().clients() > 0) {
+      options.add("--client-port=" + around.network().clientPort(id).port());
+    }
+    return options;
   }
 
   /**
@@ -205,7 +225,7 @@ final class ChaosNode {
   void wipe() throws IOException {
     kill();
     vanish();
-    Shell.run("rm", "-rf", disk.state().toString());
+    Shell.run("rm", "-rf", disk().state().toString());
     forgotten = true;
   }
 
@@ -218,7 +238,15 @@ final class ChaosNode {
   void learnClock() throws IOException {
     for (int i = 0; i < 5; i++) {
       long before = around.log().now();
-      long theirs = Long.parseLong(running().ask("clock", ANSWER_LIMIT));
+      long theirs;
+      try {
+        theirs = Long.parseLong(running().ask("clock", CLOCK_LIMIT));
+      } catch (IOException e) {
+        if (isAlive()) {
+          throw e;
+        }
+        return; // It exited, as on a full disk; the next look records that.
+      }
       long after = around.log().now();
       if (rate == 1) {
         long ours = clock.toOurs(theirs);
@@ -315,10 +343,11 @@ final class ChaosNode {
 
   /**
    * Its role, the leader it knows, its term, its applied index, whether it is a member, and whether
-   * it runs the singleton's task; empty when it does not answer.
+   * it runs the singleton's task; empty when it does not answer. A remote client reports its member
+   * and the task.
    */
   List<String> status() {
-    if (!isRunning()) {
+    if (worker == null || !isRunning() || !worker.hasSaid("ready")) {
       return List.of();
     }
     try {
@@ -326,6 +355,10 @@ final class ChaosNode {
     } catch (IOException e) {
       return List.of();
     }
+  }
+
+  boolean leads() {
+    return status().contains("LEADER");
   }
 
   /** Sends a command to its workload and returns the response. */

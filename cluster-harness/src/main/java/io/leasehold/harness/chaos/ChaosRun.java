@@ -147,7 +147,7 @@ final class ChaosRun implements AutoCloseable {
         throw new IOException("the cluster did not start within " + START_LIMIT.toSeconds() + " s");
       }
     }
-    log.say("%s nodes are ready", cluster.nodes().size());
+    log.say("%s nodes and %s clients are ready", settings.nodes(), settings.clients());
     while (leader().isEmpty()) {
       if (log.now() > limit || passes(STEP)) {
         throw new IOException("no leader within " + START_LIMIT.toSeconds() + " s");
@@ -157,10 +157,7 @@ final class ChaosRun implements AutoCloseable {
   }
 
   private Optional<String> leader() {
-    return cluster.nodes().stream()
-        .filter(node -> node.status().contains("LEADER"))
-        .map(ChaosNode::id)
-        .findFirst();
+    return cluster.members().stream().filter(ChaosNode::leads).map(ChaosNode::id).findFirst();
   }
 
   /** No fault follows for three TTLs, so that the checker cannot excuse a loss. */
@@ -193,6 +190,15 @@ final class ChaosRun implements AutoCloseable {
   private void begin(Planned fault, FaultRunner faults, RunLog log, long begin, Duration end)
       throws IOException {
     Duration now = Duration.ofNanos(log.now() - begin);
+    if (now.compareTo(end) >= 0) {
+      log.notInjected(
+          faults.nextId(),
+          fault.kind(),
+          List.of(),
+          fault.parameters(),
+          "fault injection had ended");
+      return;
+    }
     boolean putOff =
         !faults.isSomebodyFitFor(fault)
             && now.compareTo(fault.at().plus(PUT_OFF_LIMIT)) < 0
@@ -244,7 +250,7 @@ final class ChaosRun implements AutoCloseable {
   }
 
   private void add(ChaosNode forgetful) throws IOException {
-    for (ChaosNode node : cluster.nodes()) {
+    for (ChaosNode node : cluster.members()) {
       if (node.isReady()) {
         node.add(forgetful);
         return;
@@ -272,12 +278,17 @@ final class ChaosRun implements AutoCloseable {
       }
     }
     workUntil(log, begin, Duration.ofSeconds(3));
-    for (ChaosNode node : cluster.nodes()) {
+    shutDown(cluster.clients(), log); // First, because closing a session needs a quorum.
+    shutDown(cluster.members(), log);
+  }
+
+  private static void shutDown(List<ChaosNode> nodes, RunLog log) throws IOException {
+    for (ChaosNode node : nodes) {
       if (node.isReady()) {
         node.close();
       }
     }
-    for (ChaosNode node : cluster.nodes()) {
+    for (ChaosNode node : nodes) {
       if (!node.endsWithin(Duration.ofSeconds(10))) {
         log.say("%s did not exit within 10 s", node.id());
       }

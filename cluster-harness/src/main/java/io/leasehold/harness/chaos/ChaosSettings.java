@@ -17,6 +17,7 @@ record ChaosSettings(
     Duration duration,
     Set<FaultKind> kinds,
     int nodes,
+    int clients,
     int leases,
     Duration ttl,
     long snapshotLogBytes,
@@ -27,6 +28,13 @@ record ChaosSettings(
     kinds = kinds.isEmpty() ? Set.of() : EnumSet.copyOf(kinds);
     if (nodes < 1 || nodes > 9) {
       throw new IllegalArgumentException("nodes must be 1 to 9: " + nodes);
+    }
+    if (clients < 0 || clients > 9) {
+      throw new IllegalArgumentException("clients must be 0 to 9: " + clients);
+    }
+    if (clients == 0 && kinds.stream().anyMatch(FaultKind::targetsClient)) {
+      throw new IllegalArgumentException(
+          "client faults need a client, but --clients is 0; raise it or omit those faults");
     }
     if (leases < 1 || leases > 1_000) {
       throw new IllegalArgumentException("leases must be 1 to 1000: " + leases);

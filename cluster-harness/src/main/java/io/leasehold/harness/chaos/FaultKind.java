@@ -25,7 +25,11 @@ enum FaultKind {
   POWER("one or all nodes lose power and their unsynced writes"),
   WIPE("a node loses its data directory and is added again"),
   HEAP("the application fills a node's heap for a few seconds"),
-  LARGE_SESSION("a follower holds 11,000 leases and receives a burst of hand-overs");
+  LARGE_SESSION("a follower holds 11,000 leases and receives a burst of hand-overs"),
+  CLIENT_KILL("a remote client is killed with SIGKILL and restarted"),
+  CLIENT_PAUSE("a remote client is paused"),
+  CLIENT_PARTITION("a remote client is partitioned from all members"),
+  CLIENT_LINK("a remote client is partitioned from the member it is connected to");
 
   private final String meaning;
 
@@ -40,6 +44,11 @@ enum FaultKind {
   /** Whether it recurs during a run; the other kinds are set up once, at its start. */
   boolean isPlanned() {
     return this != DRIFT && this != LARGE_SESSION;
+  }
+
+  /** Whether it targets a remote client instead of a member. */
+  boolean targetsClient() {
+    return name().startsWith("CLIENT_");
   }
 
   /** The name on the command line and in histories. */

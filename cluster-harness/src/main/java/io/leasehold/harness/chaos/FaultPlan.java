@@ -2,6 +2,7 @@ package io.leasehold.harness.chaos;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,8 @@ record FaultPlan(List<Planned> faults, Duration end) {
    *
    * @param at when it begins, since the start of the run
    * @param length how long it lasts
-   * @param victim which node, by its place; kinds that look for theirs ignore it
+   * @param victim which node, by its place modulo the number of candidates; kinds that look for
+   *     theirs ignore it
    * @param parameters what else there is to choose
    */
   record Planned(
@@ -61,9 +63,20 @@ record FaultPlan(List<Planned> faults, Duration end) {
     faults = List.copyOf(faults);
   }
 
-  /** The plan for a seed; it contains the {@linkplain FaultKind#isPlanned planned} kinds only. */
+  /**
+   * The plan for a seed; it contains the {@linkplain FaultKind#isPlanned planned} kinds only.
+   * Client faults fall within the flurries of member faults, so they change neither those nor the
+   * calm between them.
+   */
   static FaultPlan of(long seed, Duration duration, Set<FaultKind> kinds, int nodes) {
-    return new Choice(seed, duration, kinds, nodes).plan();
+    List<FaultKind> planned = kinds.stream().filter(FaultKind::isPlanned).sorted().toList();
+    List<FaultKind> ofMembers = planned.stream().filter(kind -> !kind.targetsClient()).toList();
+    List<FaultKind> ofClients = planned.stream().filter(FaultKind::targetsClient).toList();
+    Choice clients =
+        new Choice(new Random(seed).nextLong(), duration, ofClients, Integer.MAX_VALUE);
+    return ofMembers.isEmpty()
+        ? clients.plan()
+        : clients.addTo(new Choice(seed, duration, ofMembers, nodes).plan());
   }
 
   /** How long the calm at the end of a run is. */
@@ -83,11 +96,11 @@ record FaultPlan(List<Planned> faults, Duration end) {
     private final int nodes;
     private final List<FaultKind> deck = new ArrayList<>();
 
-    Choice(long seed, Duration duration, Set<FaultKind> kinds, int nodes) {
+    Choice(long seed, Duration duration, List<FaultKind> kinds, int nodes) {
       this.random = new Random(seed);
       this.aim = new Random(~seed);
       this.duration = duration;
-      this.kinds = kinds.stream().filter(FaultKind::isPlanned).sorted().toList();
+      this.kinds = kinds;
       this.nodes = nodes;
     }
 
@@ -107,6 +120,23 @@ record FaultPlan(List<Planned> faults, Duration end) {
       return new FaultPlan(faults, end);
     }
 
+    /** Adds one fault of each kind to every flurry of a plan. */
+    FaultPlan addTo(FaultPlan plan) {
+      List<Planned> faults = new ArrayList<>(plan.faults());
+      int count = faults.size();
+      for (int first = 0; first < count; first += FLURRY) {
+        List<Planned> flurry = plan.faults().subList(first, Math.min(first + FLURRY, count));
+        Duration from = flurry.get(0).at();
+        Duration until = latestEnd(flurry);
+        for (int i = 0; i < kinds.size(); i++) {
+          Duration at = from.plus(until.minus(from).multipliedBy(i).dividedBy(kinds.size() + 1));
+          faults.add(fault(at, until.minus(at)));
+        }
+      }
+      faults.sort(Comparator.comparing(Planned::at));
+      return new FaultPlan(faults, plan.end());
+    }
+
     private static Duration latestEnd(List<Planned> faults) {
       return faults.stream().map(Planned::until).max(Duration::compareTo).orElse(FIRST);
     }
@@ -124,9 +154,9 @@ record FaultPlan(List<Planned> faults, Duration end) {
       Map<String, String> parameters = new TreeMap<>();
       Duration length =
           switch (kind) {
-            case KILL, RESTART, RESTART_ALL, WIPE -> millis(500, 4_000);
-            case PAUSE -> pause();
-            case PARTITION -> {
+            case KILL, RESTART, RESTART_ALL, WIPE, CLIENT_KILL -> millis(500, 4_000);
+            case PAUSE, CLIENT_PAUSE -> pause();
+            case PARTITION, CLIENT_PARTITION, CLIENT_LINK -> {
               parameters.put("direction", oneOf("both", "in", "out"));
               parameters.put("by", oneOf("silence", "silence", "reset"));
               yield millis(1_000, 9_000);

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Does the harm that a plan asks for, and undoes it. A fault that is not possible here, or not at
@@ -21,6 +20,7 @@ final class FaultRunner {
   private static final Duration LARGE_SESSION_LIMIT = Duration.ofMinutes(3);
 
   private final List<ChaosNode> nodes;
+  private final FaultTargets eligible;
   private final Network network;
   private final Shims shims;
   private final RunLog log;
@@ -29,8 +29,10 @@ final class FaultRunner {
 
   private record Active(int id, List<String> targets, Undo undo) {}
 
-  FaultRunner(List<ChaosNode> nodes, Network network, Shims shims, RunLog log) {
+  FaultRunner(
+      List<ChaosNode> nodes, List<ChaosNode> clients, Network network, Shims shims, RunLog log) {
     this.nodes = List.copyOf(nodes);
+    this.eligible = new FaultTargets(nodes, clients, this::isHarmed);
     this.network = network;
     this.shims = shims;
     this.log = log;
@@ -43,13 +45,12 @@ final class FaultRunner {
 
   /** Whether there is a node that it can be done to just now. */
   boolean isSomebodyFitFor(Planned fault) {
-    boolean aimsAtNobody = fault.isAimedAtTheTask() && singleton().isEmpty();
-    return !aimsAtNobody && !victims(fault).isEmpty();
+    return eligible.existFor(fault);
   }
 
   void begin(Planned fault) throws IOException {
     int id = nextId();
-    List<ChaosNode> victims = victims(fault);
+    List<ChaosNode> victims = eligible.of(fault);
     List<String> targets = victims.stream().map(ChaosNode::id).toList();
     try {
       if (victims.isEmpty()) {
@@ -100,7 +101,7 @@ final class FaultRunner {
       log.notInjected(id, kind, List.of(), Map.of(), "at least two nodes are required");
       return Optional.empty();
     }
-    int place = leads(nodes.get(0)) ? 1 : 0;
+    int place = nodes.get(0).leads() ? 1 : 0;
     ChaosNode holder = nodes.get(place);
     ChaosNode other = nodes.get(1 - place);
     log.begins(id, kind, List.of(holder.id()), Map.of(), false, means(kind));
@@ -119,62 +120,16 @@ final class FaultRunner {
     }
   }
 
-  private List<ChaosNode> victims(Planned fault) {
-    ChaosNode chosen = chosen(fault);
-    return switch (fault.kind()) {
-      case RESTART_ALL -> nodes.stream().filter(ChaosNode::isAlive).toList();
-      case POWER ->
-          fault.parameter("scope").equals("all")
-              ? nodes.stream().filter(ChaosNode::isAlive).toList()
-              : chosenOr(chosen, ChaosNode::isAlive);
-      case KILL -> chosenOr(chosen, ChaosNode::isAlive);
-      // What two members have forgotten together may have been acknowledged by them alone.
-      case WIPE ->
-          nodes.stream().anyMatch(ChaosNode::hasForgotten)
-              ? List.of()
-              : chosenOr(chosen, ChaosNode::isReady);
-      // It takes somebody to hand over, and one that something else is done to cannot take over.
-      case TRANSFER ->
-          nodes.stream().noneMatch(this::leads)
-              ? List.of()
-              : chosenOr(chosen, node -> node.isReady() && !leads(node) && !isHarmed(node));
-      case PAUSE, RESTART, HEAP -> chosenOr(chosen, ChaosNode::isReady);
-      // Where nobody leads just now, the next to lead may be the one that was chosen.
-      case LEADER -> List.of(nodes.stream().filter(this::leads).findFirst().orElse(chosen));
-      // All nodes hold leases nearly all the time; one that does not lead shows more.
-      case HOLDER, LARGE_SESSION -> chosenOr(chosen, node -> node.isReady() && !leads(node));
-      case PARTITION, SLOW, DELAY, LOSSY, WALL, DRIFT, FSYNC, DISK -> List.of(chosen);
-    };
-  }
-
-  /** The node that the plan names, or the singleton's where it aims at that and there is one. */
-  private ChaosNode chosen(Planned fault) {
-    ChaosNode named = nodes.get(fault.victim() % nodes.size());
-    return fault.isAimedAtTheTask() ? singleton().orElse(named) : named;
-  }
-
-  /** The node that runs the singleton's task. */
-  private Optional<ChaosNode> singleton() {
-    return nodes.stream().filter(node -> node.status().contains("task")).findFirst();
-  }
-
-  private List<ChaosNode> chosenOr(ChaosNode chosen, Predicate<ChaosNode> fit) {
-    return fit.test(chosen) ? List.of(chosen) : nodes.stream().filter(fit).limit(1).toList();
-  }
-
   private boolean isHarmed(ChaosNode node) {
     return active.values().stream().anyMatch(harm -> harm.targets().contains(node.id()));
   }
 
-  private boolean leads(ChaosNode node) {
-    List<String> status = node.status();
-    return !status.isEmpty() && status.get(0).equals("LEADER");
-  }
-
   private static boolean isProcessFault(FaultKind kind) {
     return switch (kind) {
-      case KILL, PAUSE, RESTART, RESTART_ALL, POWER, WIPE, HEAP -> true;
+      case KILL, PAUSE, RESTART, RESTART_ALL, POWER, WIPE, HEAP, CLIENT_KILL, CLIENT_PAUSE -> true;
       case PARTITION,
+          CLIENT_PARTITION,
+          CLIENT_LINK,
           HOLDER,
           LEADER,
           SLOW,
@@ -197,7 +152,8 @@ final class FaultRunner {
    */
   private static boolean disturbs(Planned fault) {
     return switch (fault.kind()) {
-      case WALL, DRIFT, KILL, RESTART, TRANSFER, WIPE, LARGE_SESSION -> false;
+      case WALL, DRIFT, KILL, RESTART, TRANSFER, WIPE, LARGE_SESSION, CLIENT_KILL -> false;
+      case CLIENT_PAUSE, CLIENT_PARTITION, CLIENT_LINK -> true;
       case POWER -> fault.parameter("scope").equals("all");
       case PAUSE, PARTITION, HOLDER, LEADER, SLOW, DELAY, LOSSY, FSYNC, DISK, RESTART_ALL, HEAP ->
           true;
@@ -207,7 +163,7 @@ final class FaultRunner {
   private Undo harmProcesses(Planned fault, List<ChaosNode> victims) throws IOException {
     ChaosNode victim = victims.get(0);
     switch (fault.kind()) {
-      case PAUSE -> {
+      case PAUSE, CLIENT_PAUSE -> {
         victim.pause();
         return victim::resume;
       }
@@ -248,9 +204,15 @@ final class FaultRunner {
   private Undo harmSurroundings(Planned fault, ChaosNode victim)
       throws IOException, FaultNotPossibleException {
     return switch (fault.kind()) {
-      case PARTITION, HOLDER, LEADER ->
+      case PARTITION, HOLDER, LEADER, CLIENT_PARTITION ->
           network.cut(
               victim.id(), fault.parameter("direction"), fault.parameter("by").equals("reset"));
+      case CLIENT_LINK ->
+          network.cutLink(
+              victim.id(),
+              eligible.peerOf(victim, fault).id(),
+              fault.parameter("direction"),
+              fault.parameter("by").equals("reset"));
       case SLOW -> network.slow(victim.id(), fault.parameter("rate"));
       case DELAY -> network.delay(victim.id(), fault.parameter("how"));
       case TRANSFER -> transfer(victim);
@@ -319,13 +281,14 @@ final class FaultRunner {
 
   private String means(FaultKind kind) {
     return switch (kind) {
-      case PARTITION, HOLDER, LEADER, SLOW, DELAY, LOSSY -> network.means();
+      case PARTITION, HOLDER, LEADER, SLOW, DELAY, LOSSY, CLIENT_PARTITION, CLIENT_LINK ->
+          network.means();
       case HEAP -> "arrays allocated until OutOfMemoryError";
       case TRANSFER, LARGE_SESSION -> "the node's API";
       case WALL, FSYNC -> "a preloaded library";
       case DISK -> "a small ext4, filled";
       case DRIFT -> "libfaketime";
-      case KILL, PAUSE, RESTART, RESTART_ALL -> "signals";
+      case KILL, PAUSE, RESTART, RESTART_ALL, CLIENT_KILL, CLIENT_PAUSE -> "signals";
       case WIPE -> "a signal, then deletion of the data directory";
       case POWER -> "a copy of the paused node's disk image";
     };

@@ -8,10 +8,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * All nodes on this machine's loopback, with a relay of ours in each link: what needs no rights. A
@@ -20,6 +23,7 @@ import java.util.Map;
 final class LoopbackNetwork implements Network {
 
   private final Map<String, Member> members = new LinkedHashMap<>();
+  private final Map<String, Member> clientPorts = new LinkedHashMap<>();
   private final Map<Link, Relay> relays = new LinkedHashMap<>();
   private final String why;
   private int disturbances;
@@ -40,10 +44,11 @@ final class LoopbackNetwork implements Network {
    *
    * @param why there is no better one
    */
-  static LoopbackNetwork open(List<String> nodes, String why) throws IOException {
+  static LoopbackNetwork open(List<String> nodes, List<String> clients, String why)
+      throws IOException {
     LoopbackNetwork network = new LoopbackNetwork(why);
     try {
-      network.build(nodes);
+      network.build(nodes, clients);
     } catch (IOException e) {
       network.close();
       throw e;
@@ -51,14 +56,21 @@ final class LoopbackNetwork implements Network {
     return network;
   }
 
-  private void build(List<String> nodes) throws IOException {
+  private void build(List<String> nodes, List<String> clients) throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    Iterator<Integer> ports = FreePorts.find(nodes.size()).iterator();
+    Iterator<Integer> ports = FreePorts.find(2 * nodes.size()).iterator();
     for (String node : nodes) {
       members.put(node, new Member(node, loopback.getHostAddress(), ports.next()));
+      clientPorts.put(node, new Member(node, loopback.getHostAddress(), ports.next()));
     }
-    for (String from : nodes) {
-      for (Member to : members.values()) {
+    openRelays(nodes, members.values());
+    openRelays(clients, clientPorts.values());
+  }
+
+  private void openRelays(List<String> sources, Collection<Member> targets) throws IOException {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    for (String from : sources) {
+      for (Member to : targets) {
         if (!to.id().equals(from)) {
           relays.put(
               new Link(from, to.id()),
@@ -76,8 +88,27 @@ final class LoopbackNetwork implements Network {
 
   @Override
   public List<Member> members(String node) {
+    return relayed(node, members.values());
+  }
+
+  @Override
+  public Member clientPort(String member) {
+    return Objects.requireNonNull(clientPorts.get(member));
+  }
+
+  @Override
+  public List<Member> seeds(String client) {
+    return relayed(client, clientPorts.values());
+  }
+
+  @Override
+  public boolean allowsDiscovery() {
+    return false;
+  }
+
+  private List<Member> relayed(String node, Collection<Member> targets) {
     List<Member> seen = new ArrayList<>();
-    for (Member member : members.values()) {
+    for (Member member : targets) {
       Relay relay = relays.get(new Link(node, member.id()));
       seen.add(relay == null ? member : new Member(member.id(), member.host(), relay.port()));
     }
@@ -91,10 +122,19 @@ final class LoopbackNetwork implements Network {
 
   @Override
   public Undo cut(String node, String direction, boolean reset) {
+    return cutLinks(link -> link.touches(node), node, direction, reset);
+  }
+
+  @Override
+  public Undo cutLink(String client, String member, String direction, boolean reset) {
+    return cutLinks(new Link(client, member)::equals, client, direction, reset);
+  }
+
+  private Undo cutLinks(Predicate<Link> affected, String node, String direction, boolean reset) {
     String key = nextKey();
     relays.forEach(
         (link, relay) -> {
-          if (link.touches(node)) {
+          if (affected.test(link)) {
             relay.impose(
                 key, LinkCondition.parse(reset ? "refuse" : "stall " + way(link, node, direction)));
           }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,26 +19,33 @@ import org.jspecify.annotations.Nullable;
 final class NamespaceNetwork implements Network {
 
   private static final int PORT = 7_100;
+  private static final int CLIENT_PORT = 7_101;
   private static final int RELAY_PORT = 7_200;
   private static final String HUB = "10.77.0.254";
   private static final Duration RELAY_LIMIT = Duration.ofSeconds(20);
 
   private final String prefix;
+  private final List<String> members;
+
+  /** The members, then the remote clients. */
   private final List<String> nodes;
+
   private final List<Link> links = new ArrayList<>();
+  private final List<String> slowed = new ArrayList<>();
   private @Nullable Worker relays;
   private int disturbances;
 
   /** From who connects to who is connected to. */
-  private record Link(String from, String to) {
+  private record Link(String from, String to, int port) {
     boolean touches(String node) {
       return from.equals(node) || to.equals(node);
     }
   }
 
-  private NamespaceNetwork(String prefix, List<String> nodes) {
+  private NamespaceNetwork(String prefix, List<String> members, List<String> clients) {
     this.prefix = prefix;
-    this.nodes = List.copyOf(nodes);
+    this.members = List.copyOf(members);
+    this.nodes = Stream.concat(members.stream(), clients.stream()).toList();
   }
 
   /**
@@ -48,9 +56,10 @@ final class NamespaceNetwork implements Network {
    * @param run tells this run's namespaces from all others on the machine
    * @throws IOException with the command that this machine or user does not allow
    */
-  static NamespaceNetwork open(long run, List<String> nodes, ProgramCommand relay, Path log)
+  static NamespaceNetwork open(
+      long run, List<String> members, List<String> clients, ProgramCommand relay, Path log)
       throws IOException {
-    NamespaceNetwork network = new NamespaceNetwork("lease" + run + "-", nodes);
+    NamespaceNetwork network = new NamespaceNetwork("lease" + run + "-", members, clients);
     try {
       network.build();
       network.startRelays(relay, log);
@@ -79,6 +88,10 @@ final class NamespaceNetwork implements Network {
       Shell.run("ip", "-n", namespace, "link", "set", "eth0", "up");
       Shell.run("ip", "-n", namespace, "link", "set", "lo", "up");
       Shell.run("ip", "netns", "exec", namespace, "iptables", "-w", "-L", "-n");
+      if (!members.contains(node)) {
+        // A rule without a target: tracks connections from their start, for cutLink.
+        Shell.run(rule(node, "OUTPUT", "-o", List.of("-m", "conntrack", "--ctstate", "NEW")));
+      }
     }
   }
 
@@ -86,11 +99,11 @@ final class NamespaceNetwork implements Network {
     List<String> command = new ArrayList<>(prefix("hub"));
     command.addAll(relay.words());
     for (String from : nodes) {
-      for (String to : nodes) {
+      for (String to : members) {
         if (!from.equals(to)) {
-          Link link = new Link(from, to);
+          Link link = new Link(from, to, members.contains(from) ? PORT : CLIENT_PORT);
           links.add(link);
-          command.add("%s %s %s %s".formatted(HUB, relayPort(link), address(to), PORT));
+          command.add("%s %s %s %s".formatted(HUB, relayPort(link), address(to), link.port()));
         }
       }
     }
@@ -112,7 +125,22 @@ final class NamespaceNetwork implements Network {
 
   @Override
   public List<Member> members(String self) {
-    return nodes.stream().map(node -> new Member(node, address(node), PORT)).toList();
+    return members.stream().map(node -> new Member(node, address(node), PORT)).toList();
+  }
+
+  @Override
+  public Member clientPort(String member) {
+    return new Member(member, address(member), CLIENT_PORT);
+  }
+
+  @Override
+  public List<Member> seeds(String client) {
+    return members.stream().map(this::clientPort).toList();
+  }
+
+  @Override
+  public boolean allowsDiscovery() {
+    return true;
   }
 
   @Override
@@ -122,11 +150,25 @@ final class NamespaceNetwork implements Network {
 
   @Override
   public Undo cut(String node, String direction, boolean reset) throws IOException {
+    return block(List.of(), node, direction, reset);
+  }
+
+  @Override
+  public Undo cutLink(String client, String member, String direction, boolean reset)
+      throws IOException {
+    // The original destination also matches connections that are redirected to a relay.
+    return block(
+        List.of("-m", "conntrack", "--ctorigdst", address(member)), client, direction, reset);
+  }
+
+  private Undo block(List<String> match, String node, String direction, boolean reset)
+      throws IOException {
     List<List<String>> rules = new ArrayList<>();
-    List<String> target =
+    List<String> target = new ArrayList<>(match);
+    target.addAll(
         reset
             ? List.of("-p", "tcp", "-j", "REJECT", "--reject-with", "tcp-reset")
-            : List.of("-j", "DROP");
+            : List.of("-j", "DROP"));
     if (!direction.equals("out")) {
       rules.add(rule(node, "INPUT", "-i", target));
     }
@@ -167,6 +209,9 @@ final class NamespaceNetwork implements Network {
   public Undo delay(String node, String how) throws IOException {
     Worker started = Objects.requireNonNull(relays);
     String unused = started.await("ready", RELAY_LIMIT);
+    if (!started.isAlive()) {
+      throw new IOException("the relay process exited; see relays.log");
+    }
     String key = "d" + ++disturbances;
     List<Link> touched = links.stream().filter(link -> link.touches(node)).toList();
     List<List<String>> rules = new ArrayList<>();
@@ -205,7 +250,7 @@ final class NamespaceNetwork implements Network {
                 "-p",
                 "tcp",
                 "--dport",
-                String.valueOf(PORT),
+                String.valueOf(link.port()),
                 "-j"));
     rule.addAll(List.of(target));
     return rule;
@@ -217,7 +262,13 @@ final class NamespaceNetwork implements Network {
     Shell.run(
         "tc", "-n", namespace, "qdisc", "replace", "dev", "eth0", "root", "tbf", "rate", rate,
         "burst", "16kbit", "latency", "800ms");
-    return () -> Shell.run("tc", "-n", namespace, "qdisc", "del", "dev", "eth0", "root");
+    slowed.add(node);
+    return () -> {
+      slowed.remove(node);
+      if (!slowed.contains(node)) { // Overlapping faults share one queue.
+        Shell.run("tc", "-n", namespace, "qdisc", "del", "dev", "eth0", "root");
+      }
+    };
   }
 
   @Override

@@ -13,6 +13,15 @@ interface Network extends AutoCloseable {
   /** The members as a node is to know them. */
   List<Member> members(String node);
 
+  /** The address on which a member serves remote clients. */
+  Member clientPort(String member);
+
+  /** The members' client ports as a remote client reaches them. */
+  List<Member> seeds(String client);
+
+  /** Whether faults also affect the addresses that members advertise to clients. */
+  boolean allowsDiscovery();
+
   /** What a node's program has to be started with to be in its place. */
   List<String> prefix(String node);
 
@@ -26,6 +35,9 @@ interface Network extends AutoCloseable {
    */
   Undo cut(String node, String direction, boolean reset)
       throws IOException, FaultNotPossibleException;
+
+  /** Like {@link #cut}, but partitions a remote client from one member only. */
+  Undo cutLink(String client, String member, String direction, boolean reset) throws IOException;
 
   /** Lets a node's packets through at a rate such as {@code 256kbit} only. */
   Undo slow(String node, String rate) throws IOException, FaultNotPossibleException;

@@ -22,6 +22,8 @@ import java.util.function.LongSupplier;
  */
 final class Worker {
 
+  private static final Duration EXIT_LIMIT = Duration.ofSeconds(2);
+
   private final Process process;
   private final Writer questions;
   private final Map<String, CompletableFuture<String>> answers = new ConcurrentHashMap<>();
@@ -108,6 +110,7 @@ final class Worker {
     CompletableFuture<String> answer = new CompletableFuture<>();
     answers.put(word, answer);
     tell(word);
+    var unused = ended.thenRun(() -> answer.completeExceptionally(new IOException("exited")));
     return get(answer, word, limit);
   }
 
@@ -126,10 +129,22 @@ final class Worker {
     }
   }
 
+  /** Sends a command; has no effect if the process has exited. */
   void tell(String word) throws IOException {
     synchronized (questions) {
-      questions.write(word + "\n");
-      questions.flush();
+      try {
+        questions.write(word + "\n");
+        questions.flush();
+      } catch (IOException e) {
+        throwUnlessExited(e);
+      }
+    }
+  }
+
+  /** A process under a disk or heap fault may exit at any moment. */
+  private void throwUnlessExited(IOException failure) throws IOException {
+    if (!endsWithin(EXIT_LIMIT)) {
+      throw failure;
     }
   }
 
@@ -147,7 +162,11 @@ final class Worker {
 
   /** Sends a signal to the node itself, not to the programs it was started through. */
   void signal(String name) throws IOException {
-    Shell.run("kill", "-" + name, await("hello", Duration.ofSeconds(10)));
+    try {
+      Shell.run("kill", "-" + name, await("hello", Duration.ofSeconds(10)));
+    } catch (IOException e) {
+      throwUnlessExited(e);
+    }
   }
 
   /** Stops the node where it is; one that has not come to life is killed. */

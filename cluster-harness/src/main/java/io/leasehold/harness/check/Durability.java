@@ -51,7 +51,7 @@ final class Durability implements Check {
         history.nodes().getOrDefault(new NodeRun(digest.node(), digest.run()), NodeHistory.UNKNOWN);
     long started = Math.max(0, run.startedAt());
     long answer = history.header().parameters().answerNanos();
-    return history.calm().after(started, answer) >= digest.before();
+    return history.calmOf(digest.node()).after(started, answer) >= digest.before();
   }
 
   /** In the order in which their grants returned. */

@@ -24,6 +24,8 @@ import java.util.Map;
  * @param losses in the order of time
  * @param tasks in no order
  * @param malformed calls whose lines do not fit together, each with what is wrong
+ * @param calm the time in which no member and no client was disturbed
+ * @param calmByNode the time in which neither that node nor any member was disturbed
  * @param faultsOverAt the mark after the last fault; the end of the record when there is none
  * @param endedAt the latest stamp
  * @param sampleCount how many samples there were before they were folded
@@ -44,6 +46,7 @@ record History(
     List<TaskRun> tasks,
     List<Malformed> malformed,
     Calm calm,
+    Map<String, Calm> calmByNode,
     long faultsOverAt,
     long endedAt,
     long sampleCount) {
@@ -53,6 +56,11 @@ record History(
 
   /** A call whose lines do not fit together. */
   record Malformed(Call call, String why) {}
+
+  /** Calm time for one node: a fault of another remote client is no excuse. */
+  Calm calmOf(String node) {
+    return calmByNode.getOrDefault(node, calm);
+  }
 
   /** The life of the process behind a handle. */
   NodeHistory nodeOf(Handle handle) {

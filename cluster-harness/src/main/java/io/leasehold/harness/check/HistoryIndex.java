@@ -24,8 +24,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -149,7 +151,8 @@ final class HistoryIndex {
         List.copyOf(digests),
         List.copyOf(tasks.values()),
         List.copyOf(malformed),
-        new Calm(disturbances(spans), header.parameters().settleNanos()),
+        new Calm(disturbances(spans, Set.of()), header.parameters().settleNanos()),
+        calmByNode(header, spans),
         Math.min(faultsOverAt, endedAt),
         endedAt,
         sampleCount);
@@ -203,15 +206,32 @@ final class HistoryIndex {
         .toList();
   }
 
-  private List<Disturbance> disturbances(List<FaultSpan> spans) {
+  private Map<String, Calm> calmByNode(HistoryHeader header, List<FaultSpan> spans) {
+    String clients = header.notes().getOrDefault(HistoryHeader.CLIENTS_NOTE, "");
+    Map<String, Calm> calms = new HashMap<>();
+    for (String node : header.nodes()) {
+      Set<String> otherClients = new HashSet<>(List.of(clients.split(",")));
+      otherClients.remove(node);
+      calms.put(
+          node, new Calm(disturbances(spans, otherClients), header.parameters().settleNanos()));
+    }
+    return calms;
+  }
+
+  private List<Disturbance> disturbances(List<FaultSpan> spans, Set<String> ignoredNodes) {
     List<Disturbance> disturbances = new ArrayList<>();
     for (FaultSpan span : spans) {
-      if (span.fault().disturbs() && span.fault().injected()) {
+      List<String> targets = span.fault().targets();
+      boolean ignored = !targets.isEmpty() && ignoredNodes.containsAll(targets);
+      if (!ignored && span.fault().disturbs() && span.fault().injected()) {
         disturbances.add(new Disturbance(span.beganAt(), span.endedAt()));
       }
     }
     Map<NodeRun, Life> unfinished = new HashMap<>();
     for (Life life : lives) {
+      if (ignoredNodes.contains(life.node())) {
+        continue;
+      }
       NodeRun run = new NodeRun(life.node(), life.run());
       Life begun = unfinished.remove(run);
       disturbances.add(new Disturbance(begun == null ? life.at() : begun.at(), life.at()));

@@ -6,9 +6,9 @@ import java.util.List;
 
 /**
  * L2: no loss without a cause. A hold that ran out, or whose session was forgotten, must have had
- * something disturb the cluster within its time to live before; one that was revoked, somebody who
- * asked for it; one that was taken over although it had not run out, its own owner's reclaim; one
- * closed, a node that was closing.
+ * something disturb a member or its own process within its time to live before; one that was
+ * revoked, somebody who asked for it; one that was taken over although it had not run out, its own
+ * owner's reclaim; one closed, a node that was closing.
  */
 final class LossesHaveCauses implements Check {
 
@@ -49,6 +49,6 @@ final class LossesHaveCauses implements Check {
       return true;
     }
     long since = lost.from() - acquire.invoke().ttlNanos();
-    return !history.calm().between(since, lost.at());
+    return !history.calmOf(hold.handle().node()).between(since, lost.at());
   }
 }

@@ -118,7 +118,10 @@ final class LossesTold implements Check {
     if (excused) {
       return;
     }
-    long latest = history.calm().after(over, history.header().parameters().callbackNanos());
+    long latest =
+        history
+            .calmOf(hold.handle().node())
+            .after(over, history.header().parameters().callbackNanos());
     if (lost.from() - latest > node.pausedBetween(over, lost.from())) {
       findings.violated(
           Rule.S13,

@@ -204,8 +204,16 @@ final class OrderSearch {
     return open.isEmpty() ? after : seen;
   }
 
-  /** Every state that can come next. */
+  /**
+   * Every state that can come next. A refusal changes nothing, so it takes effect as early as it
+   * can; trying each subset of concurrent refusals would exceed the state limit.
+   */
   private void follow(State state, Consumer<State> next) {
+    long refused = state.effective() | refusalsExplainedBy(state.holder());
+    if (refused != state.effective()) {
+      next.accept(new State(state.holder(), state.lastToken(), refused));
+      return;
+    }
     if (state.holder() != NOBODY && mayEnd(state.holder())) {
       next.accept(new State(NOBODY, state.lastToken(), state.effective()));
     }
@@ -217,20 +225,28 @@ final class OrderSearch {
     for (int slot = 0; slot < slots.length; slot++) {
       Call call = slots[slot];
       long bit = 1L << slot;
-      if (call == null || (state.effective() & bit) != 0) {
+      if (call == null || call.isRefusal() || (state.effective() & bit) != 0) {
         continue;
       }
       long effective = state.effective() | bit;
-      if (call.isRefusal()) {
-        if (state.holder() != NOBODY && !holderOf(state.holder()).equals(call.handle())) {
-          next.accept(new State(state.holder(), state.lastToken(), effective));
-        }
-      } else if (state.holder() == call.token()) {
+      if (state.holder() == call.token()) {
         next.accept(new State(state.holder(), state.lastToken(), effective));
       } else if (call.token() > state.lastToken() && isFreeFor(state.holder(), call.handle())) {
         next.accept(new State(call.token(), call.token(), effective));
       }
     }
+  }
+
+  /** The slots of the refusals in flight that are correct while this holder has the lease. */
+  private long refusalsExplainedBy(long holder) {
+    long explained = 0;
+    for (int slot = 0; holder != NOBODY && slot < slots.length; slot++) {
+      Call call = slots[slot];
+      if (call != null && call.isRefusal() && !holderOf(holder).equals(call.handle())) {
+        explained |= 1L << slot;
+      }
+    }
+    return explained;
   }
 
   private boolean mayEnd(long holder) {

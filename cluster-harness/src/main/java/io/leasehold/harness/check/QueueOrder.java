@@ -75,7 +75,8 @@ final class QueueOrder implements Check {
   private static void judgePair(
       History history, LeaseHistory lease, Call waiter, Call later, Findings findings) {
     long from = Math.min(waiter.invokedAt(), later.invokedAt());
-    if (!history.calm().between(from, Math.max(waiter.returnedAt(), later.returnedAt()))) {
+    long to = Math.max(waiter.returnedAt(), later.returnedAt());
+    if (!history.calmOf(waiter.handle().node()).between(from, to)) {
       return;
     }
     findings.judged(Rule.FIFO, 1);

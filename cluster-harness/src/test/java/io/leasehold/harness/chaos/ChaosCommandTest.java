@@ -37,8 +37,16 @@ class ChaosCommandTest {
   }
 
   @Test
+  void clientFaultsNeedClients() {
+    assertThat(run("--clients", "-1")).isEqualTo(2);
+    assertThat(run("--clients", "0", "--faults", "client-kill")).isEqualTo(2);
+    assertThat(err.toString())
+        .contains("clients must be 0 to 9: -1", "client faults need a client");
+  }
+
+  @Test
   void helpNamesEveryFault() {
-    String help = new CommandLine(new ChaosCommand()).getUsageMessage();
+    String help = new CommandLine(new ChaosCommand()).setUsageHelpWidth(500).getUsageMessage();
 
     for (FaultKind kind : FaultKind.values()) {
       assertThat(help).containsPattern("\\b" + kind.word() + "\\b");

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.harness.check.HistoryChecker;
 import io.leasehold.harness.check.Judgement;
 import io.leasehold.harness.check.Rule;
+import io.leasehold.harness.check.history.HistoryEvent.Sample;
+import io.leasehold.harness.check.history.HistoryReader;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,6 +52,17 @@ class ChaosSmokeIT {
                 assertThat(score.judged()).as("%s", rule).isPositive();
               }
             });
+    assertThat(judgement.verdict().totals().byKind())
+        .containsKeys("client-kill", "client-pause", "client-partition", "client-link");
+    Set<String> holders = new HashSet<>();
+    HistoryReader.read(
+        folder.resolve("history.jsonl"),
+        event -> {
+          if (event instanceof Sample sample && sample.alive()) {
+            holders.add(sample.handle().node());
+          }
+        });
+    assertThat(holders).contains("c1", "c2");
     assertThat(folder.resolve("report.html")).isNotEmptyFile();
   }
 }

@@ -47,6 +47,19 @@ class FaultPlanTest {
   }
 
   @Test
+  void clientFaultsLeaveTheMembersScheduleUnchanged() {
+    Set<FaultKind> ofMembers = EnumSet.copyOf(ALL);
+    ofMembers.removeIf(FaultKind::targetsClient);
+
+    assertThat(FaultPlan.of(7, TWO_MINUTES, ALL, 3).faults())
+        .filteredOn(fault -> !fault.kind().targetsClient())
+        .isEqualTo(FaultPlan.of(7, TWO_MINUTES, ofMembers, 3).faults());
+    assertThat(FaultPlan.of(7, TWO_MINUTES, Set.of(FaultKind.CLIENT_KILL), 3).faults())
+        .extracting(Planned::kind)
+        .containsOnly(FaultKind.CLIENT_KILL);
+  }
+
+  @Test
   void doesOnlyWhatWasAskedFor() {
     Set<FaultKind> asked = EnumSet.of(FaultKind.KILL, FaultKind.PAUSE);
 

@@ -1,6 +1,7 @@
 package io.leasehold.harness.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +13,17 @@ import org.junit.jupiter.api.io.TempDir;
 final class WorkerTest {
 
   @TempDir Path folder;
+
+  @Test
+  void questionToAnExitedProcessFailsWithoutWaiting() throws Exception {
+    Worker worker = Worker.start(List.of("true"), folder.resolve("log"), () -> 0);
+    assertThat(worker.endsWithin(Duration.ofSeconds(10))).isTrue();
+
+    assertThatIOException()
+        .isThrownBy(() -> worker.ask("clock", Duration.ofSeconds(30)))
+        .havingRootCause()
+        .withMessage("exited");
+  }
 
   /** It is a loss untold only where somebody lived who could have told it. */
   @Test

@@ -33,6 +33,7 @@ final class Story {
   private static final long TTL = 1_000;
 
   private final List<HistoryEvent> events = new ArrayList<>();
+  private Map<String, String> notes = Map.of();
   private long calls;
   private int faults;
 
@@ -104,12 +105,20 @@ final class Story {
     return this;
   }
 
-  Story fault(long from, long to) {
+  /** Declares nodes to be remote clients. */
+  Story clients(String ids) {
+    notes = Map.of(HistoryHeader.CLIENTS_NOTE, ids);
+    return this;
+  }
+
+  Story fault(long from, long to, String... targets) {
     int id = ++faults;
     events.add(
-        new Fault(nanos(from), id, true, "partition", List.of(), Map.of(), true, true, "told"));
+        new Fault(
+            nanos(from), id, true, "partition", List.of(targets), Map.of(), true, true, "told"));
     events.add(
-        new Fault(nanos(to), id, false, "partition", List.of(), Map.of(), true, true, "told"));
+        new Fault(
+            nanos(to), id, false, "partition", List.of(targets), Map.of(), true, true, "told"));
     return this;
   }
 
@@ -155,7 +164,9 @@ final class Story {
     events.add(new Mark(nanos(end), Mark.What.END));
     HistoryHeader.Parameters parameters =
         new HistoryHeader.Parameters(0.1, 0, nanos(1_000), nanos(100), nanos(10_000));
-    HistoryHeader header = HistoryHeader.of(1, "told", List.of("n1", "n2", "n3"), parameters);
+    HistoryHeader header =
+        new HistoryHeader(
+            HistoryHeader.FORMAT, 1, "told", "", List.of("n1", "n2", "n3"), parameters, notes);
     return HistoryChecker.check(header, events);
   }
 

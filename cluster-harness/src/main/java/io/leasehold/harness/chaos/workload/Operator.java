@@ -66,8 +66,13 @@ final class Operator {
             event.kind(),
             event.name(),
             event.owner(),
-            event.node(),
+            processOf(event.node()),
             event.fencingToken()));
+  }
+
+  /** The store shows a remote client as {@code identity/name}; the history uses the name. */
+  private static @Nullable String processOf(@Nullable String holder) {
+    return holder == null ? null : holder.substring(holder.indexOf('/') + 1);
   }
 
   private void later() {

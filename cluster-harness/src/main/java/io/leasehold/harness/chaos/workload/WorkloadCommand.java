@@ -1,12 +1,15 @@
 package io.leasehold.harness.chaos.workload;
 
+import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.harness.check.history.HistoryWriter;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RaftLeasesConfig;
+import io.leasehold.raft.RemoteLeases;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreStatus;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -16,17 +19,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code workload}: one node of a run under faults. For the command {@code chaos}, which starts it
- * and speaks with it: each line on standard input is a question, each line on standard output that
- * begins with {@code @} an answer. It ends when its input does.
+ * {@code workload}: one member or remote client of a run under faults. For the command {@code
+ * chaos}, which starts it and speaks with it: each line on standard input is a question, each line
+ * on standard output that begins with {@code @} an answer. It ends when its input does.
  */
 @Command(name = "workload", hidden = true, description = "Run one node of a chaos run.")
 @SuppressWarnings("NullAway.Init") // picocli fills the annotated fields before it calls.
@@ -35,12 +41,10 @@ public final class WorkloadCommand implements Callable<Integer> {
   /** The store of this node has stopped: a supervisor would start it anew. */
   public static final int STORE_FAILED = 3;
 
-  private static final String ADD = "add ";
-  private static final String HEAP = "heap ";
+  private static final String CLUSTER = "chaos";
   private static final String SINGLETON = "singleton";
+  private static final int CLIENT_LEASES_MAX = 10_000;
   private static final Duration SAMPLE_PAUSE = Duration.ofMillis(4);
-  private static final Duration REPLICA_PAUSE = Duration.ofMillis(100);
-  private static final Duration HEALTH_PAUSE = Duration.ofMillis(200);
 
   @Option(names = "--id", required = true)
   private String id;
@@ -48,11 +52,22 @@ public final class WorkloadCommand implements Callable<Integer> {
   @Option(names = "--run", required = true)
   private int run;
 
+  @Option(names = "--position", required = true)
+  private int position;
+
+  /** For a remote client, the members with their client ports. */
   @Option(names = "--members", required = true)
   private String members;
 
-  @Option(names = "--dir", required = true)
-  private Path folder;
+  /** Absent for a remote client. */
+  @Option(names = "--dir")
+  private @Nullable Path folder;
+
+  @Option(names = "--client-port")
+  private int clientPort;
+
+  @Option(names = "--discovery", arity = "1")
+  private boolean discovery;
 
   @Option(names = "--history", required = true)
   private Path history;
@@ -66,7 +81,7 @@ public final class WorkloadCommand implements Callable<Integer> {
   @Option(names = "--ttl-millis", required = true)
   private long ttlMillis;
 
-  @Option(names = "--snapshot-log-bytes", required = true)
+  @Option(names = "--snapshot-log-bytes")
   private long snapshotLogBytes;
 
   @Option(names = "--seed", required = true)
@@ -80,26 +95,40 @@ public final class WorkloadCommand implements Callable<Integer> {
     answers.println("@hello " + ProcessHandle.current().pid() + " " + System.nanoTime());
     List<Member> all = Member.parseAll(members);
     HistoryWriter writer = HistoryWriter.fragment(history);
-    Recorder recorder = new Recorder(writer, System::nanoTime, position(all) * 1_000 + run);
-    RaftLeases leases =
-        RaftLeases.start(
-            RaftLeasesConfig.of("chaos", id, all, folder)
-                .withStore(
-                    StoreConfig.of("chaos", id, all, folder)
-                        .withSnapshotLogBytes(snapshotLogBytes)
-                        .withInsecureNetwork())); // of namespaces that nobody else is in
-    Work work = startWork(leases, recorder);
+    Recorder recorder = new Recorder(writer, System::nanoTime, position * 1_000 + run);
+    Role role = folder == null ? startClient(all) : startMember(all, folder, recorder);
+    Work work = startWork(role.leases(), recorder);
     answers.println("@ready");
-    timer.repeat(HEALTH_PAUSE, () -> endIfFailed(leases.status()));
-    converse(leases, work);
+    converse(role, work);
     return 0;
   }
 
-  private int position(List<Member> all) {
-    return all.stream().map(Member::id).toList().indexOf(id) + 1;
+  private Role startMember(List<Member> all, Path directory, Recorder recorder) {
+    StoreConfig store =
+        StoreConfig.of(CLUSTER, id, all, directory)
+            .withSnapshotLogBytes(snapshotLogBytes)
+            .withInsecureNetwork(); // The namespaces are private.
+    if (clientPort != 0) {
+      store =
+          store.withClientPort(
+              ClientPortConfig.of(clientPort)
+                  .withRevokers(Set.of("*"))
+                  .withMaxLeasesPerClient(CLIENT_LEASES_MAX));
+    }
+    RaftLeases leases =
+        RaftLeases.start(RaftLeasesConfig.of(CLUSTER, id, all, directory).withStore(store));
+    return new MemberRole(id, leases, new ReplicaWatch(id, run, leases, recorder), timer, answers);
   }
 
-  private Work startWork(RaftLeases leases, Recorder recorder) {
+  private Role startClient(List<Member> all) {
+    String seeds = all.stream().map(Member::address).collect(Collectors.joining(","));
+    RemoteLeasesConfig config =
+        RemoteLeasesConfig.of(CLUSTER, seeds).withName(id).withInsecureNetwork();
+    return new ClientRole(
+        RemoteLeases.connect(discovery ? config : config.withoutDiscovery()), timer);
+  }
+
+  private Work startWork(LeaseProvider leases, Recorder recorder) {
     List<WorkClient> clients = new ArrayList<>();
     Mix mix = new Mix(seed);
     Duration ttl = Duration.ofMillis(ttlMillis);
@@ -125,57 +154,31 @@ public final class WorkloadCommand implements Callable<Integer> {
     List<String> all = Stream.concat(names.stream(), Stream.of(SINGLETON)).toList();
     Operator operator = new Operator(id, run, all, leases.inspector(), recorder, timer, mix);
     new WorkTimer("sampler").repeat(SAMPLE_PAUSE, sampler::round);
-    ReplicaWatch replica = new ReplicaWatch(id, run, leases, recorder);
-    new WorkTimer("replica").repeat(REPLICA_PAUSE, replica::look);
     Work work = new Work(clients, singleton, operator);
     var unused = timer.schedule(Duration.ZERO, work::start);
     return work;
   }
 
-  private void endIfFailed(StoreStatus status) {
-    status
-        .failure()
-        .ifPresent(
-            why -> {
-              answers.println("@failed " + why.replace('\n', ' '));
-              Runtime.getRuntime().halt(STORE_FAILED);
-            });
-  }
-
-  private void converse(RaftLeases leases, Work work) throws IOException {
+  private void converse(Role role, Work work) throws IOException {
     BufferedReader questions =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    LargeSession large = new LargeSession(leases);
+
     for (String line = questions.readLine(); line != null; line = questions.readLine()) {
       switch (line) {
         case "clock" -> answers.println("@clock " + System.nanoTime());
-        case "status" -> answers.println("@status " + status(leases.status(), work.singleton()));
-        case "transfer" -> {
-          var unused =
-              leases
-                  .transferLeadership(id)
-                  .whenComplete(
-                      (done, failure) ->
-                          answers.println("@transfer " + (failure == null ? done : failure)));
-        }
-        case "block" -> answers.println("@block " + large.block());
-        case "grow" -> answers.println("@grow " + large.grow());
-        case "unblock" -> large.unblock();
-        case "held" -> answers.println("@held " + large.held());
+        case "status" ->
+            answers.println(
+                "@status " + role.status() + (work.singleton().isRunning() ? " task" : " idle"));
         case "drain" -> {
           var unused = timer.schedule(Duration.ZERO, work::stop);
         }
         case "close" -> {
-          leases.close();
+          role.leases().close();
           answers.println("@closed");
           return;
         }
         default -> {
-          if (line.startsWith(ADD)) {
-            var unused = leases.addMember(Member.parse(line.substring(ADD.length())));
-          } else if (line.startsWith(HEAP)) {
-            HeapExhaustion.run(Duration.ofMillis(Long.parseLong(line.substring(HEAP.length()))));
-          } else {
+          if (!role.execute(line)) {
             answers.println("@what? " + line);
           }
         }
@@ -183,17 +186,6 @@ public final class WorkloadCommand implements Callable<Integer> {
     }
     // Whoever asked is gone, and nobody will ask for this process' leases.
     Runtime.getRuntime().halt(0);
-  }
-
-  private static String status(StoreStatus status, SingletonWork singleton) {
-    return "%s %s %s %s %s %s"
-        .formatted(
-            status.role(),
-            status.leader().orElse("-"),
-            status.term(),
-            status.appliedIndex(),
-            status.waitsFor().isEmpty() ? "member" : "waiting",
-            singleton.isRunning() ? "task" : "idle");
   }
 
   /** All that this node does with leases. Confined to the workload's timer. */

@@ -13,7 +13,7 @@ import java.util.Map;
  * @param seed what the run's choices came from
  * @param command how to run it again
  * @param started wall-clock time of the start, for people
- * @param nodes the nodes' ids
+ * @param nodes the ids of the members and remote clients
  * @param parameters what the rules are measured with
  * @param notes anything else for people, such as the means of fault injection
  */
@@ -28,6 +28,9 @@ public record HistoryHeader(
 
   /** The version of the format. */
   public static final int FORMAT = 1;
+
+  /** Key of the note that lists, separated by commas, the nodes that are remote clients. */
+  public static final String CLIENTS_NOTE = "clients";
 
   public HistoryHeader {
     if (format != FORMAT) {

@@ -1,0 +1,85 @@
+package io.leasehold.harness.chaos;
+
+import io.leasehold.harness.chaos.FaultPlan.Planned;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Selects the processes that a planned fault targets. Confined to the run's thread. */
+final class FaultTargets {
+
+  private final List<ChaosNode> members;
+  private final List<ChaosNode> clients;
+  private final Predicate<ChaosNode> harmed;
+
+  /**
+   * @param harmed whether a process is the target of an active fault
+   */
+  FaultTargets(List<ChaosNode> members, List<ChaosNode> clients, Predicate<ChaosNode> harmed) {
+    this.members = List.copyOf(members);
+    this.clients = List.copyOf(clients);
+    this.harmed = harmed;
+  }
+
+  /** Whether the fault has an eligible target now. */
+  boolean existFor(Planned fault) {
+    boolean lacksTask = fault.isAimedAtTheTask() && singleton(members).isEmpty();
+    return !lacksTask && !of(fault).isEmpty();
+  }
+
+  /** The fault's targets; empty if no process is eligible. */
+  List<ChaosNode> of(Planned fault) {
+    ChaosNode chosen = chosen(fault);
+    return switch (fault.kind()) {
+      case RESTART_ALL -> members.stream().filter(ChaosNode::isAlive).toList();
+      case POWER ->
+          fault.parameter("scope").equals("all")
+              ? members.stream().filter(ChaosNode::isAlive).toList()
+              : chosenOr(chosen, ChaosNode::isAlive);
+      case KILL, CLIENT_KILL -> chosenOr(chosen, ChaosNode::isAlive);
+      // What two members have forgotten together may have been acknowledged by them alone.
+      case WIPE ->
+          members.stream().anyMatch(ChaosNode::hasForgotten)
+              ? List.of()
+              : chosenOr(chosen, ChaosNode::isReady);
+      // It takes somebody to hand over, and one that something else is done to cannot take over.
+      case TRANSFER ->
+          members.stream().noneMatch(ChaosNode::leads)
+              ? List.of()
+              : chosenOr(chosen, node -> node.isReady() && !node.leads() && !harmed.test(node));
+      case PAUSE, RESTART, HEAP, CLIENT_PAUSE, CLIENT_PARTITION, CLIENT_LINK ->
+          chosenOr(chosen, ChaosNode::isReady);
+      // Where nobody leads just now, the next to lead may be the one that was chosen.
+      case LEADER -> List.of(members.stream().filter(ChaosNode::leads).findFirst().orElse(chosen));
+      // All nodes hold leases nearly all the time; one that does not lead shows more.
+      case HOLDER, LARGE_SESSION -> chosenOr(chosen, node -> node.isReady() && !node.leads());
+      case PARTITION, SLOW, DELAY, LOSSY, WALL, DRIFT, FSYNC, DISK -> List.of(chosen);
+    };
+  }
+
+  /** The member that a client is connected to, or else the one that the plan names. */
+  ChaosNode peerOf(ChaosNode client, Planned fault) {
+    List<String> status = client.status();
+    return members.stream()
+        .filter(member -> status.contains(member.id()))
+        .findFirst()
+        .orElse(members.get(fault.victim() % members.size()));
+  }
+
+  /** The process that the plan names. Aimed faults and client faults prefer the singleton's. */
+  private ChaosNode chosen(Planned fault) {
+    boolean ofClient = fault.kind().targetsClient();
+    List<ChaosNode> candidates = ofClient ? clients : members;
+    ChaosNode named = candidates.get(fault.victim() % candidates.size());
+    return ofClient || fault.isAimedAtTheTask() ? singleton(candidates).orElse(named) : named;
+  }
+
+  private static Optional<ChaosNode> singleton(List<ChaosNode> candidates) {
+    return candidates.stream().filter(node -> node.status().contains("task")).findFirst();
+  }
+
+  private List<ChaosNode> chosenOr(ChaosNode chosen, Predicate<ChaosNode> fit) {
+    List<ChaosNode> candidates = clients.contains(chosen) ? clients : members;
+    return fit.test(chosen) ? List.of(chosen) : candidates.stream().filter(fit).limit(1).toList();
+  }
+}

@@ -1,0 +1,87 @@
+package io.leasehold.harness.chaos.workload;
+
+import io.leasehold.LeaseProvider;
+import io.leasehold.raft.RaftLeases;
+import io.leasehold.store.Member;
+import io.leasehold.store.StoreStatus;
+import java.io.PrintStream;
+import java.time.Duration;
+
+/** A member, which also records its replica's digests and exits when its store fails. */
+final class MemberRole implements Role {
+
+  private static final String ADD = "add ";
+  private static final String HEAP = "heap ";
+  private static final Duration REPLICA_PAUSE = Duration.ofMillis(100);
+  private static final Duration HEALTH_PAUSE = Duration.ofMillis(200);
+
+  private final String id;
+  private final RaftLeases leases;
+  private final LargeSession large;
+  private final PrintStream answers;
+
+  MemberRole(
+      String id, RaftLeases leases, ReplicaWatch replica, WorkTimer timer, PrintStream answers) {
+    this.id = id;
+    this.leases = leases;
+    this.large = new LargeSession(leases);
+    this.answers = answers;
+    new WorkTimer("replica").repeat(REPLICA_PAUSE, replica::look);
+    timer.repeat(HEALTH_PAUSE, () -> endIfFailed(leases.status()));
+  }
+
+  @Override
+  public LeaseProvider leases() {
+    return leases;
+  }
+
+  @Override
+  public String status() {
+    StoreStatus status = leases.status();
+    return "%s %s %s %s %s"
+        .formatted(
+            status.role(),
+            status.leader().orElse("-"),
+            status.term(),
+            status.appliedIndex(),
+            status.waitsFor().isEmpty() ? "member" : "waiting");
+  }
+
+  @Override
+  public boolean execute(String command) {
+    switch (command) {
+      case "transfer" -> {
+        var unused =
+            leases
+                .transferLeadership(id)
+                .whenComplete(
+                    (done, failure) ->
+                        answers.println("@transfer " + (failure == null ? done : failure)));
+      }
+      case "block" -> answers.println("@block " + large.block());
+      case "grow" -> answers.println("@grow " + large.grow());
+      case "unblock" -> large.unblock();
+      case "held" -> answers.println("@held " + large.held());
+      default -> {
+        if (command.startsWith(ADD)) {
+          var unused = leases.addMember(Member.parse(command.substring(ADD.length())));
+        } else if (command.startsWith(HEAP)) {
+          HeapExhaustion.run(Duration.ofMillis(Long.parseLong(command.substring(HEAP.length()))));
+        } else {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  private void endIfFailed(StoreStatus status) {
+    status
+        .failure()
+        .ifPresent(
+            why -> {
+              answers.println("@failed " + why.replace('\n', ' '));
+              Runtime.getRuntime().halt(WorkloadCommand.STORE_FAILED);
+            });
+  }
+}

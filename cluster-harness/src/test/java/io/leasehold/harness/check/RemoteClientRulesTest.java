@@ -1,0 +1,48 @@
+package io.leasehold.harness.check;
+
+import static io.leasehold.harness.check.Story.A;
+import static io.leasehold.harness.check.Story.B;
+import static io.leasehold.harness.check.Story.C;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.LeaseLost.Reason;
+import io.leasehold.harness.check.history.Handle;
+import io.leasehold.harness.check.history.HistoryEvent.Life.Step;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Adding remote clients to a run does not loosen its checks. A is on a member; B and C are remote.
+ */
+final class RemoteClientRulesTest {
+
+  @Test
+  void clientFaultExcusesOnlyItsOwnLoss() {
+    assertThat(lossOf(C).fault(500, 1_500, C.node()).brokenBy(3_000)).isEmpty();
+    assertThat(lossOf(B).fault(500, 1_500, C.node()).brokenBy(3_000)).containsExactly(Rule.L2);
+    assertThat(lossOf(A).fault(500, 1_500, C.node()).brokenBy(3_000)).containsExactly(Rule.L2);
+    assertThat(lossOf(A).life(C.node(), 1, 1_500, Step.PAUSE).brokenBy(3_000))
+        .containsExactly(Rule.L2);
+  }
+
+  @Test
+  void memberFaultExcusesAClientsLoss() {
+    assertThat(lossOf(C).fault(500, 1_500, A.node()).brokenBy(3_000)).isEmpty();
+  }
+
+  @Test
+  void linearizabilityIsStillCheckedAfterManyConcurrentRefusals() {
+    Story story = new Story().granted(A, 10, 20, 7);
+    for (int owner = 0; owner < 30; owner++) {
+      story.refused(new Handle(B.node(), 1, "owner" + owner, B.lease()), 30, 40 + owner);
+    }
+
+    assertThat(story.released(A, 100, 110).refused(C, 200, 210).brokenBy(300)).contains(Rule.LIN);
+  }
+
+  private static Story lossOf(Handle holder) {
+    return new Story()
+        .clients(B.node() + "," + C.node())
+        .granted(holder, 10, 20, 7)
+        .lost(holder, 7, 2_000, Reason.UNREACHABLE);
+  }
+}
