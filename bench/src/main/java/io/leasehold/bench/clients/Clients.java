@@ -1,0 +1,62 @@
+package io.leasehold.bench.clients;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseSettings;
+import io.leasehold.raft.RemoteLeases;
+import io.leasehold.raft.RemoteLeasesConfig;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Remote clients in this JVM, each with its own connection, session and leases. Not thread-safe.
+ */
+final class Clients implements AutoCloseable {
+
+  static final Duration TTL = Duration.ofSeconds(10);
+
+  private static final int LEASES_EACH = 10;
+  private static final int CONNECTING_MAX = 10;
+
+  private final RemoteLeasesConfig config;
+  private final List<RemoteLeases> clients = new ArrayList<>();
+  private final List<Lease> held = new ArrayList<>();
+
+  Clients(String seeds) {
+    this.config = RemoteLeasesConfig.of(MemberMain.CLUSTER, seeds);
+  }
+
+  /** Adds clients up to the given number, and waits until each holds its leases. */
+  void growTo(int count) {
+    List<CompletableFuture<Boolean>> pending = new ArrayList<>();
+    while (clients.size() < count) {
+      String name = "client-" + clients.size();
+      RemoteLeases client = RemoteLeases.connect(config.withName(name));
+      clients.add(client);
+      for (int i = 0; i < LEASES_EACH; i++) {
+        Lease lease = client.lease(LeaseSettings.of(name + "/shard-" + i, name, TTL));
+        held.add(lease);
+        pending.add(lease.acquire().toCompletableFuture());
+      }
+      if (clients.size() % CONNECTING_MAX == 0 || clients.size() == count) {
+        if (!pending.stream().allMatch(CompletableFuture::join)) {
+          throw new IllegalStateException("A free lease was refused at " + name);
+        }
+        pending.clear();
+      }
+    }
+  }
+
+  /** Counts the leases lost since the previous call. They are not acquired again. */
+  int takeLosses() {
+    int before = held.size();
+    held.removeIf(lease -> !lease.checkAlive());
+    return before - held.size();
+  }
+
+  @Override
+  public void close() {
+    clients.parallelStream().forEach(RemoteLeases::close);
+  }
+}
