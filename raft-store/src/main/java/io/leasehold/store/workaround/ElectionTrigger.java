@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -130,14 +131,48 @@ public final class ElectionTrigger implements LeaderWatch.Server {
     return loses.completeOnTimeout(false, ASK_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
+  @Override
+  public CompletableFuture<List<String>> lagging(List<String> others) {
+    RaftServer.Division self = server.division();
+    TermIndex last = server.lastEntry();
+    long term = term();
+    List<String> lagging = new CopyOnWriteArrayList<>();
+    AtomicInteger unanswered = new AtomicInteger(others.size());
+    CompletableFuture<List<String>> result = new CompletableFuture<>();
+    for (String other : others) {
+      inBackground(
+          "leasehold-ask-" + other,
+          () -> {
+            if (last != null
+                && ask(self, other, term).filter(answer -> compare(answer, last) < 0).isPresent()) {
+              lagging.add(other);
+            }
+            if (unanswered.decrementAndGet() == 0) {
+              result.complete(lagging);
+            }
+          });
+    }
+    return result;
+  }
+
   private static void inBackground(String name, Runnable task) {
     Threads.daemon(name, task).start();
   }
 
   /** Whether the peer has a newer log, or a newer term in which it has already voted. */
   private boolean refusesVote(RaftServer.Division self, String other, TermIndex last) {
+    long term = self.getInfo().getCurrentTerm();
+    return ask(self, other, term)
+        .filter(answer -> answer.getTerm() > term || compare(answer, last) > 0)
+        .isPresent();
+  }
+
+  private static int compare(RequestVoteReplyProto answer, TermIndex last) {
+    return answer.hasLastEntry() ? TermIndex.valueOf(answer.getLastEntry()).compareTo(last) : 0;
+  }
+
+  private Optional<RequestVoteReplyProto> ask(RaftServer.Division self, String other, long term) {
     try {
-      long term = self.getInfo().getCurrentTerm();
       RequestVoteRequestProto question =
           RequestVoteRequestProto.newBuilder()
               .setServerRequest(between(self.getId(), peers.apply(other)))
@@ -145,13 +180,10 @@ public final class ElectionTrigger implements LeaderWatch.Server {
               .setCandidateLastEntry(TermIndex.valueOf(0, 0).toProto())
               .setPreVote(true)
               .build();
-      RequestVoteReplyProto answer = self.getRaftServer().getServerRpc().requestVote(question);
-      return answer.getTerm() > term
-          || (answer.hasLastEntry()
-              && TermIndex.valueOf(answer.getLastEntry()).compareTo(last) > 0);
+      return Optional.of(self.getRaftServer().getServerRpc().requestVote(question));
     } catch (IOException | RuntimeException e) {
       LOG.debug("Cannot fetch the last log entry of member {}", other, e);
-      return false;
+      return Optional.empty();
     }
   }
 }

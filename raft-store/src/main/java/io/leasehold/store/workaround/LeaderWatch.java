@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,6 +87,9 @@ public final class LeaderWatch {
      */
     CompletableFuture<Boolean> wouldLose(List<String> others);
 
+    /** Returns the followers known to have an older log than this node. Completes on any thread. */
+    CompletableFuture<List<String>> lagging(List<String> others);
+
     /** Starts an election immediately, unless the leader has changed. */
     void campaign(String goneLeader);
   }
@@ -153,15 +157,45 @@ public final class LeaderWatch {
         leader.id());
     List<String> followers = followersOf(leader);
     long term = server.term();
-    ifStillWithout(
-        leader, term, followers.indexOf(node), () -> turn(leader, term, followers, true));
+    int position = followers.indexOf(node);
+    AtomicBoolean taken = new AtomicBoolean();
+    Runnable turn =
+        () -> {
+          if (!taken.getAndSet(true)) {
+            turn(leader, term, followers, true);
+          }
+        };
+    ifStillWithout(leader, term, position, turn);
+    if (position > 0) {
+      // The delay lets the last appends arrive.
+      later(SOON, () -> ifEarlierTurnsLose(followers, () -> ifStillWithout(leader, term, 0, turn)));
+    }
+  }
+
+  /** Under load the followers outside the quorum lag ({@link AppendPacing}) and cannot win. */
+  private void ifEarlierTurnsLose(List<String> followers, Runnable task) {
+    int majority = (followers.size() + 1) / 2 + 1;
+    List<String> earlier = followers.subList(0, followers.indexOf(node));
+    var unused =
+        server
+            .lagging(others(followers))
+            .thenAccept(
+                lagging -> {
+                  if (lagging.size() < majority && lagging.containsAll(earlier)) {
+                    task.run();
+                  }
+                });
+  }
+
+  private List<String> others(List<String> followers) {
+    return followers.stream().filter(id -> !id.equals(node)).toList();
   }
 
   private void turn(Member leader, long term, List<String> followers, boolean once) {
-    List<String> others = followers.stream().filter(id -> !id.equals(node)).toList();
+
     var unused =
         server
-            .wouldLose(others)
+            .wouldLose(others(followers))
             .thenAccept(
                 loses ->
                     later(

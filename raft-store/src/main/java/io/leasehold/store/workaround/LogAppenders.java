@@ -14,6 +14,7 @@ import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Ratis sends the commit index only with the next append or heartbeat. In an idle cluster,
  * reads, watches, waiters and holders on followers would wait up to half an election timeout. These
  * appenders send a heartbeat on demand. They wake only if there is something to send, and do not
- * sleep between sends.
+ * sleep between sends, except as {@link AppendPacing} decides.
  *
  * <p>They also report log read errors, on which Ratis would restart an appender indefinitely.
  */
@@ -39,6 +40,7 @@ public final class LogAppenders {
   private static final String KEY = LogAppenders.class.getName();
 
   private final Set<Appender> appenders = ConcurrentHashMap.newKeySet();
+  private final AppendPacing pacing = new AppendPacing(System::nanoTime);
   private final UnreadableLog unreadable;
   private final Consumer<Throwable> fatal;
 
@@ -62,6 +64,7 @@ public final class LogAppenders {
 
   /** Tells all followers that an entry is committed. */
   public void tellCommit(long index) {
+    pacing.suspend();
     appenders.forEach(appender -> appender.tell(index));
   }
 
@@ -98,6 +101,7 @@ public final class LogAppenders {
     // Ratis' appenders run on real time.
     private final CommitNotice notice = new CommitNotice(System.nanoTime());
     private final AwaitForSignal signal = new LatchedSignal(this);
+    private final AppendPacing.Follower pace = pacing.add();
 
     Appender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
       super(server, state, follower);
@@ -148,15 +152,40 @@ public final class LogAppenders {
     /** Ratis also calls this for each response and each change of any member's commit index. */
     @Override
     public void notifyLogAppender() {
-      if (hasWork()) {
+      if (recordAcknowledgement() || hasWork()) {
         signal.signal();
       }
+    }
+
+    /** Returns whether pacing starts. It never does during a membership change. */
+    private boolean recordAcknowledgement() {
+      long index = getFollower().getMatchIndex();
+      if (index <= pace.acknowledged()) {
+        return false;
+      }
+      RaftConfiguration members = getServer().getRaftConf();
+      int needed =
+          members.getCurrentPeers().size() / 2 + (getRaftLog().getFlushIndex() >= index ? 0 : 1);
+      return pace.acknowledge(
+          index,
+          members.getPeer(getFollowerId()) != null,
+          members.getPreviousPeers().isEmpty() ? needed : Integer.MAX_VALUE);
+    }
+
+    @Override
+    public boolean hasAppendEntries() {
+      return pace.delayNanos() == 0 && super.hasAppendEntries();
+    }
+
+    /** A heartbeat cannot advance the commit index past entries that are unsent or in flight. */
+    private boolean canTellCommit() {
+      return !hasPendingDataRequests() && !super.hasAppendEntries();
     }
 
     private boolean hasWork() {
       try {
         return super.shouldSendAppendEntries()
-            || (notice.isDue(System.nanoTime()) && !hasPendingDataRequests());
+            || (notice.isDue(System.nanoTime()) && canTellCommit());
       } catch (IllegalStateException logClosed) {
         return true;
       }
@@ -164,9 +193,12 @@ public final class LogAppenders {
 
     @Override
     public long getWaitTimeMs() {
-      // Read first: if the deferral ends meanwhile, the superclass finds the notice due.
-      long deferralMillis = TimeUnit.NANOSECONDS.toMillis(notice.waitNanos(System.nanoTime())) + 1;
-      return Math.min(deferralMillis, super.getWaitTimeMs());
+      // Read first: if a delay ends meanwhile, the superclass finds the work due.
+      long pacedNanos = pace.delayNanos();
+      long delayNanos =
+          Math.min(
+              pacedNanos > 0 ? pacedNanos : Long.MAX_VALUE, notice.waitNanos(System.nanoTime()));
+      return Math.min(TimeUnit.NANOSECONDS.toMillis(delayNanos) + 1, super.getWaitTimeMs());
     }
 
     /** The pause between two sends, which Java 17 would round up to a millisecond. */
@@ -178,17 +210,22 @@ public final class LogAppenders {
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(
         long callId, boolean heartbeat) throws RaftLogIOException {
+      if (!heartbeat && pace.delayNanos() > 0 && getHeartbeatWaitTimeMs() > 0) {
+        return null;
+      }
       AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
       if (request != null) {
+        if (request.getEntriesCount() > 0) {
+          pace.entriesSent();
+        }
         notice.sent(Math.min(request.getLeaderCommit(), AtomicAppends.lastEntry(request)));
       }
       return request;
     }
 
-    /** A heartbeat cannot advance the commit index while appends are in flight. */
     @Override
     public boolean shouldSendAppendEntries() {
-      if (!hasPendingDataRequests() && notice.take(System.nanoTime())) {
+      if (canTellCommit() && notice.take(System.nanoTime())) {
         triggerHeartbeat();
       }
       return super.shouldSendAppendEntries();
@@ -197,6 +234,7 @@ public final class LogAppenders {
     @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {
       appenders.remove(this);
+      pacing.remove(pace);
       return super.stopAsync();
     }
   }

@@ -214,6 +214,20 @@ final class LeaderWatchTest {
   }
 
   @Test
+  void followerSkipsTheTurnOfOneThatCannotWin() {
+    LeaderWatch unused = watching("n3");
+    cluster.lagging = List.of("n1");
+    cluster.leaderEnds();
+    assertThat(cluster.stood).isEmpty();
+
+    pass(LeaderWatch.SOON);
+    assertThat(cluster.stood).hasSize(1);
+
+    pass(LeaderWatch.TURN);
+    assertThat(cluster.stood).as("its regular turn is used up").hasSize(1);
+  }
+
+  @Test
   void aLeaderDoesNotWatchItself() {
     LeaderWatch leader = new LeaderWatch(LEADER, () -> MEMBERS, cluster, cluster, time, time);
     leader.leaderChanged(Optional.of(LEADER));
@@ -239,6 +253,7 @@ final class LeaderWatchTest {
     private boolean refusing;
     private boolean connected = true;
     private boolean losing;
+    private List<String> lagging = List.of();
     private Optional<CompletableFuture<Boolean>> answer = Optional.empty();
     private List<String> asked = List.of();
     private int looks;
@@ -277,6 +292,11 @@ final class LeaderWatchTest {
     public CompletableFuture<Boolean> wouldLose(List<String> others) {
       asked = others;
       return answer.orElseGet(() -> CompletableFuture.completedFuture(losing));
+    }
+
+    @Override
+    public CompletableFuture<List<String>> lagging(List<String> others) {
+      return CompletableFuture.completedFuture(lagging);
     }
 
     @Override
