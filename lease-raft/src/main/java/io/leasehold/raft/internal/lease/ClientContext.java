@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.lease;
 
 import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.runtime.Timeouts;
 import io.leasehold.raft.internal.session.AdminClient;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.session.CommandResult;
@@ -25,14 +26,15 @@ record ClientContext(
     Releaser releaser,
     AcquireCounters counters,
     LossLog lossLog,
-    LossNotifier losses) {
+    LossNotifier losses,
+    Timeouts requestTimeouts) {
 
   long nowNanos() {
     return runtime.nowNanos();
   }
 
   Timer.Cancellable afterRequestTimeout(Runnable task) {
-    return runtime.after(config.requestTimeout(), task);
+    return requestTimeouts.start(task);
   }
 
   PendingCommand send(Command command, Consumer<CommandResult> onResult) {

@@ -9,6 +9,7 @@ import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
 import io.leasehold.holder.Arguments;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.runtime.Timeouts;
 import io.leasehold.raft.internal.session.AdminClient;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.session.CommandResult;
@@ -77,7 +78,8 @@ public final class LeaseClient {
             releaser,
             new AcquireCounters(meters),
             lossLog,
-            new LossNotifier(runtime.callbacks()));
+            new LossNotifier(runtime.callbacks()),
+            new Timeouts(runtime, config.requestTimeout()));
     registry = new LeaseRegistry(context);
     inspector = new RaftInspector(context, transport);
     timedCalls = new TimedCalls(runtime, config, transport, newIds);
