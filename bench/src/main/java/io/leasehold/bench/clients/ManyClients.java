@@ -74,7 +74,7 @@ public final class ManyClients implements Callable<Integer> {
         "First lease of a new JVM, s: %s%n%n",
         FirstLease.measure(seeds, classPath, rounds, folder).format(2));
     System.out.println(
-        "| Clients | Log entries/s | CPU, % of a core | Heap, MB | Direct memory, MB"
+        "| Clients | Log entries/s | CPU, percent of a core | Heap, MB | Direct memory, MB"
             + " | Lost at rest | Lost in leader kill | Lost in rolling restart |");
     System.out.println("| --: ".repeat(8) + "|");
     int lost = 0;
