@@ -51,6 +51,7 @@ public final class ZooKeeper implements Store {
         new ArrayList<>(
             List.of(
                 "sslQuorum=true",
+                "authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider",
                 "client.portUnification=true",
                 "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory"));
     for (String prefix : List.of("ssl.", "ssl.quorum.")) {
