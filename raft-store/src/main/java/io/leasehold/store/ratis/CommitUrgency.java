@@ -4,6 +4,7 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Change;
 import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.Reply;
+import java.util.function.Predicate;
 
 /** How soon the followers must learn that an entry is committed. */
 enum CommitUrgency {
@@ -23,6 +24,22 @@ enum CommitUrgency {
       return NOW;
     }
     return read || !outcome.events().isEmpty() ? SOON : NONE;
+  }
+
+  /** Whether a member may be waiting for an urgent entry. A remote client may use any member. */
+  static boolean concerns(EntryOutcome outcome, String member, Predicate<String> isMember) {
+    for (Change change : outcome.changes()) {
+      if (change instanceof Change.PutSession put && put.session().newsLost()) {
+        return true;
+      }
+      if (change instanceof Change.PutNews put && !put.news().isEmpty()) {
+        String node = put.news().get(0).holder().node();
+        if (node.equals(member) || !isMember.test(node)) {
+          return true;
+        }
+      }
+    }
+    return mayBeRead(outcome);
   }
 
   /** A read's barrier confirms a grant that cannot exist. */

@@ -2,6 +2,7 @@ package io.leasehold.store.ratis;
 
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.EntryOutcome;
+import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.rocks.TableReader;
 import java.io.IOException;
@@ -88,11 +89,21 @@ final class ReplicaEvents implements LeaseStateMachine.Listener, Membership.List
     parts().reads.applied(index);
     if (parts().appenders.hasFollowers()) {
       switch (CommitUrgency.of(outcome, parts().config.nodeId())) {
-        case NOW -> parts().appenders.tellCommit(index);
+        case NOW ->
+            parts()
+                .appenders
+                .tellCommit(
+                    index,
+                    peer ->
+                        CommitUrgency.concerns(outcome, PeerIdentity.nameOf(peer), this::isMember));
         case SOON -> parts().appenders.tellCommitSoon(index);
         case NONE -> {}
       }
     }
+  }
+
+  private boolean isMember(String node) {
+    return node.equals(parts().config.nodeId()) || parts().roster.others().contains(node);
   }
 
   @Override

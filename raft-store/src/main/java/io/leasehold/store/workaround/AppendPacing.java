@@ -40,7 +40,7 @@ final class AppendPacing {
     followers.remove(follower);
   }
 
-  /** Sends to all followers immediately for a while. The caller must wake their appenders. */
+  /** Sends to all followers immediately for a while. */
   synchronized void suspend() {
     suspendedUntilNanos = ticker.nanos() + SUSPENSION.toNanos();
     followers.forEach(follower -> follower.paced = false);

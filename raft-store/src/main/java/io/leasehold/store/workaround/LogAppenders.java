@@ -6,12 +6,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftConfiguration;
@@ -62,10 +64,18 @@ public final class LogAppenders {
     return !appenders.isEmpty();
   }
 
-  /** Tells all followers that an entry is committed. */
-  public void tellCommit(long index) {
+  /**
+   * Tells the followers that may be waiting for an entry that it is committed, and the rest soon.
+   */
+  public void tellCommit(long index, Predicate<RaftPeerId> waiting) {
     pacing.suspend();
-    appenders.forEach(appender -> appender.tell(index));
+    for (Appender appender : appenders) {
+      if (waiting.test(appender.getFollowerId())) {
+        appender.tell(index);
+      } else {
+        appender.tellSoon(index);
+      }
+    }
   }
 
   /** Like {@link #tellCommit}, but waits briefly for an append that would do the same. */

@@ -36,6 +36,16 @@ final class CommitUrgencyTest {
   }
 
   @Test
+  void handOverConcernsOnlyTheWaitersMemberUnlessItIsARemoteClient() {
+    EntryOutcome handOver =
+        new EntryOutcome(List.of(), List.of(new Change.PutNews(SESSION, GRANT)), GRANT);
+
+    assertThat(CommitUrgency.concerns(handOver, "follower", node -> true)).isTrue();
+    assertThat(CommitUrgency.concerns(handOver, "other", node -> true)).isFalse();
+    assertThat(CommitUrgency.concerns(handOver, "other", node -> false)).isTrue();
+  }
+
+  @Test
   void readIsUrgentUnlessItIsTheLeadersOwn() {
     Reply barrier = new Reply.NotHeld();
 

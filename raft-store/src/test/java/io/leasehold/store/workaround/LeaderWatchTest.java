@@ -215,7 +215,7 @@ final class LeaderWatchTest {
 
   @Test
   void followerSkipsTheTurnOfOneThatCannotWin() {
-    LeaderWatch unused = watching("n3");
+    LeaderWatch unused = watching("n2");
     cluster.lagging = List.of("n1");
     cluster.leaderEnds();
     assertThat(cluster.stood).isEmpty();
