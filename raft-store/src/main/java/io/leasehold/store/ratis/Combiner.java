@@ -37,6 +37,12 @@ public final class Combiner {
   /** The maximum size of an entry's batches. A larger batch gets its own entry. */
   static final int BYTES_MAX = 256 << 10;
 
+  /** The longest wait for the next batches of the clients that an entry has just served. */
+  static final Duration LINGER_MAX = Duration.ofMillis(2);
+
+  /** Fewer active clients never linger. */
+  private static final int LINGER_CLIENTS_MIN = 4;
+
   private static final Duration DELAY_MAX = Duration.ofSeconds(1);
 
   private final Log log;
@@ -54,6 +60,12 @@ public final class Combiner {
 
   @GuardedBy("lock")
   private long sentNanos;
+
+  @GuardedBy("lock")
+  private int expected;
+
+  @GuardedBy("lock")
+  private long lingerEndNanos;
 
   @GuardedBy("lock")
   private Timer.@Nullable Cancellable wakeUp;
@@ -96,6 +108,10 @@ public final class Combiner {
   private static final class Group {
     final Map<SessionId, Request> requests = new LinkedHashMap<>();
     int commands;
+
+    /** The batches that are more than a renewal. */
+    int active;
+
     int bytes;
     int attempt;
     long dueNanos;
@@ -113,6 +129,7 @@ public final class Combiner {
       }
       requests.put(request.session(), request);
       commands += request.batch().commands().size();
+      active += request.batch().commands().isEmpty() ? 0 : 1;
       bytes += request.bytes().size();
       attempt = Math.max(attempt, request.attempt());
     }
@@ -156,6 +173,9 @@ public final class Combiner {
     long now = ticker.nanos();
     long wait =
         Math.max(queued.dueNanos - now, inFlight == null ? 0 : sentNanos + STALL.toNanos() - now);
+    if (expected >= LINGER_CLIENTS_MIN && queued.active < expected) {
+      wait = Math.max(wait, lingerEndNanos - now);
+    }
     if (wait <= 0) {
       return take();
     }
@@ -222,6 +242,10 @@ public final class Combiner {
     synchronized (lock) {
       if (inFlight == group) {
         inFlight = null;
+        // Busy clients would otherwise split into two groups that alternate.
+        long now = ticker.nanos();
+        expected = group.active + queued.active;
+        lingerEndNanos = now + Math.min(LINGER_MAX.toNanos(), now - sentNanos);
       }
       return takeIfDue();
     }

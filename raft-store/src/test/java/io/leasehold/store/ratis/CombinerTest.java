@@ -49,6 +49,24 @@ final class CombinerTest {
     assertThat(third).isCompletedWithValue(reply(3));
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, 4", "false, 3"})
+  void entryWaitsBrieflyForABusyClientToReturn(boolean returns, int size) {
+    for (int session = 1; session <= 4; session++) {
+      propose(session, Duration.ZERO, RELEASE);
+    }
+    time.advance(Combiner.LINGER_MAX.multipliedBy(2));
+    answer(0, 1);
+    assertThat(sizes()).containsExactly(1);
+
+    if (returns) {
+      propose(1, Duration.ZERO, RELEASE);
+    } else {
+      time.advance(Combiner.LINGER_MAX);
+    }
+    assertThat(sizes()).containsExactly(1, size);
+  }
+
   @Test
   void renewalsWaitForTheEarliestDeadlineOrAnUrgentBatch() {
     propose(1, DELAY.multipliedBy(2));
