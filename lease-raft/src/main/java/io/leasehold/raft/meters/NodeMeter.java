@@ -109,6 +109,14 @@ public enum NodeMeter {
       "",
       "kind",
       "Rejected peer connections and requests, incoming or outgoing; the log names the peer"),
+  CLIENTS(
+      "leasehold.clients.connected", Kind.GAUGE, "", "", "Remote clients connected to this member"),
+  CLIENTS_REJECTED(
+      "leasehold.clients.rejected",
+      Kind.COUNTER,
+      "",
+      "",
+      "Connections, requests and commands that the client port rejected"),
   APPLIED("leasehold.applied", Kind.GAUGE, "index", "", "Index of the last applied log entry"),
   BEHIND(
       "leasehold.behind",

@@ -85,6 +85,8 @@ public final class NodeMeters implements AutoCloseable {
           MicrometerClientMetrics.tag("kind", kind),
           () -> store.refused(kind));
     }
+    registrations.gauge(NodeMeter.CLIENTS, Tags.empty(), store::connectedClients);
+    registrations.counter(NodeMeter.CLIENTS_REJECTED, Tags.empty(), store::clientRejections);
     status(registrations, NodeMeter.APPLIED, store, StoreStatus::appliedIndex);
     registrations.counter(
         NodeMeter.LEASE_TIME,
