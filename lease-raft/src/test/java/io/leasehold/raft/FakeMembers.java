@@ -54,6 +54,7 @@ final class FakeMembers implements Network {
   private final Random random = new Random(1);
   ManualStore store = new ManualStore(time);
   String advertisedSuffix = "";
+  int reconnectSpreadMillis;
 
   enum Fault {
     NONE,
@@ -164,7 +165,9 @@ final class FakeMembers implements Network {
 
     private Topology.Builder topology() {
       Topology.Builder topology =
-          Topology.newBuilder().setLeader(fault() == Fault.LEADERLESS ? "" : "n1");
+          Topology.newBuilder()
+              .setLeader(fault() == Fault.LEADERLESS ? "" : "n1")
+              .setReconnectSpreadMillis(reconnectSpreadMillis);
       IDS.forEach(
           id ->
               topology.addMembersBuilder().setMember(id).setAddress(id + advertisedSuffix + ":1"));

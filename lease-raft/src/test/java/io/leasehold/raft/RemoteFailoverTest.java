@@ -80,6 +80,39 @@ final class RemoteFailoverTest {
     assertThat(members.streams).hasSameSizeAs(fleet);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"DOWN", "SILENT", "LEADERLESS", "STALLED"})
+  void leasesSurviveTheFailureOfACrowdedMember(Fault fault) {
+    members.reconnectSpreadMillis = 8_000;
+    leasesSurviveTheFailureOfTheOnlySeed(fault, 10);
+  }
+
+  @Test
+  void idleClientsOfACrowdedMemberReconnectLateAndActiveOnesPromptly() {
+    members.reconnectSpreadMillis = 8_000;
+    int idle = fleet(TTL).size();
+    Lease active = held(members.connect("n2:1"), TTL);
+    members.set("n2", Fault.DOWN);
+    var release = active.release();
+    time.advance(Duration.ofMillis(500));
+
+    assertThat(release).isCompleted();
+    assertThat(members.streams).filteredOn(stream -> stream.open).hasSizeLessThan(idle / 3);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SILENT", "LEADERLESS", "STALLED"})
+  void slowCrowdedMemberGetsNoExtraRequests(Fault fault) {
+    members.reconnectSpreadMillis = 8_000;
+    List<Lease> fleet = fleet(TTL);
+    time.advance(Duration.ofSeconds(3));
+    members.requests.clear();
+    members.setAll(fault);
+    time.advance(Duration.ofMillis(1_500));
+
+    assertThat(members.requests).as("one renewal each").hasSameSizeAs(fleet);
+  }
+
   @Test
   void reconnectsAreSpreadOverTime() {
     int clients = fleet(TTL).size();

@@ -25,6 +25,7 @@ import io.leasehold.store.core.HeldLease;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.guard.ClientTls;
+import io.leasehold.store.guard.ConnectionFilter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -205,10 +206,16 @@ final class ClientPortIT {
   }
 
   @Test
-  void anOversizedMessageEndsTheStream() throws Exception {
+  void anOversizedRequestFailsAndAHugeOneEndsTheStream() throws Exception {
     RawClient client = connect("n1", billing, "large");
-    client.send(propose(new byte[ClientProtocol.REQUEST_BYTES_MAX]));
-    assertThat(client.end().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+    assertThat(
+            client
+                .ask(propose(new byte[ClientProtocol.REQUEST_BYTES_MAX]))
+                .getFailure()
+                .getMessage())
+        .contains("more than the limit");
+    client.send(propose(new byte[ConnectionFilter.REQUEST_BYTES_MAX]));
+    assertThat(client.end().getCode()).isEqualTo(Status.Code.CANCELLED);
   }
 
   @Test

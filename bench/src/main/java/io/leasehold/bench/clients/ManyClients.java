@@ -35,6 +35,9 @@ public final class ManyClients implements Callable<Integer> {
   @Option(names = "--rounds", description = "Windows at rest, and launches of a new client.")
   int rounds = 5;
 
+  @Option(names = "--settle", description = "Seconds for the JIT compilers before each row.")
+  int settleSeconds = 30;
+
   @Option(
       names = "--client-class-path",
       description = "Jars of the new client (default: those of this program).")
@@ -101,7 +104,7 @@ public final class ManyClients implements Callable<Integer> {
 
   /** CPU is the sum over the members; memory is their maximum. */
   private String costAtRest(List<MemberProcess> members) {
-    Patience.rest(WINDOW);
+    Patience.rest(Duration.ofSeconds(settleSeconds));
     MemberProcess leader = leader(members);
     Spread entries = new Spread();
     Spread cpu = new Spread();

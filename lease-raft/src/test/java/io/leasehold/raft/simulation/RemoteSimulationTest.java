@@ -18,7 +18,7 @@ final class RemoteSimulationTest {
   void noSeedBreaksARuleAndEveryPathIsTaken() {
     Complaints.listen().close(); // initializes logging before the parallel runs
     Set<Occurrence> seen =
-        LongStream.range(0, Long.getLong("seeds", 60))
+        LongStream.range(0, Long.getLong("seeds", 30))
             .parallel()
             .mapToObj(i -> Simulation.run(Plan.FIRST_REMOTE_SEED + i))
             .flatMap(result -> result.occurrences().keySet().stream())

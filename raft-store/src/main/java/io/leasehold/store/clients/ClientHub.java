@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,6 +37,16 @@ final class ClientHub implements LeaseStore.Watcher {
   /** If more events await the port's thread, clients are told of a gap instead. */
   static final int UNROUTED_MAX = 50_000;
 
+  /** The number of clients from which their reconnects are spread over time. */
+  static final int CROWD_MIN = 32;
+
+  private static final int RECONNECT_MILLIS_PER_CLIENT = 16;
+
+  /** The pause between two clients that a closing member sends away, and the limit for all. */
+  static final Duration DRAIN_STEP = Duration.ofMillis(12);
+
+  static final Duration DRAIN_MAX = Duration.ofSeconds(10);
+
   final Outbound.Backlog backlog = new Outbound.Backlog();
   final WatchIndex<Outbound> watches = new WatchIndex<>();
 
@@ -44,6 +55,11 @@ final class ClientHub implements LeaseStore.Watcher {
   private final AtomicInteger unrouted = new AtomicInteger();
   private final AtomicLong skippedIndex = new AtomicLong();
   private long reportedGap;
+  private long topologyVersion;
+
+  /** The number of clients within a factor of two, so that the topology rarely changes. */
+  private int crowd;
+
   private Topology topology = Topology.getDefaultInstance();
   private Timer.Cancellable poll = () -> {};
   private @Nullable Status stopped;
@@ -82,7 +98,7 @@ final class ClientHub implements LeaseStore.Watcher {
         Welcome.newBuilder()
             .setMember(port.store().nodeId())
             .setIndex(index)
-            .setTopology(topology));
+            .setTopology(topologyFor(out)));
   }
 
   void leave(SessionRange client, Outbound out) {
@@ -133,8 +149,13 @@ final class ClientHub implements LeaseStore.Watcher {
   private Map<Outbound, Events.Builder> select(List<Event> events) {
     Map<Outbound, Events.Builder> selected = new HashMap<>();
     Set<Outbound> recipients = new HashSet<>();
+    String previousName = "";
     for (Event event : events) {
-      Outbound holder = clients.get(SessionRange.of(event.holder().session()));
+      Outbound holder =
+          isInReply(event, previousName)
+              ? null
+              : clients.get(SessionRange.of(event.holder().session()));
+      previousName = event.name();
       if (holder != null) {
         recipients.add(holder);
       }
@@ -149,6 +170,15 @@ final class ClientHub implements LeaseStore.Watcher {
       }
     }
     return selected;
+  }
+
+  /**
+   * Whether the holder's own command caused the event. A hand-over always follows another event of
+   * its lease.
+   */
+  private static boolean isInReply(Event event, String previousName) {
+    return event instanceof Event.Released
+        || (event instanceof Event.Granted && !event.name().equals(previousName));
   }
 
   private static Response push(long index, Events.Builder events) {
@@ -180,11 +210,40 @@ final class ClientHub implements LeaseStore.Watcher {
     port.loop().execute(() -> refresh(leader.isPresent()));
   }
 
+  /**
+   * Admits no more clients and sends a crowd away one by one, serving the rest meanwhile.
+   * Thread-safe.
+   *
+   * @return completes when too few are left to overload the other members
+   */
+  CompletableFuture<Void> drain(String why) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    Status status = unavailable(why);
+    port.loop()
+        .execute(
+            () -> {
+              stopped = status;
+              List<Outbound> excess = clients.values().stream().skip(CROWD_MIN).toList();
+              long stepNanos =
+                  Math.min(DRAIN_STEP.toNanos(), DRAIN_MAX.toNanos() / (excess.size() + 1));
+              for (int i = 0; i < excess.size(); i++) {
+                Outbound out = excess.get(i);
+                port.timer().schedule(Duration.ofNanos(i * stepNanos), () -> out.close(status));
+              }
+              port.timer()
+                  .schedule(Duration.ofNanos(excess.size() * stepNanos), () -> done.complete(null));
+            });
+    return done;
+  }
+
+  private Status unavailable(String why) {
+    return Status.UNAVAILABLE.withDescription(
+        "member %s has stopped: %s".formatted(port.store().nodeId(), why));
+  }
+
   @Override
   public void stopped(String why) {
-    Status status =
-        Status.UNAVAILABLE.withDescription(
-            "member %s has stopped: %s".formatted(port.store().nodeId(), why));
+    Status status = unavailable(why);
     port.loop()
         .execute(
             () -> {
@@ -214,13 +273,38 @@ final class ClientHub implements LeaseStore.Watcher {
     reportGap();
     Topology current = topology(port.backend().status());
     if (leaderReady || !current.equals(topology)) {
-      broadcast(Response.newBuilder().setTopology(current).build());
+      // A crowd learns of an election with its next responses, instead of slowing it down.
+      boolean lazy = crowd >= CROWD_MIN && topology.getReconnectSpreadMillis() > 0;
       topology = current;
+      topologyVersion++;
+      for (Outbound out : clients.values()) {
+        if (!lazy || out.awaitsLeader) {
+          pushTopology(out);
+        }
+      }
     }
   }
 
+  /** Sends the topology unless the client has it. */
+  void pushTopology(Outbound out) {
+    if (out.topologyVersion != topologyVersion) {
+      out.send(Response.newBuilder().setTopology(topologyFor(out)).build());
+    }
+  }
+
+  private Topology topologyFor(Outbound out) {
+    out.topologyVersion = topologyVersion;
+    out.awaitsLeader = !topology.getNotReady().isEmpty();
+    return topology;
+  }
+
   private Topology topology(StoreStatus status) {
-    Topology.Builder current = Topology.newBuilder();
+    if (clients.size() >= 2 * crowd || (clients.size() < crowd / 2 && stopped == null)) {
+      crowd = Integer.highestOneBit(clients.size());
+    }
+    Topology.Builder current =
+        Topology.newBuilder()
+            .setReconnectSpreadMillis(crowd < CROWD_MIN ? 0 : crowd * RECONNECT_MILLIS_PER_CLIENT);
     for (Member member : status.members()) {
       port.backend()
           .clientAddress(member.id())

@@ -14,7 +14,9 @@ import io.leasehold.time.Ticker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
@@ -38,6 +40,8 @@ public final class ClientPort implements AutoCloseable {
   private static final long IDLE_SECONDS = 20;
 
   private static final long DRAIN_MILLIS = 200;
+
+  private static final String CLOSING = "it is shutting down";
 
   private final RefusalLog refusals;
   private final PortThreads threads;
@@ -69,7 +73,9 @@ public final class ClientPort implements AutoCloseable {
     ServerServiceDefinition service =
         ServerServiceDefinition.builder(ClientProtocol.SERVICE)
             .addMethod(
-                ClientProtocol.CONNECT,
+                ClientProtocol.CONNECT.toBuilder()
+                    .setRequestMarshaller(new RequestParser())
+                    .build(),
                 (call, headers) -> new ClientStream(port, hub, call, Caller.of(call, store)))
             .build();
     this.server =
@@ -81,7 +87,8 @@ public final class ClientPort implements AutoCloseable {
             .executor(threads)
             .withOption(ChannelOption.SO_REUSEADDR, true)
             .maxConcurrentCallsPerConnection(1)
-            .maxInboundMessageSize(ClientProtocol.REQUEST_BYTES_MAX)
+            // Above the protocol's limit, because gRPC resets the stream without a reason.
+            .maxInboundMessageSize(ConnectionFilter.REQUEST_BYTES_MAX)
             .flowControlWindow(WINDOW_BYTES)
             .maxConnectionIdle(IDLE_SECONDS, TimeUnit.SECONDS)
             .keepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS)
@@ -133,12 +140,26 @@ public final class ClientPort implements AutoCloseable {
     }
   }
 
+  private void drain() {
+    if (hub.size() <= ClientHub.CROWD_MIN || threads.hasEnded()) {
+      return;
+    }
+    try {
+      hub.drain(CLOSING).get(ClientHub.DRAIN_MAX.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.debug("Disconnecting the remaining clients at once", e);
+    }
+  }
+
   /** Tells the clients to use another member, and closes their connections. */
   @Override
   public void close() {
     closed = true;
+    drain();
     events.close();
-    hub.stopped("it is shutting down");
+    hub.stopped(CLOSING);
     try {
       if (!threads.hasEnded()) { // gRPC would wait for the loop forever
         server.shutdown().awaitTermination(DRAIN_MILLIS, TimeUnit.MILLISECONDS);

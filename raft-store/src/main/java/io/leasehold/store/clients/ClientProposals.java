@@ -52,6 +52,12 @@ final class ClientProposals {
 
   /** Completes on the port's thread. */
   CompletableFuture<Response.Builder> propose(Propose request) {
+    if (!RequestParser.isSafeToDecode(request.getBatch())) {
+      return CompletableFuture.completedFuture(
+          Failures.of(
+              Failure.Code.INVALID,
+              "the batch is malformed, or has fields unknown to this member's version"));
+    }
     Batch batch;
     try {
       batch = BATCHES.decode(request.getBatch().asReadOnlyByteBuffer());

@@ -119,12 +119,15 @@ final class ClientStream extends ServerCall.Listener<Request> {
 
   private void dispatch(Request request, Joined client) {
     long id = request.getId();
-    if (!request.hasPropose() && request.getSerializedSize() > SMALL_REQUEST_BYTES_MAX) {
+    int bytesMax =
+        request.hasPropose() ? ClientProtocol.REQUEST_BYTES_MAX : SMALL_REQUEST_BYTES_MAX;
+    if (request.getSerializedSize() > bytesMax) {
       respond(
           id,
           Failures.of(
               Failure.Code.INVALID,
-              "only a proposal may exceed " + SMALL_REQUEST_BYTES_MAX + " bytes"));
+              "the request has %s bytes, more than the limit of %s; send smaller requests"
+                  .formatted(request.getSerializedSize(), bytesMax)));
       return;
     }
     switch (request.getBodyCase()) {
@@ -202,6 +205,7 @@ final class ClientStream extends ServerCall.Listener<Request> {
       caller.rejected(response.getFailure().getMessage());
     }
     hub.reportGap();
+    hub.pushTopology(out);
     out.send(response.setId(id).build());
   }
 

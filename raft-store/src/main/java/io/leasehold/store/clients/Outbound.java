@@ -39,6 +39,11 @@ final class Outbound {
   /** The size of the message that filled gRPC's buffer. */
   private long bufferedBytes;
 
+  /** The last topology sent to the client, and whether it reported an obstacle to commits. */
+  long topologyVersion;
+
+  boolean awaitsLeader;
+
   private boolean closed;
   private Timer.Cancellable disconnect = () -> {};
 

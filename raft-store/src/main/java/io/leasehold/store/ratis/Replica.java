@@ -57,6 +57,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private final ReplicaMonitor monitor;
   private final ReplicaBackup backups;
   private final Combiner combiner;
+  private final AtomicBoolean closing = new AtomicBoolean();
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile Optional<ClientPort> clients = Optional.empty();
 
@@ -291,10 +292,11 @@ public final class Replica implements LeaseStore, AutoCloseable {
   /** Transfers leadership if possible, then stops. Bounded in time and idempotent. */
   @Override
   public void close() {
-    if (closed.compareAndSet(false, true)) {
+    if (closing.compareAndSet(false, true)) {
       try {
-        clients.ifPresent(ClientPort::close);
+        clients.ifPresent(ClientPort::close); // still serves while it drains
       } finally {
+        closed.set(true);
         shutdown.close();
       }
     }

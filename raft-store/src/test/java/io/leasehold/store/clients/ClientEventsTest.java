@@ -35,7 +35,7 @@ final class ClientEventsTest {
   private final FakeClient observer = member.connect("b");
 
   @Test
-  void aClientReceivesItsOwnAndItsWatchedEventsOnce() {
+  void aClientReceivesWatchedEventsOnceAndNoneThatItsRepliesReport() {
     observer.send(watch("jobs/", true));
     observer.send(watch("jobs/1", false));
     observer.send(watch("leader", false));
@@ -51,11 +51,53 @@ final class ClientEventsTest {
     assertThat(observer.events())
         .extracting(Event::name)
         .containsExactly("jobs/1", "jobs/", "leader");
-    assertThat(client.events()).filteredOn(Event.Granted.class::isInstance).hasSize(6);
+    assertThat(client.events()).noneMatch(Event.Granted.class::isInstance);
+  }
+
+  @Test
+  void aHandOverIsPushed() {
+    long token = observer.open().hold("a");
+    client.call(new Command.Acquire("a", "waiter", TTL_NANOS, 1, true, false));
+    observer.call(new Command.Release("a", token));
+
+    assertThat(client.events()).filteredOn(Event.Granted.class::isInstance).hasSize(1);
+  }
+
+  @Test
+  void aCrowdLearnsOfAnElectionWithItsNextResponses() {
+    for (int i = 0; i < ClientHub.CROWD_MIN; i++) {
+      member.connect("crowd" + i);
+    }
+    assertThat(client.last().getTopology().getReconnectSpreadMillis()).isPositive();
+    client.received.clear();
+    member.hub.leaderChanged(Optional.of("n1"));
+    member.time.runDue();
+    assertThat(client.received).isEmpty();
+
+    client.call();
+    assertThat(client.received)
+        .extracting(Response::getBodyCase)
+        .containsExactly(Response.BodyCase.TOPOLOGY, Response.BodyCase.REPLY);
+  }
+
+  @Test
+  void aClosingMemberSendsACrowdAwayGradually() {
+    List<FakeClient> crowd =
+        IntStream.range(0, 200).mapToObj(i -> member.connect("crowd" + i)).toList();
+    var drained = member.hub.drain("it is shutting down");
+    member.time.advance(ClientHub.DRAIN_STEP.multipliedBy(50));
+
+    List<FakeClient> left = crowd.stream().filter(each -> each.closed.isEmpty()).toList();
+    assertThat(left).hasSizeBetween(149, 151);
+    assertThat(left.get(0).open().hold("a")).isPositive();
+    assertThat(drained).isNotDone();
+    member.time.advance(ClientHub.DRAIN_MAX);
+    assertThat(drained).isDone();
   }
 
   @Test
   void aReadFollowsTheEventsUpToItsIndex() {
+    client.send(watch("a", false));
     client.received.clear();
     long index = member.apply(client.batch(acquire("a"))).index();
     client.send(read(Read.newBuilder().setIndex(index)));

@@ -17,8 +17,10 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.StoreState;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +32,19 @@ final class ClientLimitsTest {
           config ->
               config.withMaxConnections(2).withMaxSessionsPerClient(2).withMaxLeasesPerClient(2));
   private final FakeClient client = member.connect("a").open();
+
+  @Test
+  void unknownFieldsAreNotRetained() {
+    ByteString unknown = ByteString.copyFromUtf8("x1"); // field 15, a varint
+    assertThat(new RequestParser().parse(unknown.newInput()))
+        .isEqualTo(Request.getDefaultInstance());
+    ByteString large =
+        propose(Batch.of(client.session, 1, Collections.nCopies(1_000, acquire("a"))))
+            .getPropose()
+            .getBatch();
+    assertThat(RequestParser.isSafeToDecode(large)).isTrue();
+    assertThat(RequestParser.isSafeToDecode(large.concat(unknown))).isFalse();
+  }
 
   @Test
   void aFullPortAdmitsOnlyReconnects() {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -43,6 +44,7 @@ public final class GrpcNetwork implements Network, AutoCloseable {
   private final boolean insecureNetwork;
   private final ExecutorService blocking;
   private volatile @Nullable SslContext sslContext;
+  private volatile boolean loaded;
 
   /**
    * @throws IllegalArgumentException if the TLS files cannot be used
@@ -97,10 +99,16 @@ public final class GrpcNetwork implements Network, AutoCloseable {
   @Override
   public Connection open(Address address, Request hello, Listener listener) {
     GrpcConnection connection = new GrpcConnection(listener, tls.isPresent());
-    blocking.execute(
+    // With gRPC loaded, a plaintext connection to an IP address starts without blocking.
+    Executor starter =
+        loaded && tls.isEmpty() && NetUtil.isValidIpV4Address(address.host())
+            ? Runnable::run
+            : blocking;
+    starter.execute(
         () -> {
           try {
             connection.start(channel(address), hello);
+            loaded = true;
           } catch (IOException e) {
             listener.onClosed(String.valueOf(e.getMessage()));
           } catch (RuntimeException | LinkageError e) {
@@ -127,6 +135,8 @@ public final class GrpcNetwork implements Network, AutoCloseable {
         NettyChannelBuilder.forAddress(new InetSocketAddress(ip, address.port()))
             .proxyDetector(target -> null)
             .disableRetry()
+            .flowControlWindow(
+                NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW) // no pings to tune it
             .directExecutor()
             .offloadExecutor(Runnable::run)
             .maxInboundMessageSize(ClientProtocol.RESPONSE_BYTES_MAX);

@@ -15,6 +15,7 @@ final class FailoverTiming {
   private static final long TICK_NANOS_MIN = 40_000_000L;
   private static final long TICK_NANOS_MAX = 400_000_000L;
   private static final int BACKOFF_TICKS_MAX = 5;
+  private static final int SPREAD_TICKS_MAX = 16;
 
   private final RandomGenerator random;
   private long tickNanos = TICK_NANOS_MAX;
@@ -33,6 +34,12 @@ final class FailoverTiming {
 
   Duration ticks(int count) {
     return Duration.ofNanos(count * tickNanos);
+  }
+
+  /** Returns a random pause within a member's reconnect spread. */
+  Duration spread(int millis) {
+    return Duration.ofNanos(
+        random.nextLong(Math.min(SPREAD_TICKS_MAX * tickNanos, millis * 1_000_000L)));
   }
 
   /** Returns a random pause below a limit that starts at half a tick and doubles each round. */

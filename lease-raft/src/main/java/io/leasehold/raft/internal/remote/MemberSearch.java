@@ -20,11 +20,15 @@ import java.util.stream.Collectors;
 final class MemberSearch implements MemberStream.Owner {
 
   private static final int TICKS_BETWEEN_ATTEMPTS = 2;
+  private static final int TICKS_BETWEEN_CROWDED_ATTEMPTS = 6;
   private static final int FAILURES_REPORTED = 5;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(4);
 
   /** For the first round of a failover, since a load balancer may pick the failed member again. */
   private static final Duration SHORT_CONNECT_TIMEOUT = Duration.ofMillis(1_500);
+
+  /** Dropping and repeating slow handshakes would keep an overloaded member from recovering. */
+  private static final Duration CROWDED_CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   private final Network network;
   private final ClientRuntime runtime;
@@ -38,11 +42,13 @@ final class MemberSearch implements MemberStream.Owner {
   private Timer.Cancellable nextStep = () -> {};
   private Phase phase = Phase.IDLE;
   private boolean connectedBefore;
+  private boolean crowded;
   private int rounds;
   private volatile String failureSummary = "";
 
   private enum Phase {
     IDLE,
+    POSTPONED,
     BACKING_OFF,
     RESOLVING,
     CONNECTING
@@ -86,6 +92,24 @@ final class MemberSearch implements MemberStream.Owner {
     } else {
       resolve();
     }
+  }
+
+  /** Starts the search after a pause, which {@link #hurry} cuts short. */
+  void postpone(Duration pause) {
+    if (phase == Phase.IDLE) {
+      enter(Phase.POSTPONED, pause, this::backOff);
+    }
+  }
+
+  void hurry() {
+    if (phase == Phase.POSTPONED) {
+      backOff();
+    }
+  }
+
+  /** Waits longer for each attempt, since many other clients connect at the same time. */
+  void setCrowded(boolean crowded) {
+    this.crowded = crowded;
   }
 
   void stop() {
@@ -149,10 +173,13 @@ final class MemberSearch implements MemberStream.Owner {
       backOff();
       return;
     }
-    enter(Phase.CONNECTING, timing.ticks(TICKS_BETWEEN_ATTEMPTS), this::tryNext);
+    enter(
+        Phase.CONNECTING,
+        timing.ticks(crowded ? TICKS_BETWEEN_CROWDED_ATTEMPTS : TICKS_BETWEEN_ATTEMPTS),
+        this::tryNext);
     MemberStream attempt = new MemberStream(network, runtime, address, hello, this);
     attempts.put(address, attempt);
-    Duration timeout = connectedBefore && rounds <= 1 ? SHORT_CONNECT_TIMEOUT : CONNECT_TIMEOUT;
+    Duration timeout = connectTimeout();
     var unused =
         runtime.after(
             timeout,
@@ -164,6 +191,13 @@ final class MemberSearch implements MemberStream.Owner {
                         + "; check that this is a reachable client port");
               }
             });
+  }
+
+  private Duration connectTimeout() {
+    if (crowded) {
+      return CROWDED_CONNECT_TIMEOUT;
+    }
+    return connectedBefore && rounds <= 1 ? SHORT_CONNECT_TIMEOUT : CONNECT_TIMEOUT;
   }
 
   @Override

@@ -121,6 +121,7 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
 
   private void review() {
     status = current == null ? null : ConnectionStatus.of(current);
+    search.setCrowded(latest != null && latest.isCrowded());
     Goal next = chooseGoal();
     if (next != goal) {
       search.stop();
@@ -206,6 +207,16 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     LOG.info("Client {} lost its connection to {}: {}", settings.name(), stream.address(), reason);
     current = null;
     search.recordFailure(stream.address(), reason);
+    int spreadMillis = stream.topology().getReconnectSpreadMillis();
+    if (spreadMillis > 0 && goal == Goal.STAY) {
+      goal = Goal.FAIL_OVER;
+      search.postpone(timing.spread(spreadMillis));
+    }
     connect();
+  }
+
+  /** Notes that a request is waiting for a connection. */
+  void needed() {
+    search.hurry();
   }
 }

@@ -85,6 +85,11 @@ final class MemberStream {
     return !topology.getLeader().isEmpty() && topology.getNotReady().isEmpty();
   }
 
+  /** Whether the member has so many clients that their retries could overload it. */
+  boolean isCrowded() {
+    return topology.getReconnectSpreadMillis() > 0;
+  }
+
   boolean isLeader() {
     return topology.getLeader().equals(member());
   }

@@ -21,6 +21,7 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.text.Quoted;
+import io.leasehold.time.Timer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,6 +42,9 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   /** The renewal interval divided by the time that a renewal may wait for others. */
   private static final int RENEWAL_DELAY_DIVISOR = 32;
 
+  /** How long a crowded member may take before it gets the same batch again. */
+  private static final int RESEND_TICKS = 5;
+
   private final ClientRuntime runtime;
   private final String name;
   private final SessionRange sessions;
@@ -52,6 +56,11 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   private final FailoverTiming timing;
   private final MemberSelector selector;
   private final ReadQueue reads;
+  private @Nullable Batch unanswered;
+  private long sentNanos;
+  private boolean rejoining;
+  private Runnable heldRejection = () -> {};
+  private Timer.Cancellable heldUntil = () -> {};
   private volatile @Nullable String lastRejection;
   private volatile @Nullable String stopReason;
   private volatile @Nullable Throwable fatalError;
@@ -117,9 +126,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, int attempt, long renewalIntervalNanos) {
     long delayNanos =
-        attempt == 0 && batch.commands().isEmpty()
-            ? Math.min(RENEWAL_DELAY_NANOS_MAX, renewalIntervalNanos / RENEWAL_DELAY_DIVISOR)
-            : 0;
+        Math.min(RENEWAL_DELAY_NANOS_MAX, renewalIntervalNanos / RENEWAL_DELAY_DIVISOR);
     CompletableFuture<BatchReply> result = new CompletableFuture<>();
     runtime.run(
         () -> {
@@ -136,31 +143,73 @@ public final class RemoteTransport implements Transport, AutoCloseable {
     }
     StreamMonitor member = selector.current();
     if (member == null || member.isSilent()) { // retries must not pile up in a dead connection
-      result.completeExceptionally(new ProposeException("no member is reachable", true, null));
+      reject(batch, "no member is reachable", result);
       return;
     }
     member.proposed();
     if (attempt > 0 && member.stream().topology().getLeader().isEmpty()) {
       // The member announces the next leader. Until then, retries would only slow the election.
-      result.completeExceptionally(new ProposeException("no leader is known", true, null));
+      reject(batch, "no leader is known", result);
       return;
     }
+    boolean crowded = member.stream().isCrowded();
+    if (crowded
+        && batch.equals(unanswered)
+        && runtime.nowNanos() - sentNanos < RESEND_TICKS * timing.tickNanos()) {
+      // The stream is reliable, and the member fails an attempt when the leader changes.
+      reject(batch, "the member has not responded yet", result);
+      return;
+    }
+    unanswered = batch;
+    sentNanos = runtime.nowNanos();
     Propose.Builder propose =
         Propose.newBuilder()
             .setBatch(UnsafeByteOperations.unsafeWrap(batches.encode(batch)))
             .setAttempt(attempt)
-            .setMaxDelayNanos(delayNanos);
+            .setMaxDelayNanos(isRoutine(batch) && (attempt == 0 || crowded) ? delayNanos : 0);
     long seenIndex = subscriptions.seenIndex();
     member.stream()
         .send(
             Request.newBuilder().setPropose(propose),
             response -> {
+              unanswered = null;
               if (response.hasFailure()) {
-                result.completeExceptionally(onFailure(response.getFailure()));
+                fail(batch, onFailure(response.getFailure()), result);
               } else {
+                rejoining = false;
                 result.complete(onReply(response.getReply(), seenIndex));
               }
             });
+  }
+
+  /** Whether a batch is a renewal, or the first after many clients may have lost their member. */
+  private boolean isRoutine(Batch batch) {
+    return batch.commands().isEmpty() || rejoining;
+  }
+
+  private void reject(Batch batch, String why, CompletableFuture<BatchReply> result) {
+    fail(batch, new ProposeException(why, true, null), result);
+  }
+
+  /** A routine batch fails only after a tick or a change, so that idle clients do not poll. */
+  private void fail(Batch batch, ProposeException failure, CompletableFuture<BatchReply> result) {
+    releaseRejection();
+    heldRejection = () -> result.completeExceptionally(failure);
+    if (selector.current() == null) {
+      selector.needed();
+    }
+    if (isRoutine(batch)) {
+      heldUntil = runtime.after(timing.ticks(1), this::releaseRejection);
+    } else {
+      releaseRejection();
+    }
+  }
+
+  private void releaseRejection() {
+    Runnable rejection = heldRejection;
+    heldRejection = () -> {};
+    heldUntil.cancel();
+    rejection.run();
   }
 
   private ProposeException onFailure(Failure failure) {
@@ -233,13 +282,18 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   private final class SelectedStream implements MemberSelector.Listener {
     @Override
     public void connected(MemberStream stream) {
-      connections.incrementAndGet();
+      rejoining = connections.incrementAndGet() > 1 && stream.isCrowded();
+      unanswered = null;
+      releaseRejection();
       subscriptions.connected(stream); // first: a read must not complete before the gap is reported
       reads.flush();
     }
 
     @Override
     public void pushed(Response message) {
+      if (message.hasTopology()) {
+        releaseRejection();
+      }
       subscriptions.pushed(message);
     }
 

@@ -21,6 +21,9 @@ final class StreamMonitor {
   /** Longer, since the whole cluster is probably slow. */
   private static final int STALLED_TICKS = 6;
 
+  /** Added to all limits for a crowded member, which slows down when its clients all react. */
+  private static final int CROWD_TICKS = 3;
+
   private final MemberStream stream;
   private final ClientRuntime runtime;
   private final FailoverTiming timing;
@@ -57,13 +60,19 @@ final class StreamMonitor {
 
   /** Whether the member does not even answer a ping. */
   boolean isSilent() {
-    return silentTicks >= SILENT_TICKS && stream.messagesReceived() == messagesAtLastTick;
+    return silentTicks >= SILENT_TICKS + graceTicks()
+        && stream.messagesReceived() == messagesAtLastTick;
   }
 
   /** Whether the member does not commit batches or does not apply them. */
   boolean isStalled() {
     return readsFail
-        || ticksWithoutCommit >= (stream.isReady() ? stalledTicks : STALLED_TICKS_WITHOUT_LEADER);
+        || ticksWithoutCommit
+            >= (stream.isReady() ? stalledTicks : STALLED_TICKS_WITHOUT_LEADER) + graceTicks();
+  }
+
+  private int graceTicks() {
+    return stream.isCrowded() ? CROWD_TICKS : 0;
   }
 
   void proposed() {
@@ -108,7 +117,7 @@ final class StreamMonitor {
     if (awaitsCommit) {
       ticksWithoutCommit++;
     }
-    if (silentTicks == 1) {
+    if (silentTicks == 1 + graceTicks()) {
       stream.send(Request.newBuilder().setPing(Ping.getDefaultInstance()), response -> {});
     }
     if (waiting) {
