@@ -30,7 +30,7 @@ final class BomTest {
     List<String> published = new ArrayList<>();
     for (String module : texts("", "/project/modules/module")) {
       if (!module.equals(BOM) && texts(module, "//properties/maven.deploy.skip").isEmpty()) {
-        published.add(module);
+        published.addAll(texts(module, "/project/artifactId"));
       }
     }
 
