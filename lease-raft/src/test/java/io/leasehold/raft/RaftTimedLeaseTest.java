@@ -13,13 +13,18 @@ import io.leasehold.raft.internal.lease.LeaseClient;
 import io.leasehold.raft.internal.lease.TimedCalls;
 import io.leasehold.raft.internal.session.RandomSessionIds;
 import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
+import io.leasehold.store.core.SessionId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Timed leases against the store's real rules, with lost, late and duplicated messages. */
@@ -76,6 +81,49 @@ final class RaftTimedLeaseTest {
     assertThat(stage.result(lease.expireAfter(ofSeconds(seconds)))).isFalse();
 
     assertExpiresAfter(ofSeconds(9));
+  }
+
+  /** A member replaces a remote client's acquires in a mixed cluster, and beyond its limit. */
+  @ParameterizedTest
+  @CsvSource({"1, true, log format 2", "1, false, may expire", "0, false, may expire"})
+  void rejectedChangeKeepsTheLeaseAndItsExpiry(int acquiresLeft, boolean mixed, String cause) {
+    acquire(ofSeconds(10));
+    Command substitute =
+        mixed
+            ? new Command.Confirm("unsupported", 0)
+            : new Command.ExpireSession(new SessionId(0, 0));
+    stage.store.holdBack();
+
+    CompletionStage<Boolean> changed = lease.expireAfter(HOUR);
+    for (stage.advance(Duration.ZERO);
+        !stage.store.arrived().isEmpty();
+        stage.advance(Duration.ZERO)) {
+      ManualStore.Proposal next = stage.store.next();
+      List<Command> commands = new ArrayList<>(next.commands());
+      for (int i = acquiresLeft; i < commands.size(); i++) {
+        if (commands.get(i) instanceof Command.Acquire) {
+          commands.set(i, substitute);
+        }
+      }
+      next.answer(stage.store.apply(new Batch(next.batch().origin(), commands)));
+    }
+    stage.store.goOn();
+
+    assertThat(stage.failure(changed))
+        .isInstanceOf(LeaseUnavailableException.class)
+        .hasMessageContaining(cause);
+    assertExpiresAfter(ofSeconds(10));
+  }
+
+  @Test
+  void acquiringAgainAfterAnExpiryEndsThePreviousSession() {
+    acquire(ofSeconds(1));
+    long sessions = stage.store.table().state().sessions();
+    assertExpiresAfter(ofSeconds(1));
+
+    acquire(ofSeconds(1));
+
+    assertThat(stage.store.table().state().sessions()).isEqualTo(sessions);
   }
 
   @Test

@@ -110,11 +110,12 @@ final class RaftTimedLease implements TimedLease {
               if (reply instanceof Reply.Granted granted
                   && call.isAwaited()
                   && isWithin(ttl, sentNanos)) {
+                var unused = dropGrant(); // an expired grant's session still counts against limits
                 grant = new TimedGrant(session, granted.token(), ttl);
                 return completedFuture(true);
               }
               if (reply instanceof Reply.Refused refused) {
-                call.fail(refused.reason());
+                call.reject(refused.reason());
               } else if (!(reply instanceof Reply.HeldByOther)) {
                 call.fail(
                     "the response arrived too late for a duration of " + DurationText.of(ttl));
@@ -176,16 +177,31 @@ final class RaftTimedLease implements TimedLease {
                 call.fail("its session expired before the request arrived; retry");
                 return completedFuture(false);
               }
-              var unused = held.session().close();
-              if (replies.get(0) instanceof Reply.HeldByOther before
-                  && before.token() == held.token()
-                  && replies.get(1) instanceof Reply.Granted granted) {
+              boolean wasHeld =
+                  replies.get(0) instanceof Reply.HeldByOther before
+                      && before.token() == held.token();
+              if (wasHeld && replies.get(1) instanceof Reply.Granted granted) {
+                var unused = dropGrant();
                 grant = new TimedGrant(session, granted.token(), ttl);
                 return confirmed(ttl, sentNanos, call);
               }
-              grant = null;
+              if (wasHeld || replies.get(0) instanceof Reply.Refused) {
+                // The old grant may still guard running work, so it must keep its expiry.
+                call.reject(reasonFor(replies.get(1)));
+                return discard(session);
+              }
+              var unused = dropGrant();
               return session.close().thenApply(closed -> false);
             });
+  }
+
+  private static String reasonFor(Reply failedReclaim) {
+    if (failedReclaim instanceof Reply.Refused refused) {
+      return refused.reason();
+    }
+    return failedReclaim instanceof Reply.NotHeld
+        ? "a remote client needs log format 2 to change the duration; upgrade and start all members"
+        : "the lease was acquired under another client identity; it keeps its expiry";
   }
 
   /** A late response proves neither that the lease is still held nor that it has expired. */

@@ -119,6 +119,12 @@ public final class TimedCalls {
       mayTakeEffect = true;
     }
 
+    /** Fails a call that the store has rejected without effect. */
+    void reject(String cause) {
+      mayTakeEffect = false;
+      fail(cause);
+    }
+
     void fail(String cause) {
       String message = "Request for timed lease '" + name + "' failed: " + cause;
       complete(
