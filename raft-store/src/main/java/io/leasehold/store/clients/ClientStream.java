@@ -196,8 +196,8 @@ final class ClientStream extends ServerCall.Listener<Request> {
         ? Response.newBuilder()
         : Failures.of(
             Failure.Code.LIMIT,
-            "the limit of %s watches per client or %s per member is reached; watch a prefix instead"
-                .formatted(ClientProtocol.WATCHES_MAX, WatchIndex.TOTAL_MAX));
+            "the limit of %s watches per client is reached; watch a prefix instead"
+                .formatted(ClientProtocol.WATCHES_MAX));
   }
 
   private void respond(long id, Response.Builder response) {

@@ -11,6 +11,9 @@ import java.util.TreeMap;
  * Finds the watchers of a lease with one lookup for its name and one per distinct prefix length.
  * Not thread-safe.
  *
+ * <p>A watch beyond {@link #TOTAL_MAX} is only counted, and its client receives all events.
+ * Rejecting it would let other clients' watches cost this client its connection.
+ *
  * @param <C> a client
  */
 final class WatchIndex<C> {
@@ -21,19 +24,24 @@ final class WatchIndex<C> {
   private final Map<String, Set<C>> byPrefix = new HashMap<>();
   private final NavigableMap<Integer, Integer> prefixLengths = new TreeMap<>();
   private final Map<C, Set<Key>> byClient = new HashMap<>();
+  private final Map<C, Integer> unindexed = new HashMap<>();
   private int total;
 
   private record Key(String name, boolean prefix) {}
 
-  /** Returns false if a limit is reached. */
+  /** Returns false if the client has reached its limit. */
   boolean add(C client, String name, boolean prefix) {
     Set<Key> own = byClient.computeIfAbsent(client, any -> new HashSet<>());
     Key key = new Key(name, prefix);
     if (own.contains(key)) {
       return true;
     }
-    if (own.size() >= ClientProtocol.WATCHES_MAX || total >= TOTAL_MAX) {
+    if (own.size() + unindexed.getOrDefault(client, 0) >= ClientProtocol.WATCHES_MAX) {
       return false;
+    }
+    if (total >= TOTAL_MAX) {
+      unindexed.merge(client, 1, Integer::sum);
+      return true;
     }
     own.add(key);
     total++;
@@ -49,10 +57,13 @@ final class WatchIndex<C> {
     Key key = new Key(name, prefix);
     if (own != null && own.remove(key)) {
       unlink(client, key);
+    } else {
+      unindexed.computeIfPresent(client, (any, count) -> count == 1 ? null : count - 1);
     }
   }
 
   void removeAll(C client) {
+    unindexed.remove(client);
     Set<Key> own = byClient.remove(client);
     if (own != null) {
       own.forEach(key -> unlink(client, key));
@@ -73,6 +84,7 @@ final class WatchIndex<C> {
 
   /** Adds the watchers of a lease to a set. */
   void collect(String name, Set<C> into) {
+    into.addAll(unindexed.keySet());
     if (total == 0) {
       return;
     }

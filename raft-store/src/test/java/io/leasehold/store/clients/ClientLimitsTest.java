@@ -18,8 +18,10 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.StoreState;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
@@ -185,13 +187,26 @@ final class ClientLimitsTest {
   }
 
   @Test
-  void watchesAreLimitedPerMember() {
+  void watchBeyondTheMembersLimitReceivesAllEventsUntilItEnds() {
     WatchIndex<Integer> index = new WatchIndex<>();
     for (int i = 0; i < WatchIndex.TOTAL_MAX; i++) {
       index.add(i, "a", false);
     }
-    assertThat(index.add(-1, "a", false)).isFalse();
+    assertThat(index.add(-1, "b", false)).isTrue();
+    assertThat(index.add(-2, "b", false)).isTrue();
+    assertThat(watchers(index, "c")).containsOnly(-1, -2);
+
+    index.remove(-1, "b", false);
+    index.removeAll(-2);
     index.removeAll(0);
-    assertThat(index.add(-1, "a", false)).isTrue();
+    assertThat(index.add(-1, "b", false)).isTrue();
+    assertThat(watchers(index, "b")).containsOnly(-1);
+    assertThat(watchers(index, "c")).isEmpty();
+  }
+
+  private static Set<Integer> watchers(WatchIndex<Integer> index, String name) {
+    Set<Integer> clients = new HashSet<>();
+    index.collect(name, clients);
+    return clients;
   }
 }
