@@ -28,29 +28,24 @@ final class PlantedFaultsTest {
 
   private static final long SEEDS_MAX = 4_000;
 
-  /** From where on to look for those that few seeds see: from the first on takes a minute. */
+  /**
+   * The first seed to try for faults that few seeds detect. A stale value only makes the search
+   * slower; the table shows the current ones.
+   */
   private static final Map<PlantedFault, Long> RARE =
-      Map.of(
-          PlantedFault.LARGE_SESSION_LISTED_IN_ONE_RESPONSE,
-          Plan.FIRST_LARGE_SEED,
-          PlantedFault.LARGE_SESSION_CLOSED_IN_ONE_ENTRY,
-          Plan.FIRST_LARGE_SEED,
-          PlantedFault.SUSPEND_FORGETS_WHAT_IS_UNDER_WAY,
-          2_110L,
-          PlantedFault.DEADLINE_FROM_THE_RETRY,
-          190L,
-          PlantedFault.LOST_HOLD_NOT_GIVEN_BACK,
-          95L,
-          PlantedFault.LATE_RENEWAL_REVIVES,
-          95L,
-          PlantedFault.DEADLINE_FROM_THE_REPLY,
-          80L,
-          PlantedFault.MARGIN_REMOVED,
-          70L,
-          PlantedFault.GRANT_OF_AN_EARLIER_ACQUIRE_TAKEN,
-          50L,
-          PlantedFault.SUSPEND_NOT_NOTICED,
-          50L);
+      Map.ofEntries(
+          Map.entry(PlantedFault.LARGE_SESSION_LISTED_IN_ONE_RESPONSE, Plan.FIRST_LARGE_SEED),
+          Map.entry(PlantedFault.LARGE_SESSION_CLOSED_IN_ONE_ENTRY, Plan.FIRST_LARGE_SEED + 25),
+          Map.entry(PlantedFault.SUSPEND_FORGETS_WHAT_IS_UNDER_WAY, 3_386L),
+          Map.entry(PlantedFault.DEADLINE_FROM_THE_RETRY, 216L),
+          Map.entry(PlantedFault.LOST_HOLD_NOT_GIVEN_BACK, 276L),
+          Map.entry(PlantedFault.LATE_RENEWAL_REVIVES, 116L),
+          Map.entry(PlantedFault.DEADLINE_FROM_THE_REPLY, 102L),
+          Map.entry(PlantedFault.MARGIN_REMOVED, 104L),
+          Map.entry(PlantedFault.GRANT_OF_AN_EARLIER_ACQUIRE_TAKEN, 113L),
+          Map.entry(PlantedFault.SUSPEND_NOT_NOTICED, 110L),
+          Map.entry(PlantedFault.HAND_OVER_TO_A_DEAD_WAITER, 92L),
+          Map.entry(PlantedFault.LATE_GRANT_BELIEVED, 42L));
 
   private static final Path TABLE = Path.of("target", "planted-faults.txt");
 
