@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * appenders send a heartbeat on demand. They wake only if there is something to send, and do not
  * sleep between sends, except as {@link AppendPacing} decides.
  *
- * <p>They also report log read errors, on which Ratis would restart an appender indefinitely.
+ * <p>They also resend an entry whose acknowledgement was lost, and report log read errors, on which
+ * Ratis would restart an appender indefinitely.
  */
 public final class LogAppenders {
 
@@ -223,6 +224,9 @@ public final class LogAppenders {
       if (!heartbeat && pace.delayNanos() > 0 && getHeartbeatWaitTimeMs() > 0) {
         return null;
       }
+      if (!heartbeat && getHeartbeatWaitTimeMs() <= 0) {
+        resendIfUnacknowledged();
+      }
       AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
       if (request != null) {
         if (request.getEntriesCount() > 0) {
@@ -231,6 +235,21 @@ public final class LogAppenders {
         notice.sent(Math.min(request.getLeaderCommit(), AtomicAppends.lastEntry(request)));
       }
       return request;
+    }
+
+    /**
+     * Ratis learns a follower's match index only from responses to entries. If the last one is lost
+     * with its connection, nothing commits until the next entry. A new leader accepts none before
+     * it has committed its first, and would keep the cluster unavailable indefinitely.
+     */
+    private void resendIfUnacknowledged() {
+      long last = getRaftLog().getNextIndex() - 1;
+      if (!hasPendingDataRequests()
+          && getFollower().getNextIndex() > last
+          && getFollower().getMatchIndex() < last
+          && getRaftLog().getLastCommittedIndex() < last) {
+        getFollower().setNextIndex(last);
+      }
     }
 
     @Override
