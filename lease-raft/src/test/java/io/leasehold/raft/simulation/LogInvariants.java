@@ -30,6 +30,7 @@ final class LogInvariants implements SimulatedGroup.Observer {
   private final List<EntryOutcome> outcomes = new ArrayList<>();
   private final Map<Place, Long> arrivals = new HashMap<>();
   private final Map<Batch.Origin, BatchReply> replies = new HashMap<>();
+  private long lastArrival;
   private long lastToken;
   private long leaseTimeNanos;
   private long stampedNanos;
@@ -68,8 +69,10 @@ final class LogInvariants implements SimulatedGroup.Observer {
     boolean allRepeated = true;
     for (int i = 0; i < batches.size(); i++) {
       BatchReply reply = outcome.replies().get(i);
-      allRepeated &= isRepeated(batches.get(i), reply);
-      noteArrivals(batches.get(i), reply);
+      if (!isRepeated(batches.get(i), reply)) {
+        allRepeated = false;
+        noteArrivals(batches.get(i), reply);
+      }
       if (batches.size() > 1 && reply.index() == entry.entry().index()) {
         checkComplete(batches.get(i).origin().orElseThrow().session(), reply, replica.table());
         countCombined(reply, outcome.events());
@@ -94,6 +97,19 @@ final class LogInvariants implements SimulatedGroup.Observer {
     }
     count(batches.get(0), outcome.events());
     outcome.changes().forEach(change -> checkQueue(change, outcome.events()));
+    outcome.events().forEach(this::noteDeparture);
+  }
+
+  /**
+   * An acquire can join a queue again: if the network duplicates an attempt and only one copy is
+   * rejected, the client resends commands that were applied.
+   */
+  private void noteDeparture(Event event) {
+    if (event instanceof Event.Granted granted) {
+      arrivals.remove(new Place(event.name(), event.holder().session(), granted.acquisitionId()));
+    } else if (event instanceof Event.Skipped skipped) {
+      arrivals.remove(new Place(event.name(), event.holder().session(), skipped.acquisitionId()));
+    }
   }
 
   /** correctness.md, lemma 1. */
@@ -213,7 +229,7 @@ final class LogInvariants implements SimulatedGroup.Observer {
           && replies.get(i) instanceof Reply.Queued) {
         SessionId session = batch.origin().orElseThrow().session();
         arrivals.putIfAbsent(
-            new Place(acquire.name(), session, acquire.acquisitionId()), arrivals.size() + 1L);
+            new Place(acquire.name(), session, acquire.acquisitionId()), ++lastArrival);
       }
     }
   }
