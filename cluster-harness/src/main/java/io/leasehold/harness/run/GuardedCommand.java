@@ -28,6 +28,9 @@ public final class GuardedCommand {
   private static final int NOT_EXECUTABLE = 126;
   private static final int NOT_FOUND = 127;
 
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  private static final int FAILURES_BEFORE_REPORT = 2;
+
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final int POLLS_PER_TRACK = 25;
 
@@ -70,14 +73,34 @@ public final class GuardedCommand {
     }
   }
 
+  /** Retries failures while the wait lasts, so that an outage does not end a waiting process. */
   private boolean acquire(Lease lease, Duration maxWait) {
-    CompletableFuture<Boolean> acquired = lease.acquire(maxWait).toCompletableFuture();
-    try {
-      CompletableFuture.anyOf(acquired, stopRequested).join();
-    } catch (CompletionException e) {
-      report(lease, "was not acquired: " + causeOf(e));
-      return false;
+    long startNanos = System.nanoTime();
+    Duration left = maxWait;
+    for (int failures = 1; !stopRequested.isDone(); failures++) {
+      try {
+        return acquireOnce(lease, left);
+      } catch (CompletionException e) {
+        left = maxWait.minusNanos(System.nanoTime() - startNanos).minus(RETRY_DELAY);
+        if (left.isNegative()) {
+          report(lease, "was not acquired: " + causeOf(e));
+          return false;
+        }
+        if (failures == FAILURES_BEFORE_REPORT) {
+          report(lease, "was not acquired yet, retrying: " + causeOf(e));
+        }
+      }
+      stopRequested
+          .copy()
+          .completeOnTimeout(null, RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS)
+          .join();
     }
+    return false;
+  }
+
+  private boolean acquireOnce(Lease lease, Duration maxWait) {
+    CompletableFuture<Boolean> acquired = lease.acquire(maxWait).toCompletableFuture();
+    CompletableFuture.anyOf(acquired, stopRequested).join();
     if (stopRequested.isDone()) {
       return false;
     }

@@ -149,6 +149,18 @@ final class RunIT {
   }
 
   @Test
+  void waitOutlastsAnUnreachableCluster() throws Exception {
+    int otherPort = FreePorts.find(1).get(0);
+    CompletableFuture<Integer> run = run(otherPort, "--wait=5m", "--", "sh", "-c", "exit 7");
+    await().atMost(PATIENCE).until(() -> err.toString().contains("retrying"));
+
+    try (RaftLeases other = member(directory.resolve("data"), otherPort)) {
+      assertThat(run.get(1, TimeUnit.MINUTES)).isEqualTo(7);
+      assertThat(other.inspector().find(lease).toCompletableFuture().join()).isEmpty();
+    }
+  }
+
+  @Test
   void leftoverProcessesAreStoppedBeforeTheRelease() throws Exception {
     CompletableFuture<Integer> run = run(port, stubborn("--kill-after=200ms", "env"));
     List<ProcessHandle> tree = awaitTree();
@@ -246,7 +258,8 @@ final class RunIT {
 
   private Process spawn(String... rest) throws IOException {
     List<String> command = new ArrayList<>(Program.command(NodePlan.SMALL_JVM, Main.class));
-    command.addAll(arguments(port, rest));
+    command.addAll(arguments(port, "--wait=1m")); // a cold JVM can miss the request timeout
+    command.addAll(List.of(rest));
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectOutput(directory.resolve("out").toFile())
