@@ -810,15 +810,9 @@
   </build>
 
   <profiles>
-    <!-- Error Prone on all code and NullAway on main code. They dominate the compile time, so .ci/run turns them on. -->
+    <!-- Error Prone on all code and NullAway on main code. They dominate the compile time, so only .ci/run turns them on. -->
     <profile>
       <id>lint</id>
-      <activation>
-        <property>
-          <name>env.LEASEHOLD_LINT</name>
-          <value>true</value>
-        </property>
-      </activation>
       <properties>
         <!-- InvalidBlockTag rejects the standard tag @hidden; doclint checks tags. -->
         <error-prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${error-prone.excluded} -Xep:AddressSelection:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:InvalidBlockTag:OFF -Xep:StringSplitter:OFF -XepOpt:NullAway:OnlyNullMarked=true</error-prone>
