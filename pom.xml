@@ -112,7 +112,7 @@
     <unit.test.jvms>1</unit.test.jvms>
 
     <!-- The default build runs every *Test and no *IT, with these exceptions. The profile "long" runs the rest. -->
-    <long.unit.tests>*SimulationTest,PlantedFaultsTest</long.unit.tests>
+    <long.unit.tests>*SimulationTest,PlantedFaultsTest,ChurnTest,ForgedHistoryTest</long.unit.tests>
     <quick.integration.tests>OldFolderIT,StoreNodeIT,SingleNodeIT,PublicOptionsIT</quick.integration.tests>
     <surefire.included>*Test</surefire.included>
     <surefire.excluded>${long.unit.tests}</surefire.excluded>
@@ -124,6 +124,7 @@
 
     <!-- On JDK 17, whose warnings are known, a warning is an error; the profile newer-jdk has the rest. -->
     <compiler.strictness>-Werror</compiler.strictness>
+    <format.phase>none</format.phase>
     <doclint>-Xdoclint:all/private,-missing</doclint>
     <error-prone.excluded>.*/target/generated-(test-)?sources/.*</error-prone.excluded>
   </properties>
@@ -448,7 +449,7 @@
               <goals>
                 <goal>check</goal>
               </goals>
-              <phase>verify</phase>
+              <phase>${format.phase}</phase>
             </execution>
           </executions>
         </plugin>
@@ -810,10 +811,11 @@
   </build>
 
   <profiles>
-    <!-- Error Prone on all code and NullAway on main code. They dominate the compile time, so only .ci/run turns them on. -->
+    <!-- The format check, Error Prone on all code and NullAway on main code. They dominate the compile time, so only .ci/run turns them on. -->
     <profile>
       <id>lint</id>
       <properties>
+        <format.phase>validate</format.phase>
         <!-- InvalidBlockTag rejects the standard tag @hidden; doclint checks tags. -->
         <error-prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${error-prone.excluded} -Xep:AddressSelection:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:InvalidBlockTag:OFF -Xep:StringSplitter:OFF -XepOpt:NullAway:OnlyNullMarked=true</error-prone>
       </properties>
@@ -871,7 +873,6 @@
         <failsafe.included>*IT</failsafe.included>
         <failsafe.excluded>${quick.integration.tests}</failsafe.excluded>
         <jacoco.skip>true</jacoco.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
     <!-- The libraries compile against the oldest supported Micrometer, because newer ones add overloads.

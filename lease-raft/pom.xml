@@ -16,6 +16,7 @@
   <properties>
     <module.name>io.leasehold.raft</module.name>
     <spring-boot-3.version>3.4.0</spring-boot-3.version>
+    <unit.test.jvms>2</unit.test.jvms>
   </properties>
 
   <dependencies>
