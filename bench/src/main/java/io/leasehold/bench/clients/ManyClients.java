@@ -5,6 +5,7 @@ import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -73,6 +74,10 @@ public final class ManyClients implements Callable<Integer> {
         members.stream().map(MemberProcess::clientAddress).collect(Collectors.joining(","));
     String classPath =
         Objects.requireNonNullElse(clientClassPath, System.getProperty("java.class.path"));
+    // The first launch makes the members load their own classes.
+    var unused =
+        FirstLease.measure(seeds, classPath, 1, Files.createTempDirectory(folder, "first"));
+    Patience.rest(Duration.ofSeconds(settleSeconds));
     System.out.printf(
         "First lease of a new JVM, s: %s%n%n",
         FirstLease.measure(seeds, classPath, rounds, folder).format(2));
