@@ -1,6 +1,7 @@
 package io.leasehold.raft;
 
 import io.leasehold.concurrent.Threads;
+import io.leasehold.raft.internal.remote.RemoteTransport;
 import io.leasehold.raft.internal.runtime.CallbackExecutor;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.FallbackExecutor;
@@ -86,7 +87,11 @@ final class ProviderAssembly {
       boolean shutdownHook) {
     ClientProvider provider =
         new ClientProvider(transport, runtime, newSessionIds, settings, metrics, opened);
-    SystemClocks.detectSuspends(runtime.timer(), provider.client()::distrustClock)
+    // A JVM has one member, but may have many remote clients.
+    Consumer<String> onSuspend = provider.client()::distrustClock;
+    (transport instanceof RemoteTransport
+            ? SystemClocks.detectSuspendsShared(onSuspend)
+            : SystemClocks.detectSuspends(runtime.timer(), onSuspend))
         .ifPresent(this::closeFirst);
     if (shutdownHook) {
       closeLast(ShutdownHook.install(provider::closeInFull, name));

@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.runtime;
 
+import io.leasehold.Subscription;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * appear valid for up to one polling period after the resume. Not needed on Java 22 and later. Runs
  * on the timer thread.
  */
-final class SuspendDetector implements AutoCloseable {
+final class SuspendDetector implements Subscription {
 
   private static final Logger LOG = LoggerFactory.getLogger(SuspendDetector.class);
   private static final Duration PERIOD = Duration.ofMillis(100);

@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.runtime;
 
+import io.leasehold.Subscription;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.nio.file.Files;
@@ -16,6 +17,8 @@ public final class SystemClocks {
 
   private static final Optional<Ticker> BOOT_TIME = BootTimeTicker.open();
   private static final Path UPTIME = Path.of("/proc/uptime");
+  private static final SharedSuspendDetector SHARED =
+      new SharedSuspendDetector(SystemClocks::detectSuspends);
 
   private SystemClocks() {}
 
@@ -24,10 +27,15 @@ public final class SystemClocks {
   }
 
   /** Starts a detector if the ticker excludes suspends and the uptime is readable. */
-  public static Optional<AutoCloseable> detectSuspends(Timer timer, Consumer<String> onSuspend) {
+  public static Optional<Subscription> detectSuspends(Timer timer, Consumer<String> onSuspend) {
     if (BOOT_TIME.isPresent() || !Files.isReadable(UPTIME)) {
       return Optional.empty();
     }
     return Optional.of(SuspendDetector.begin(UPTIME, System::nanoTime, timer, onSuspend));
+  }
+
+  /** Like {@link #detectSuspends}, on a thread that all callers in this class loader share. */
+  public static Optional<Subscription> detectSuspendsShared(Consumer<String> onSuspend) {
+    return SHARED.subscribe(onSuspend);
   }
 }
