@@ -113,6 +113,34 @@ final class RemoteFailoverTest {
     assertThat(members.requests).as("one renewal each").hasSameSizeAs(fleet);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"LEADERLESS", "STALLED"})
+  void crowdRarelyReconnectsWhileNoMemberIsBetter(Fault fault) {
+    members.reconnectSpreadMillis = 8_000;
+    int clients = fleet(TTL).size();
+    members.setAll(fault);
+    time.advance(Duration.ofMinutes(1));
+    int opened = members.streams.size();
+
+    time.advance(Duration.ofMinutes(1));
+
+    // A round visits two other members, at most every 32 ticks of 400 ms.
+    assertThat(members.streams.size() - opened).isLessThanOrEqualTo(clients * 2 * 6);
+  }
+
+  @Test
+  void losingTheStreamEndsACrowdsLongPause() {
+    members.reconnectSpreadMillis = 8_000;
+    int clients = fleet(TTL).size();
+    members.setAll(Fault.LEADERLESS);
+    time.advance(Duration.ofMinutes(1));
+
+    members.set("n2", Fault.DOWN);
+    time.advance(Duration.ofSeconds(3));
+
+    assertThat(members.streams).filteredOn(stream -> stream.open).hasSize(clients);
+  }
+
   @Test
   void reconnectsAreSpreadOverTime() {
     int clients = fleet(TTL).size();

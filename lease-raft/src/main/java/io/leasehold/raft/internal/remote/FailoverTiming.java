@@ -42,6 +42,17 @@ final class FailoverTiming {
         random.nextLong(Math.min(SPREAD_TICKS_MAX * tickNanos, millis * 1_000_000L)));
   }
 
+  /**
+   * Like {@link #backoff}, with a limit of 16 ticks after the first round and 64 from the third.
+   */
+  Duration crowdBackoff(int earlierRounds) {
+    if (earlierRounds == 0) {
+      return backoff(0);
+    }
+    long limit = (SPREAD_TICKS_MAX * tickNanos) << Math.min(earlierRounds - 1, 2);
+    return Duration.ofNanos(random.nextLong(limit / 2, limit));
+  }
+
   /** Returns a random pause below a limit that starts at half a tick and doubles each round. */
   Duration backoff(int earlierRounds) {
     long limit =

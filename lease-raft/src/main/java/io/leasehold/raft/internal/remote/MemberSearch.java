@@ -60,6 +60,9 @@ final class MemberSearch implements MemberStream.Owner {
     /** Returns the addresses for one round. */
     List<Address> candidates();
 
+    /** Whether the client still has a stream, over which it recovers with its member. */
+    boolean isConnected();
+
     /** Whether a member that has responded is better than the current one. */
     boolean accepts(MemberStream candidate);
 
@@ -98,6 +101,13 @@ final class MemberSearch implements MemberStream.Owner {
   void postpone(Duration pause) {
     if (phase == Phase.IDLE) {
       enter(Phase.POSTPONED, pause, this::backOff);
+    }
+  }
+
+  /** Shortens a crowd's long pause, because the client has lost its stream. */
+  void disconnected() {
+    if (phase == Phase.BACKING_OFF && crowded) {
+      backOff();
     }
   }
 
@@ -151,7 +161,12 @@ final class MemberSearch implements MemberStream.Owner {
   }
 
   private void backOff() {
-    enter(Phase.BACKING_OFF, timing.backoff(rounds++), this::resolve);
+    // If no member was better, the whole cluster is slow, and a crowd's handshakes would keep it
+    // so.
+    Duration pause =
+        crowded && policy.isConnected() ? timing.crowdBackoff(rounds) : timing.backoff(rounds);
+    rounds++;
+    enter(Phase.BACKING_OFF, pause, this::resolve);
   }
 
   private void resolve() {

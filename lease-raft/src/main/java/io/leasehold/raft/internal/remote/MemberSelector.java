@@ -158,6 +158,11 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
   }
 
   @Override
+  public boolean isConnected() {
+    return current != null;
+  }
+
+  @Override
   public boolean accepts(MemberStream candidate) {
     // A member ends a client's older stream when it welcomes a new one.
     if (current == null
@@ -207,6 +212,7 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     LOG.info("Client {} lost its connection to {}: {}", settings.name(), stream.address(), reason);
     current = null;
     search.recordFailure(stream.address(), reason);
+    search.disconnected();
     int spreadMillis = stream.topology().getReconnectSpreadMillis();
     if (spreadMillis > 0 && goal == Goal.STAY) {
       goal = Goal.FAIL_OVER;
