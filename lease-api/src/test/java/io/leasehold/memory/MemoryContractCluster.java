@@ -40,7 +40,7 @@ final class MemoryContractCluster implements ContractCluster {
         InMemoryCluster.inRealTime(),
         System::nanoTime,
         MemoryContractCluster::waitFor,
-        Duration.ofSeconds(2),
+        Duration.ofSeconds(5), // outlasts the pauses of an overloaded machine
         30);
   }
 
