@@ -41,13 +41,15 @@ final class MemberWatch {
    * A member's latest response.
    *
    * @param nanos its time, or that of the first request if there was none
+   * @param expected the member's peer id at that time, which changes when it is replaced
    * @param wrong a problem with the response
    * @param obstacle the known cause of later failures, with the remedy
    */
-  private record Heard(long nanos, Optional<String> wrong, Optional<String> obstacle) {
+  private record Heard(
+      long nanos, RaftPeerId expected, Optional<String> wrong, Optional<String> obstacle) {
 
     Heard with(Optional<String> newObstacle) {
-      return new Heard(nanos, wrong, newObstacle);
+      return new Heard(nanos, expected, wrong, newObstacle);
     }
   }
 
@@ -63,13 +65,21 @@ final class MemberWatch {
   /** Starts a poll and forgets former members. */
   void asked(Collection<String> members) {
     heard.keySet().retainAll(members);
-    Heard nothing = new Heard(ticker.nanos(), Optional.empty(), Optional.empty());
-    members.forEach(member -> heard.putIfAbsent(member, nothing));
+    for (String member : members) {
+      heard.putIfAbsent(
+          member,
+          new Heard(ticker.nanos(), peers.apply(member), Optional.empty(), Optional.empty()));
+    }
   }
 
   void answered(String member, PeerInfo answer, RaftGroupId ownGroup) {
     heard.replace(
-        member, new Heard(ticker.nanos(), wrong(member, answer, ownGroup), Optional.empty()));
+        member,
+        new Heard(
+            ticker.nanos(),
+            peers.apply(member),
+            wrong(member, answer, ownGroup),
+            Optional.empty()));
   }
 
   void unanswered(String member, Throwable failure) {
@@ -100,7 +110,8 @@ final class MemberWatch {
           "belongs to another cluster: start it with this cluster's data directory and members");
     } else if (!answer.peer().equals(peers.apply(member))) {
       return Optional.of(
-          "runs with a different data directory: reattach the original one, or add the node again (docs/operations.md, A lost disk)");
+          "runs with a different data directory: reattach the original one, or add the node again"
+              + " (docs/operations.md, A lost disk)");
     } else if (its.isEmpty()) {
       return Optional.of("is not in the cluster yet: see its own status for the reason");
     }
@@ -128,7 +139,7 @@ final class MemberWatch {
           Duration silence = pauses.timeSince(last.nanos());
           if (silence.compareTo(SILENCE_MAX) >= 0) {
             warnings.put(member, silent(silence, last.obstacle()));
-          } else {
+          } else if (last.expected().equals(peers.apply(member))) {
             last.wrong().ifPresent(wrong -> warnings.put(member, wrong));
           }
         });

@@ -97,10 +97,12 @@ final class MemberWatchTest {
     assertThat(watch.warnings(Optional.empty(), 0))
         .containsEntry(
             "n2",
-            "has not responded for 11 s: it rejects this node's certificate (Received fatal alert: unknown_ca): check the TLS files of both nodes")
+            "has not responded for 11 s: it rejects this node's certificate (Received fatal alert:"
+                + " unknown_ca): check the TLS files of both nodes")
         .containsEntry(
             "n3",
-            "has not responded for 11 s: its certificate is rejected (no path\\u202e): check its TLS files")
+            "has not responded for 11 s: its certificate is rejected (no path\\u202e): check its"
+                + " TLS files")
         .containsEntry(
             "n4", "has not responded for 11 s: it uses plaintext: configure its TLS files")
         .containsEntry("n5", "has not responded for 11 s: check that it is running and reachable");
@@ -141,6 +143,19 @@ final class MemberWatchTest {
             n2 -> assertThat(n2).startsWith("is not in the cluster yet"),
             n3 -> assertThat(n3).startsWith("runs with a different data directory"),
             n4 -> assertThat(n4).startsWith("belongs to another cluster"));
+  }
+
+  @Test
+  void warningEndsAsSoonAsTheMemberIsReplaced() {
+    RaftPeerId[] member = {RaftPeerId.valueOf("n3")};
+    MemberWatch replacing = new MemberWatch(pauses, time, name -> member[0]);
+    replacing.asked(List.of("n3"));
+    replacing.answered("n3", peerInfo("n3-new", Optional.empty()), GROUP);
+    assertThat(replacing.warnings(Optional.empty(), 0)).containsOnlyKeys("n3");
+
+    member[0] = RaftPeerId.valueOf("n3-new");
+
+    assertThat(replacing.warnings(Optional.empty(), 0)).isEmpty();
   }
 
   @Test
