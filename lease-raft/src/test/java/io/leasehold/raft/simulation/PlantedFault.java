@@ -77,8 +77,7 @@ enum PlantedFault {
       EnumSet.of(Rule.HONEST_GRANT),
       client(
           "lease/AcquireOperation",
-          "    if (!grant.isAliveAt(client.nowNanos())) {\n"
-              + "      client.releaser().releaseInBackground",
+          "    if (!grant.isAliveAt(client.nowNanos())) {\n      client.releaser().releaseInBackground",
           "    if (false) {\n      client.releaser().releaseInBackground")),
 
   GRANT_OF_AN_EARLIER_ACQUIRE_TAKEN(
@@ -99,16 +98,14 @@ enum PlantedFault {
       EnumSet.of(Rule.NO_ORPHAN),
       client(
           "lease/AcquireOperation",
-          "      client.send(new Command.Leave(holder.name(), acquisitionId), answer -> {});\n"
-              + "      return false;",
+          "      client.send(new Command.Leave(holder.name(), acquisitionId), answer -> {});\n      return false;",
           "      return false;")),
 
   LOST_HOLD_NOT_GIVEN_BACK(
       EnumSet.of(Rule.NO_ORPHAN, Rule.LIVENESS),
       client(
           "lease/LeaseClient",
-          "    grant.holder().losePastDeadline(grant);\n"
-              + "    releaser.releaseInBackground(grant.holder().name(), grant.token());\n",
+          "    grant.holder().losePastDeadline(grant);\n    releaser.releaseInBackground(grant.holder().name(), grant.token());\n",
           "    grant.holder().losePastDeadline(grant);\n")),
 
   LOSS_TOLD_TWICE(
@@ -161,8 +158,7 @@ enum PlantedFault {
       EnumSet.of(Rule.EXCLUSION),
       core(
           "LeaseRules",
-          ".filter(lease -> lease.token() == command.token() && lease.isOf(session))\n"
-              + "        .map(this::release)",
+          ".filter(lease -> lease.token() == command.token() && lease.isOf(session))\n        .map(this::release)",
           ".filter(lease -> lease.isOf(session))\n        .map(this::release)")),
 
   TOKEN_KEPT_BY_A_HAND_OVER(
@@ -176,10 +172,7 @@ enum PlantedFault {
       EnumSet.of(Rule.TOKEN_ORDER, Rule.SAME_REPLICAS),
       table(
           "    copy.state = state;\n",
-          "    copy.state =\n"
-              + "        new StoreState(\n"
-              + "            state.leaseTimeNanos(), 0, state.sessionsOpened(), state.sessions(),"
-              + " state.leases());\n")),
+          "    copy.state =\n        new StoreState(\n            state.leaseTimeNanos(), 0, state.sessionsOpened(), state.sessions(), state.leases());\n")),
 
   HAND_OVER_TO_A_DEAD_WAITER(
       EnumSet.of(Rule.LIVING_HOLDER),
@@ -230,8 +223,7 @@ enum PlantedFault {
       leader(
           "LeaderClock",
           "      if (term == anchoredTerm) {\n",
-          "      if (anchoredTerm >= 0 && leadership.isReady()) {\n"
-              + "        anchoredTerm = term;\n")),
+          "      if (anchoredTerm >= 0 && leadership.isReady()) {\n        anchoredTerm = term;\n")),
 
   CLOCK_FROM_THE_NODES_OWN(
       EnumSet.of(Rule.LEASE_TIME),

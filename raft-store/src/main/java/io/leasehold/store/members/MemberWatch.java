@@ -110,8 +110,7 @@ final class MemberWatch {
           "belongs to another cluster: start it with this cluster's data directory and members");
     } else if (!answer.peer().equals(peers.apply(member))) {
       return Optional.of(
-          "runs with a different data directory: reattach the original one, or add the node again"
-              + " (docs/operations.md, A lost disk)");
+          "runs with a different data directory: reattach the original one, or add the node again (docs/operations.md, A lost disk)");
     } else if (its.isEmpty()) {
       return Optional.of("is not in the cluster yet: see its own status for the reason");
     }

@@ -97,12 +97,10 @@ final class MemberWatchTest {
     assertThat(watch.warnings(Optional.empty(), 0))
         .containsEntry(
             "n2",
-            "has not responded for 11 s: it rejects this node's certificate (Received fatal alert:"
-                + " unknown_ca): check the TLS files of both nodes")
+            "has not responded for 11 s: it rejects this node's certificate (Received fatal alert: unknown_ca): check the TLS files of both nodes")
         .containsEntry(
             "n3",
-            "has not responded for 11 s: its certificate is rejected (no path\\u202e): check its"
-                + " TLS files")
+            "has not responded for 11 s: its certificate is rejected (no path\\u202e): check its TLS files")
         .containsEntry(
             "n4", "has not responded for 11 s: it uses plaintext: configure its TLS files")
         .containsEntry("n5", "has not responded for 11 s: check that it is running and reachable");
