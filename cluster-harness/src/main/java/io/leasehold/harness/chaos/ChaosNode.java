@@ -182,12 +182,21 @@ final class ChaosNode {
       around.log().lifeAt(worker.endedAt(), id, run, Step.EXIT);
       return true;
     }
-    if (!ready && worker.hasSaid("ready") && isMember()) {
+    if (!ready && worker.hasSaid("ready") && isMember() && isBootstrapped()) {
       ready = true;
       around.log().life(id, run, Step.READY);
       learnClock();
     }
     return false;
+  }
+
+  /** A member's first start includes the first election, so the checker's settle time follows it. */
+  private boolean isBootstrapped() {
+    if (run > 1 || disk == null) {
+      return true;
+    }
+    List<String> status = status();
+    return status.size() > 1 && !status.get(1).equals("-");
   }
 
   private boolean isMember() {
