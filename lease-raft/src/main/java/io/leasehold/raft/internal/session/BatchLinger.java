@@ -7,18 +7,22 @@ import io.leasehold.time.Ticker;
  *
  * <p>Callers that complete together tend to call again together. Without a delay the first would be
  * sent alone, and the rest would need a second log entry. So after several callers complete, the
- * next batch waits for as many commands, while they keep arriving and for at most a millisecond. A
- * single caller never waits. Compare PostgreSQL's {@code commit_siblings} and {@code commit_delay}.
- * Confined to the strand.
+ * next batch waits for as many commands, while they keep arriving and for at most as long as the
+ * second entry would take. A single caller never waits. Compare PostgreSQL's {@code
+ * commit_siblings} and {@code commit_delay}. Confined to the strand.
  */
 final class BatchLinger {
 
   /** The gap between commands after which no more are expected. */
   static final long PAUSE_NANOS = 100_000;
 
-  private static final long NANOS_MAX = 1_000_000;
+  /** The bounds of the window, which otherwise equals the last round trip. */
+  private static final long WINDOW_NANOS_MIN = 1_000_000;
+
+  private static final long WINDOW_NANOS_MAX = 8_000_000;
 
   private final Ticker ticker;
+  private long windowNanos = WINDOW_NANOS_MIN;
   private long answeredNanos;
   private int answered;
   private long repliedNanos;
@@ -39,17 +43,19 @@ final class BatchLinger {
    * Sets the expected batch size from the callers just completed by a response or hand-over.
    *
    * @param waiting the number of commands already in the outbox
+   * @param sentNanos when the answered batch was first sent
    */
-  void onReply(int waiting) {
+  void onReply(int waiting, long sentNanos) {
     repliedNanos = ticker.nanos();
+    windowNanos = Math.max(WINDOW_NANOS_MIN, Math.min(WINDOW_NANOS_MAX, repliedNanos - sentNanos));
     int together = isLately(answeredNanos, repliedNanos) ? answered : 0;
     expected = together > 1 ? together + waiting : 0;
     answered = 0;
     seen = 0;
   }
 
-  private static boolean isLately(long nanos, long nowNanos) {
-    return nowNanos - nanos < NANOS_MAX;
+  private boolean isLately(long nanos, long nowNanos) {
+    return nowNanos - nanos < windowNanos;
   }
 
   /** Whether a batch of this size should be sent now. */

@@ -337,7 +337,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
       answered(sent, reply);
     } finally {
       activateFrom(State.DISPATCHING);
-      linger.onReply(outbox.size());
+      linger.onReply(outbox.size(), sent.firstSentNanos);
       sendWhenReady(); // even after an error, so that renewals continue
     }
   }

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Callers that were answered together go together again, and nobody waits for nobody. */
 final class BatchLingerTest {
@@ -79,6 +81,21 @@ final class BatchLingerTest {
     assertThat(linger.isCompleteAfterPause(2)).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, 1", "3, 3", "500, 8"})
+  void waitIsLimitedByTheLastRoundTrip(long roundTripMillis, long limitMillis) {
+    long sentNanos = time.nanos();
+    time.advance(Duration.ofMillis(roundTripMillis));
+    linger.callerAnswered();
+    linger.callerAnswered();
+    linger.onReply(0, sentNanos);
+
+    time.advance(Duration.ofMillis(limitMillis).minusNanos(1));
+    assertThat(linger.isComplete(1)).isFalse();
+    time.advance(Duration.ofNanos(1));
+    assertThat(linger.isComplete(1)).isTrue();
+  }
+
   @Test
   void callerWhoHasLetGoIsWaitedForWithTheOneWhoHasItNow() {
     Stage stage = new Stage();
@@ -141,7 +158,7 @@ final class BatchLingerTest {
     for (int i = 0; i < answered; i++) {
       linger.callerAnswered();
     }
-    linger.onReply(waiting);
+    linger.onReply(waiting, time.nanos());
   }
 
   /** Returns leases that were granted by one batch; what comes next is held back. */
