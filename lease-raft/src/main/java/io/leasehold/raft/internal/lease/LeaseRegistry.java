@@ -23,26 +23,22 @@ final class LeaseRegistry {
 
   LeaseState get(String name, String owner) {
     removeForgotten();
+    LeaseState created = new LeaseState(client, name, owner);
+    Entry entry = new Entry(created, forgotten);
     while (true) {
-      LeaseState present = find(name, owner);
-      if (present != null) {
-        return present;
-      }
-      LeaseState created = new LeaseState(client, name, owner);
-      Entry entry = new Entry(name, owner, created, forgotten);
-      Entry raced = entries.putIfAbsent(entry, entry);
-      if (raced == null) {
-        return created;
-      }
-      if (raced.get() == null) {
-        remove(raced);
+      Entry present = entries.putIfAbsent(entry, entry);
+      LeaseState state = present == null ? created : present.get();
+      if (state != null) {
+        return state;
       }
     }
   }
 
   /** Returns the state if it is in use. */
   @Nullable LeaseState find(String name, String owner) {
-    Entry entry = entries.get(new Entry(name, owner, null, forgotten));
+    LeaseState probe = new LeaseState(client, name, owner);
+    Entry entry = entries.get(new Entry(probe, null));
+    Reference.reachabilityFence(probe);
     return entry == null ? null : entry.get();
   }
 
@@ -59,34 +55,34 @@ final class LeaseRegistry {
     for (Reference<?> reference = forgotten.poll();
         reference != null;
         reference = forgotten.poll()) {
-      remove((Entry) reference);
+      entries.remove((Entry) reference);
     }
   }
 
-  /** Removes a cleared entry, but not an equal one that has replaced it. */
-  private void remove(Entry cleared) {
-    entries.computeIfPresent(cleared, (key, entry) -> entry.refersTo(null) ? null : entry);
-  }
-
-  /** Serves as its own key, which saves an object per lease. */
+  /** Serves as its own key, which saves an object per lease. Once cleared, it equals no other. */
   private static final class Entry extends WeakReference<LeaseState> {
-    private final String name;
-    private final String owner;
+    private final int hash;
 
-    Entry(String name, String owner, @Nullable LeaseState state, ReferenceQueue<LeaseState> queue) {
+    Entry(LeaseState state, @Nullable ReferenceQueue<LeaseState> queue) {
       super(state, queue);
-      this.name = name;
-      this.owner = owner;
+      this.hash = 31 * state.name().hashCode() + state.owner().hashCode();
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-      return other instanceof Entry entry && name.equals(entry.name) && owner.equals(entry.owner);
+      if (!(other instanceof Entry entry)) {
+        return false;
+      }
+      LeaseState mine = get();
+      LeaseState theirs = entry.get();
+      return mine == null || theirs == null
+          ? this == entry
+          : mine.name().equals(theirs.name()) && mine.owner().equals(theirs.owner());
     }
 
     @Override
     public int hashCode() {
-      return 31 * name.hashCode() + owner.hashCode();
+      return hash;
     }
   }
 }
