@@ -65,7 +65,10 @@ public final class Compare implements Callable<Integer> {
       defaultValue = "600ms")
   private Duration duration = Duration.ZERO;
 
-  @Option(names = "--warm-up", description = "Average warm-up per cluster.", defaultValue = "40s")
+  @Option(
+      names = "--warm-up",
+      description = "Average warm-up per cluster; half of it with TLS.",
+      defaultValue = "3m")
   private Duration warmUp = Duration.ZERO;
 
   @Option(names = "--connections", description = "Clients that the remote callers share.")

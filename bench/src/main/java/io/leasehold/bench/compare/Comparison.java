@@ -77,7 +77,8 @@ final class Comparison {
         }
       }
       Rounds rounds = new Rounds(clusters, new Random(plan.seed), System::nanoTime);
-      rounds.warmUp(scenarios, plan.warmUp);
+      boolean tls = scenarios.stream().anyMatch(each -> each.setting == Scenario.Setting.TLS);
+      rounds.warmUp(scenarios, tls ? plan.warmUp.dividedBy(2) : plan.warmUp); // TLS has one row
       for (Scenario scenario : scenarios) {
         measure(rounds, scenario);
       }
