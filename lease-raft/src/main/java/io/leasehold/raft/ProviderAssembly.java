@@ -1,7 +1,6 @@
 package io.leasehold.raft;
 
 import io.leasehold.concurrent.Threads;
-import io.leasehold.raft.internal.remote.RemoteTransport;
 import io.leasehold.raft.internal.runtime.CallbackExecutor;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.FallbackExecutor;
@@ -11,7 +10,7 @@ import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.time.ExecutorTimer;
+import io.leasehold.time.Timer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -59,10 +58,10 @@ final class ProviderAssembly {
 
   /**
    * @param callbacks the application's executor, if it set one
-   * @param onFatalError receives an {@link Error} from the timer or the strand
+   * @param onFatalError receives an {@link Error} from the strand
    */
-  ClientRuntime startRuntime(@Nullable Executor callbacks, Consumer<Throwable> onFatalError) {
-    ExecutorTimer timer = new ExecutorTimer("lease-timer-" + name, onFatalError);
+  <T extends Timer & AutoCloseable> ClientRuntime startRuntime(
+      T timer, @Nullable Executor callbacks, Consumer<Throwable> onFatalError) {
     closeLast(timer);
     CallbackExecutor own = new CallbackExecutor(name, timer);
     closeLast(own);
@@ -87,12 +86,6 @@ final class ProviderAssembly {
       boolean shutdownHook) {
     ClientProvider provider =
         new ClientProvider(transport, runtime, newSessionIds, settings, metrics, opened);
-    // A JVM has one member, but may have many remote clients.
-    Consumer<String> onSuspend = provider.client()::distrustClock;
-    (transport instanceof RemoteTransport
-            ? SystemClocks.detectSuspendsShared(onSuspend)
-            : SystemClocks.detectSuspends(runtime.timer(), onSuspend))
-        .ifPresent(this::closeFirst);
     if (shutdownHook) {
       closeLast(ShutdownHook.install(provider::closeInFull, name));
     }

@@ -32,6 +32,7 @@ import io.leasehold.store.StoreStartException;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.time.ExecutorTimer;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -386,17 +387,20 @@ public final class RaftLeases implements LeaseProvider {
     private RaftLeases startClient(StoreNode store, ProviderAssembly assembly) {
       assembly.closeFirst(store);
       ClientMetrics metrics = measure(store, assembly);
-      ClientRuntime runtime = assembly.startRuntime(callbacks, store::abort);
+      ExecutorTimer timer = new ExecutorTimer("lease-timer-" + store.node(), store::abort);
+      ClientRuntime runtime = assembly.startRuntime(timer, callbacks, store::abort);
       assembly.closeLast(JvmExitBlocker.start(store.node()));
-      return new RaftLeases(
-          store,
+      ClientProvider provider =
           assembly.startProvider(
               new LocalTransport(store),
               runtime,
               RandomSessionIds.create(new SecureRandom()),
               config.clientSettings(),
               metrics,
-              shutdownHook));
+              shutdownHook);
+      SystemClocks.detectSuspends(timer, provider.client()::distrustClock)
+          .ifPresent(assembly::closeFirst);
+      return new RaftLeases(store, provider);
     }
 
     private ClientMetrics measure(StoreNode store, ProviderAssembly assembly) {

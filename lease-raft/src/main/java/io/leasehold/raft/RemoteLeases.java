@@ -12,6 +12,8 @@ import io.leasehold.raft.internal.network.GrpcNetwork;
 import io.leasehold.raft.internal.remote.ConnectionStatus;
 import io.leasehold.raft.internal.remote.RemoteTransport;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.runtime.SharedTimer;
+import io.leasehold.raft.internal.runtime.SystemClocks;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.raft.meters.RemoteMeters;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -166,22 +168,24 @@ public final class RemoteLeases implements LeaseProvider {
           new GrpcNetwork(name, config.cluster(), config.tls(), config.insecureNetwork());
       assembly.closeLast(network);
       AtomicReference<Consumer<Throwable>> abort = new AtomicReference<>(error -> {});
-      ClientRuntime runtime =
-          assembly.startRuntime(callbacks, error -> requireNonNull(abort.get()).accept(error));
+      Consumer<Throwable> onFatalError = error -> requireNonNull(abort.get()).accept(error);
+      SharedTimer.Share timer = SystemClocks.sharedTimer(onFatalError);
+      ClientRuntime runtime = assembly.startRuntime(timer, callbacks, onFatalError);
       RemoteTransport transport =
           new RemoteTransport(network, runtime, config.remoteSettings(name), random);
       abort.set(transport::abort);
       assembly.closeFirst(transport);
       ClientMetrics metrics = measure(transport, assembly);
-      return new RemoteLeases(
-          transport,
+      ClientProvider provider =
           assembly.startProvider(
               transport,
               runtime,
               transport::newSessionId,
               config.clientSettings(),
               metrics,
-              shutdownHook));
+              shutdownHook);
+      timer.onSuspend(provider.client()::distrustClock);
+      return new RemoteLeases(transport, provider);
     }
 
     private ClientMetrics measure(RemoteTransport transport, ProviderAssembly assembly) {

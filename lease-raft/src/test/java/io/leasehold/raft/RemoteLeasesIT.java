@@ -290,7 +290,8 @@ final class RemoteLeasesIT {
       assertThat(registry.get("leasehold.remote.connected").tag("node", "measured").gauge().value())
           .isOne();
       assertThat(registry.get("leasehold.remote.connects").functionCounter().count()).isPositive();
-      assertThat(threadsOf("measured")).isNotEmpty().allMatch(Thread::isDaemon);
+      assertThat(threadsOf("measured")).allMatch(Thread::isDaemon);
+      assertThat(threadsOf("lease-remote-timer")).isNotEmpty().allMatch(Thread::isDaemon);
     }
 
     assertThat(registry.getMeters()).isEmpty();

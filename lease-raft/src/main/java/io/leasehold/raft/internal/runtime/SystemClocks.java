@@ -17,8 +17,9 @@ public final class SystemClocks {
 
   private static final Optional<Ticker> BOOT_TIME = BootTimeTicker.open();
   private static final Path UPTIME = Path.of("/proc/uptime");
-  private static final SharedSuspendDetector SHARED =
-      new SharedSuspendDetector(SystemClocks::detectSuspends);
+  private static final SharedTimer SHARED =
+      new SharedTimer(
+          () -> SharedTimer.Running.onThread("lease-remote-timer"), SystemClocks::detectSuspends);
 
   private SystemClocks() {}
 
@@ -34,8 +35,12 @@ public final class SystemClocks {
     return Optional.of(SuspendDetector.begin(UPTIME, System::nanoTime, timer, onSuspend));
   }
 
-  /** Like {@link #detectSuspends}, on a thread that all callers in this class loader share. */
-  public static Optional<Subscription> detectSuspendsShared(Consumer<String> onSuspend) {
-    return SHARED.subscribe(onSuspend);
+  /**
+   * Opens a timer on the thread that all remote clients in this class loader share.
+   *
+   * @param onFatalError receives an {@link Error} from one of this timer's tasks
+   */
+  public static SharedTimer.Share sharedTimer(Consumer<Throwable> onFatalError) {
+    return SHARED.open(onFatalError);
   }
 }

@@ -1,0 +1,98 @@
+package io.leasehold.raft.internal.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+final class SharedTimerTest {
+
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  private final VirtualTime time = new VirtualTime();
+  private final List<Consumer<String>> detectors = new ArrayList<>();
+  private final List<String> told = new ArrayList<>();
+  private int threads;
+  private final SharedTimer shared =
+      new SharedTimer(
+          () -> {
+            threads++;
+            return new SharedTimer.Running(time, () -> threads--);
+          },
+          (timer, onSuspend) -> {
+            detectors.add(onSuspend);
+            return Optional.of(() -> detectors.remove(onSuspend));
+          });
+
+  private SharedTimer.Share open(String client) {
+    SharedTimer.Share share = shared.open(error -> told.add(client + " " + error.getMessage()));
+    share.onSuspend(why -> told.add(client + " " + why));
+    return share;
+  }
+
+  @Test
+  void oneThreadAndDetectorServeAllClientsUntilTheLastCloses() {
+    SharedTimer.Share first = open("a");
+    SharedTimer.Share second = open("b");
+    detectors.get(0).accept("1");
+
+    first.close();
+    first.close();
+    time.advance(SECOND);
+    assertThat(threads).isOne();
+    detectors.get(0).accept("2");
+    second.close();
+    time.advance(SECOND);
+
+    assertThat(told).containsExactlyInAnyOrder("a 1", "b 1", "b 2");
+    assertThat(detectors).isEmpty();
+    assertThat(threads).isZero();
+  }
+
+  @Test
+  void laterClientStartsANewThreadAndDetector() {
+    open("a").close();
+
+    open("b");
+    time.advance(SECOND);
+    detectors.get(0).accept("1");
+
+    assertThat(told).containsExactly("b 1");
+    assertThat(threads).isOne();
+  }
+
+  @Test
+  void closeDropsOnlyThatClientsTasks() {
+    SharedTimer.Share first = open("a");
+    var unused = first.schedule(SECOND, () -> told.add("a before"));
+    unused = open("b").schedule(SECOND, () -> told.add("b"));
+
+    first.close();
+    unused = first.schedule(SECOND, () -> told.add("a after"));
+    time.advance(SECOND);
+
+    assertThat(told).containsExactly("b");
+  }
+
+  @Test
+  void errorInATaskStopsOnlyItsClient() {
+    open("a");
+    var unused =
+        open("b")
+            .schedule(
+                SECOND,
+                () -> {
+                  throw new OutOfMemoryError("heap");
+                });
+
+    assertThatThrownBy(() -> time.advance(SECOND)).isInstanceOf(OutOfMemoryError.class);
+
+    assertThat(told).containsExactly("b heap");
+  }
+}
