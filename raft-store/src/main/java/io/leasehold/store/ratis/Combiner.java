@@ -38,7 +38,7 @@ public final class Combiner {
   static final int BYTES_MAX = 256 << 10;
 
   /** The longest wait for the next batches of the clients that an entry has just served. */
-  static final Duration LINGER_MAX = Duration.ofMillis(2);
+  static final Duration LINGER_MAX = Duration.ofMillis(8);
 
   /** Fewer active clients never linger. */
   private static final int LINGER_CLIENTS_MIN = 4;
