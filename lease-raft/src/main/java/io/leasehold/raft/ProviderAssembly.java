@@ -60,9 +60,8 @@ final class ProviderAssembly {
    * @param callbacks the application's executor, if it set one
    * @param onFatalError receives an {@link Error} from the strand
    */
-  <T extends Timer & AutoCloseable> ClientRuntime startRuntime(
-      T timer, @Nullable Executor callbacks, Consumer<Throwable> onFatalError) {
-    closeLast(timer);
+  ClientRuntime startRuntime(
+      Timer timer, @Nullable Executor callbacks, Consumer<Throwable> onFatalError) {
     CallbackExecutor own = new CallbackExecutor(name, timer);
     closeLast(own);
     // Separate from the callback threads, which may all be blocked waiting for the strand.

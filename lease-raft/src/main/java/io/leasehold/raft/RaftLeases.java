@@ -388,6 +388,7 @@ public final class RaftLeases implements LeaseProvider {
       assembly.closeFirst(store);
       ClientMetrics metrics = measure(store, assembly);
       ExecutorTimer timer = new ExecutorTimer("lease-timer-" + store.node(), store::abort);
+      assembly.closeLast(timer);
       ClientRuntime runtime = assembly.startRuntime(timer, callbacks, store::abort);
       assembly.closeLast(JvmExitBlocker.start(store.node()));
       ClientProvider provider =

@@ -170,6 +170,7 @@ public final class RemoteLeases implements LeaseProvider {
       AtomicReference<Consumer<Throwable>> abort = new AtomicReference<>(error -> {});
       Consumer<Throwable> onFatalError = error -> requireNonNull(abort.get()).accept(error);
       SharedTimer.Share timer = SystemClocks.sharedTimer(onFatalError);
+      assembly.closeLast(timer);
       ClientRuntime runtime = assembly.startRuntime(timer, callbacks, onFatalError);
       RemoteTransport transport =
           new RemoteTransport(network, runtime, config.remoteSettings(name), random);
