@@ -37,9 +37,12 @@ final class LeaseRegistry {
   /** Returns the state if it is in use. */
   @Nullable LeaseState find(String name, String owner) {
     LeaseState probe = new LeaseState(client, name, owner);
-    Entry entry = entries.get(new Entry(probe, null));
-    Reference.reachabilityFence(probe);
-    return entry == null ? null : entry.get();
+    try {
+      Entry entry = entries.get(new Entry(probe, null));
+      return entry == null ? null : entry.get();
+    } finally {
+      Reference.reachabilityFence(probe);
+    }
   }
 
   void forEach(Consumer<LeaseState> action) {
@@ -75,9 +78,10 @@ final class LeaseRegistry {
       }
       LeaseState mine = get();
       LeaseState theirs = entry.get();
-      return mine == null || theirs == null
-          ? this == entry
-          : mine.name().equals(theirs.name()) && mine.owner().equals(theirs.owner());
+      if (mine == null || theirs == null) {
+        return this == entry;
+      }
+      return mine.name().equals(theirs.name()) && mine.owner().equals(theirs.owner());
     }
 
     @Override
