@@ -135,7 +135,7 @@ final class ChurnTest {
         }
       }
       stage.store.goOn();
-      stage.advance(Stage.A_MOMENT);
+      stage.advance(Duration.ofMillis(10)); // outlasts the batch linger
 
       assertThat(calls).allMatch(CompletableFuture::isDone);
       boolean isTold = calls.stream().anyMatch(call -> !call.isCancelled() && call.join());
