@@ -190,7 +190,9 @@ final class ChaosNode {
     return false;
   }
 
-  /** A member's first start includes the first election, so the checker's settle time follows it. */
+  /**
+   * A member's first start includes the first election, so the checker's settle time follows it.
+   */
   private boolean isBootstrapped() {
     if (run > 1 || disk == null) {
       return true;
