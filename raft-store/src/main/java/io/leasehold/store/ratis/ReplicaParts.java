@@ -235,12 +235,11 @@ final class ReplicaParts {
             .setParameters(parameters)
             // Formats an unused directory. DataDirectory has rejected a used one that lost its
             // state.
-            .setOption(RaftStorage.StartupOption.RECOVER)
-            .setStateMachineRegistry(this::stateMachine);
+            .setOption(RaftStorage.StartupOption.RECOVER);
     if (identity.hasGroup()) {
       builder.setGroup(identity.groupToStart());
     }
-    return ServerStart.asDaemon(config.nodeId(), builder::build);
+    return ServerStart.build(config.nodeId(), builder, this::stateMachine);
   }
 
   /** Ratis lets callers add further groups to a server; reject them. */

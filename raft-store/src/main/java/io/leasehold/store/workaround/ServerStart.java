@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionException;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.metrics.RaftServerMetricsImpl;
+import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.function.CheckedSupplier;
@@ -42,6 +43,28 @@ public final class ServerStart {
       Throwables.throwIfInstanceOf(cause, IOException.class);
       Throwables.throwIfUnchecked(cause);
       throw e;
+    }
+  }
+
+  /**
+   * Builds a server, whose group is created only after this method has returned it.
+   *
+   * <p>Ratis creates the group on another thread. If that fails before {@code build()} ends, {@code
+   * build()} throws, and nobody can close the server or its threads.
+   */
+  public static RaftServer build(
+      String nodeId, RaftServer.Builder builder, StateMachine.Registry stateMachines)
+      throws IOException {
+    CompletableFuture<Boolean> built = new CompletableFuture<>();
+    builder.setStateMachineRegistry(
+        group -> {
+          built.join();
+          return stateMachines.apply(group);
+        });
+    try {
+      return asDaemon(nodeId, builder::build);
+    } finally {
+      built.complete(true);
     }
   }
 
