@@ -54,7 +54,11 @@ final class StoreCluster implements AutoCloseable {
   }
 
   static StoreCluster start(Path root, UnaryOperator<StoreConfig> settings) {
-    StoreCluster cluster = new StoreCluster("test", root, FreeMembers.three(), settings);
+    return start(root, FreeMembers.three(), settings);
+  }
+
+  static StoreCluster start(Path root, List<Member> members, UnaryOperator<StoreConfig> settings) {
+    StoreCluster cluster = new StoreCluster("test", root, members, settings);
     cluster.startAll();
     return cluster;
   }

@@ -1,5 +1,6 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.concurrent.Threads;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.folder.SnapshotTaker;
@@ -58,6 +59,7 @@ final class LocalServer
 
   private final Function<String, RaftPeerId> peers;
   private volatile RaftServer.@Nullable Division division;
+  private volatile CompletableFuture<Boolean> yielded = CompletableFuture.completedFuture(false);
 
   /**
    * @param peers maps member names to peer ids
@@ -222,16 +224,37 @@ final class LocalServer
   }
 
   /**
-   * Transfers leadership to the most up-to-date voter.
+   * Makes the most up-to-date voter start an election, before this server closes. It does not wait
+   * for the result: if the other members are a majority, they can elect that voter alone.
    *
    * @param heardWithin considers only members that responded within this time
-   * @return whether it succeeded; immediately false if there is no candidate
+   * @return whether this server has stepped down; immediately false if there is no candidate
    */
   CompletableFuture<Boolean> yieldLeadership(Duration heardWithin, Duration limit) {
-    return lead()
-        .flatMap(lead -> lead.transferee(heardWithin))
-        .map(transferee -> transfer(transferee, limit))
-        .orElseGet(() -> CompletableFuture.completedFuture(false));
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    yielded = result;
+    var unused =
+        lead()
+            .flatMap(lead -> lead.transferee(heardWithin))
+            .map(transferee -> transfer(transferee, limit))
+            .orElseGet(() -> CompletableFuture.completedFuture(false))
+            .thenAccept(result::complete);
+    return result;
+  }
+
+  /** Ends the wait of {@link #yieldLeadership} once the vote that caused this has been saved. */
+  void steppedDown(String nodeId) {
+    CompletableFuture<Boolean> waiting = yielded;
+    if (!waiting.isDone()) {
+      Threads.daemon(
+              "leasehold-" + nodeId + "-yield",
+              () -> {
+                synchronized (lock()) {
+                  waiting.complete(true);
+                }
+              })
+          .start();
+    }
   }
 
   @Override
