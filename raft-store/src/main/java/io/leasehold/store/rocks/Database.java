@@ -8,12 +8,14 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -32,6 +34,9 @@ final class Database implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
 
+  /** The start is over after this many background flushes; a replay causes at most two. */
+  static final int FLUSHES_AT_START = 3;
+
   private final Path folder;
   private final NativePath path;
   private final RocksOptions options;
@@ -40,6 +45,7 @@ final class Database implements AutoCloseable {
   private final View latest;
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
   private final Object viewsLock = new Object();
+  private final AtomicLong backgroundFlushes = new AtomicLong();
 
   @GuardedBy("viewsLock")
   private final Set<View> views = new HashSet<>();
@@ -211,8 +217,22 @@ final class Database implements AutoCloseable {
           } catch (RocksDBException e) {
             throw failed("read the memtable count", e);
           }
+          if (backgroundFlushes.incrementAndGet() == FLUSHES_AT_START) {
+            compactNormally();
+          }
           return true;
         });
+  }
+
+  private void compactNormally() {
+    try {
+      db.setOptions(
+          MutableColumnFamilyOptions.builder()
+              .setLevel0FileNumCompactionTrigger(RocksOptions.FILES_PER_COMPACTION)
+              .build());
+    } catch (RocksDBException e) {
+      LOG.debug("the table in {} keeps compacting less often", folder, e);
+    }
   }
 
   private void flushNow() {

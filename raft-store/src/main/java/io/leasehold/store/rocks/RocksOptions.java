@@ -19,6 +19,15 @@ final class RocksOptions implements AutoCloseable {
   private static final long KIB = 1 << 10;
   private static final long MIB = 1 << 20;
 
+  /** The number of flushed files that starts a compaction. */
+  static final int FILES_PER_COMPACTION = 4;
+
+  /**
+   * The same just after opening. A compaction that a crash interrupted would otherwise begin again
+   * at once, and compete with the replay that the lease holders are waiting for.
+   */
+  static final int FILES_PER_COMPACTION_AT_START = 12;
+
   /**
    * One shard, since mostly one thread uses it. The default 512 kB shards are too small for a
    * file's Bloom filter, which would then be read from disk for every lookup of a free lease.
@@ -80,7 +89,7 @@ final class RocksOptions implements AutoCloseable {
         .setTargetFileSizeBase(16 * MIB)
         .setMaxBytesForLevelBase(64 * MIB)
         .setLevelCompactionDynamicLevelBytes(true)
-        .setLevel0FileNumCompactionTrigger(4)
+        .setLevel0FileNumCompactionTrigger(FILES_PER_COMPACTION_AT_START)
         .setLevel0SlowdownWritesTrigger(20)
         .setLevel0StopWritesTrigger(36)
         // Lease and node names repeat, and LZ4 is cheap.
