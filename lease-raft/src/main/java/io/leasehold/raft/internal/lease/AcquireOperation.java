@@ -36,6 +36,9 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
 
   private static final Duration FORMAT_RETRY_DELAY = Duration.ofMillis(200);
 
+  /** The owner's calls that wait for this operation to end. */
+  final List<Runnable> deferred = new ArrayList<>();
+
   private final ClientContext client;
   private final Owner holder;
   private final LeaseSettings settings;

@@ -9,8 +9,6 @@ import io.leasehold.raft.internal.runtime.Completion;
 import io.leasehold.raft.internal.session.CommandResult;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -27,9 +25,6 @@ final class LeaseState implements AcquireOperation.Owner {
   private final ClientContext client;
   private final String name;
   private final String owner;
-
-  /** Calls deferred until the operation ends. Allocated on first use, because they are rare. */
-  private List<Runnable> afterOperation = List.of();
 
   private volatile @Nullable Grant grant;
   private volatile boolean expiresOnClose;
@@ -97,15 +92,8 @@ final class LeaseState implements AcquireOperation.Owner {
     } else if (operation.admits()) {
       operation.join(caller);
     } else {
-      defer(() -> acquire(settings, caller));
+      operation.deferred.add(() -> acquire(settings, caller));
     }
-  }
-
-  private void defer(Runnable call) {
-    if (afterOperation.isEmpty()) {
-      afterOperation = new ArrayList<>();
-    }
-    afterOperation.add(call);
   }
 
   /** A caller has cancelled or completed its own future. */
@@ -124,9 +112,7 @@ final class LeaseState implements AcquireOperation.Owner {
     operation = null;
     releases.run();
     // In call order: an acquire starts the next operation, which may defer the rest again.
-    List<Runnable> waiting = afterOperation;
-    afterOperation = List.of();
-    waiting.forEach(Runnable::run);
+    ended.deferred.forEach(Runnable::run);
   }
 
   /**
@@ -145,8 +131,8 @@ final class LeaseState implements AcquireOperation.Owner {
       forget(current);
       lastRelease = sendRelease(current.token());
     }
-    if (!afterOperation.isEmpty()) {
-      defer(() -> release(null, future)); // also undoes the deferred acquires
+    if (operation != null && !operation.deferred.isEmpty()) {
+      operation.deferred.add(() -> release(null, future)); // also undoes the deferred acquires
     } else if (operation != null) {
       operation.releaseAfterwards(
           failure -> {
