@@ -42,8 +42,10 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Remote clients of three real members: failover, integrations and configuration errors. */
+@Isolated("checks that the timer thread of all clients ends")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RemoteLeasesIT {
 
@@ -290,12 +292,13 @@ final class RemoteLeasesIT {
       assertThat(registry.get("leasehold.remote.connected").tag("node", "measured").gauge().value())
           .isOne();
       assertThat(registry.get("leasehold.remote.connects").functionCounter().count()).isPositive();
-      assertThat(threadsOf("measured")).allMatch(Thread::isDaemon);
+      assertThat(threadsOf("measured")).isNotEmpty().allMatch(Thread::isDaemon);
       assertThat(threadsOf("lease-remote-timer")).isNotEmpty().allMatch(Thread::isDaemon);
     }
 
     assertThat(registry.getMeters()).isEmpty();
-    await().atMost(Duration.ofSeconds(5)).until(() -> threadsOf("measured").isEmpty());
+    await().atMost(LIMIT).until(() -> threadsOf("measured").isEmpty());
+    await().atMost(LIMIT).until(() -> threadsOf("lease-remote-timer").isEmpty());
   }
 
   private static List<Thread> threadsOf(String client) {
