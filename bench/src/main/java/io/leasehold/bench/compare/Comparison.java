@@ -37,6 +37,8 @@ final class Comparison {
     }
   }
 
+  private static final int DELAY_CHECK_ROUNDS = 5;
+
   private final Plan plan;
   private final Path folder;
   private final @Nullable DelayLine delays;
@@ -58,6 +60,7 @@ final class Comparison {
     }
     for (boolean tls : new boolean[] {false, true}) {
       runPhase(
+          tls ? plan.warmUp.dividedBy(2) : plan.warmUp, // TLS has one row
           plan.scenarios.stream()
               .filter(scenario -> (scenario.setting == Scenario.Setting.TLS) == tls)
               .toList());
@@ -68,7 +71,8 @@ final class Comparison {
     return complete;
   }
 
-  private void runPhase(List<Scenario> scenarios) throws IOException, InterruptedException {
+  private void runPhase(Duration warmUp, List<Scenario> scenarios)
+      throws IOException, InterruptedException {
     List<Cluster> clusters = new ArrayList<>();
     try {
       for (Candidate candidate : plan.candidates) {
@@ -77,8 +81,7 @@ final class Comparison {
         }
       }
       Rounds rounds = new Rounds(clusters, new Random(plan.seed), System::nanoTime);
-      boolean tls = scenarios.stream().anyMatch(each -> each.setting == Scenario.Setting.TLS);
-      rounds.warmUp(scenarios, tls ? plan.warmUp.dividedBy(2) : plan.warmUp); // TLS has one row
+      rounds.warmUp(scenarios, warmUp);
       for (Scenario scenario : scenarios) {
         measure(rounds, scenario);
       }
@@ -135,7 +138,8 @@ final class Comparison {
       line.set(column == 1, column == 2);
       cell.accept("TCP round trip", line.roundTripMillis());
       cell.accept("Append and fdatasync", line.syncMillis());
-      for (Series series : rounds.measure(Scenario.LEADER_1, 1)) {
+      for (Series series :
+          rounds.measure(Scenario.LEADER_1, Math.min(plan.rounds, DELAY_CHECK_ROUNDS))) {
         cell.accept(series.store() + ", one acquire", series.estimate(Sample::p50Millis).median());
       }
     }
