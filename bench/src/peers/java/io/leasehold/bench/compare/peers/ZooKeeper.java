@@ -25,6 +25,8 @@ import org.apache.zookeeper.common.X509Exception;
 public final class ZooKeeper implements Store {
 
   private static final Duration SESSION = Duration.ofSeconds(10);
+  private static final String NETTY =
+      "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory";
 
   @Override
   public String name() {
@@ -33,15 +35,15 @@ public final class ZooKeeper implements Store {
 
   @Override
   public Endpoint open(Site site) {
+    // TLS needs the Netty transport, and one busy client is twice as fast on it as on the default.
+    System.setProperty("zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
     if (site.tls()) {
       System.setProperty("zookeeper.client.secure", "true");
-      System.setProperty(
-          "zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
       keyStores(site, 0).forEach((key, value) -> System.setProperty("zookeeper.ssl." + key, value));
     }
     ZooKeeperServers servers =
         ZooKeeperServers.start(
-            site.folder(), node -> site.tls() ? tlsSettings(site, node) : List.of());
+            site.folder(), node -> site.tls() ? tlsSettings(site, node) : List.of(NETTY));
     return new Clients(List.of(servers.connectString().split(",")));
   }
 
@@ -53,7 +55,7 @@ public final class ZooKeeper implements Store {
                 "sslQuorum=true",
                 "authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider",
                 "client.portUnification=true",
-                "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory"));
+                NETTY));
     for (String prefix : List.of("ssl.", "ssl.quorum.")) {
       keyStores(site, node).forEach((key, value) -> lines.add(prefix + key + "=" + value));
     }
