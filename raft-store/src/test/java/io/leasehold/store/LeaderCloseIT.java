@@ -4,51 +4,93 @@ import static io.leasehold.store.StoreCluster.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.StoreCluster.Client;
-import io.leasehold.store.core.BatchReply;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
+/** A closing leader stays exactly as long as its successor needs it. */
+@ResourceLock(LostAcknowledgementIT.RECEIVED)
 final class LeaderCloseIT {
 
   private static final String VOTE_REQUESTED = "RaftServerImpl.requestVote";
   private static final String PREFIX = "yielding";
 
+  /** Long, because a second election would hide a lost vote. */
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
+
+  @TempDir Path root;
+
   @AfterEach
-  void allowVotes() {
+  void removeHooks() {
     CodeInjectionForTesting.remove(VOTE_REQUESTED);
+    CodeInjectionForTesting.remove(LostAcknowledgementIT.RECEIVED);
   }
 
-  /** With four members, the closing leader's vote does not decide the election. */
   @Test
-  void closingLeaderDoesNotWaitForTheElection(@TempDir Path root) {
-    List<Member> members = Stream.of(1, 2, 3, 4).map(i -> FreeMembers.named(PREFIX + i)).toList();
-    try (StoreCluster cluster =
-        StoreCluster.start(
-            root, members, config -> config.withCloseTimeout(Duration.ofMinutes(1)))) {
-      String closing = cluster.leader().node();
-      blockVotesExceptOf(closing);
+  void leavesOnceItsVoteHasDecidedTheElection() {
+    Duration closeTimeout = Duration.ofSeconds(20);
+    try (StoreCluster cluster = start(3, closeTimeout)) {
+      String closing = settledLeader(cluster);
+      dropAt(VOTE_REQUESTED, node -> !node.startsWith(closing));
+      dropAt(LostAcknowledgementIT.RECEIVED, node -> node.startsWith(closing));
 
-      assertThat(CompletableFuture.runAsync(() -> cluster.stop(closing))).succeedsWithin(LIMIT);
+      assertThat(CompletableFuture.runAsync(() -> cluster.stop(closing)))
+          .succeedsWithin(closeTimeout.minusSeconds(1));
 
-      allowVotes();
-      assertThat(new Client(1).open(cluster.leader(), LIMIT).status())
-          .isEqualTo(BatchReply.Status.APPLIED);
+      assertThat(cluster.leader().node()).isNotEqualTo(closing);
+      removeHooks();
     }
   }
 
-  private static void blockVotesExceptOf(String node) {
+  @Test
+  void waitsForTheResultIfItsVoteIsNotEnough() {
+    Duration closeTimeout = Duration.ofSeconds(3);
+    try (StoreCluster cluster = start(4, closeTimeout)) {
+      String closing = settledLeader(cluster);
+      dropAt(VOTE_REQUESTED, node -> !node.startsWith(closing));
+
+      long start = System.nanoTime();
+      cluster.stop(closing);
+
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(closeTimeout);
+      removeHooks();
+    }
+  }
+
+  private StoreCluster start(int size, Duration closeTimeout) {
+    List<Member> members =
+        IntStream.range(0, size).mapToObj(i -> FreeMembers.named(PREFIX + i)).toList();
+    return StoreCluster.start(
+        root,
+        members,
+        config ->
+            config
+                .withElectionTimeout(ELECTION_TIMEOUT, ELECTION_TIMEOUT.multipliedBy(2))
+                .withCloseTimeout(closeTimeout));
+  }
+
+  /** Ratis rejects a transfer until the leader is ready. */
+  private static String settledLeader(StoreCluster cluster) {
+    StoreNode leader = cluster.leader();
+    new Client(1).open(leader, LIMIT);
+    cluster.nodes().forEach(node -> cluster.awaitSameIndex(node, leader));
+    return leader.node();
+  }
+
+  private static void dropAt(String hook, Predicate<String> recipients) {
     CodeInjectionForTesting.put(
-        VOTE_REQUESTED,
+        hook,
         (local, remote, args) -> {
-          if (local.toString().startsWith(PREFIX) && !local.toString().startsWith(node)) {
-            throw new IllegalStateException("simulated loss of a vote request");
+          if (local.toString().startsWith(PREFIX) && recipients.test(local.toString())) {
+            throw new IllegalStateException("simulated loss of a request");
           }
           return true;
         });

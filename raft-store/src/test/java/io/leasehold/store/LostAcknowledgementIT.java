@@ -17,11 +17,13 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A follower stores the leader's first entry, and the stream breaks before the response. */
+@ResourceLock(LostAcknowledgementIT.RECEIVED)
 final class LostAcknowledgementIT {
 
-  private static final String RECEIVED = "RaftServerImpl.appendEntries";
+  static final String RECEIVED = "RaftServerImpl.appendEntries";
   private static final String APPENDED = RECEIVED + ".logComplete";
 
   @AfterEach

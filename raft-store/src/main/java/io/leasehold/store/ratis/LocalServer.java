@@ -1,6 +1,5 @@
 package io.leasehold.store.ratis;
 
-import io.leasehold.concurrent.Threads;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.folder.SnapshotTaker;
@@ -59,7 +58,7 @@ final class LocalServer
 
   private final Function<String, RaftPeerId> peers;
   private volatile RaftServer.@Nullable Division division;
-  private volatile CompletableFuture<Boolean> yielded = CompletableFuture.completedFuture(false);
+  private volatile CompletableFuture<Boolean> nextVote = new CompletableFuture<>();
 
   /**
    * @param peers maps member names to peer ids
@@ -224,37 +223,28 @@ final class LocalServer
   }
 
   /**
-   * Makes the most up-to-date voter start an election, before this server closes. It does not wait
-   * for the result: if the other members are a majority, they can elect that voter alone.
+   * Transfers leadership to the most up-to-date voter. Among three voters, this server's vote
+   * decides the election, so the result does not wait for the successor to take office.
    *
    * @param heardWithin considers only members that responded within this time
-   * @return whether this server has stepped down; immediately false if there is no candidate
+   * @return whether it succeeded; immediately false if there is no candidate
    */
   CompletableFuture<Boolean> yieldLeadership(Duration heardWithin, Duration limit) {
-    CompletableFuture<Boolean> result = new CompletableFuture<>();
-    yielded = result;
-    var unused =
-        lead()
-            .flatMap(lead -> lead.transferee(heardWithin))
-            .map(transferee -> transfer(transferee, limit))
-            .orElseGet(() -> CompletableFuture.completedFuture(false))
-            .thenAccept(result::complete);
-    return result;
+    Optional<LeaderView> lead = lead();
+    Optional<String> successor = lead.flatMap(known -> known.transferee(heardWithin));
+    if (successor.isEmpty()) {
+      return CompletableFuture.completedFuture(false);
+    }
+    CompletableFuture<Boolean> voted = new CompletableFuture<>();
+    if (lead.orElseThrow().followers().stream().filter(LeaderView.Follower::votes).count() <= 2) {
+      nextVote = voted;
+    }
+    return transfer(successor.get(), limit).applyToEither(voted, done -> done);
   }
 
-  /** Ends the wait of {@link #yieldLeadership} once the vote that caused this has been saved. */
-  void steppedDown(String nodeId) {
-    CompletableFuture<Boolean> waiting = yielded;
-    if (!waiting.isDone()) {
-      Threads.daemon(
-              "leasehold-" + nodeId + "-yield",
-              () -> {
-                synchronized (lock()) {
-                  waiting.complete(true);
-                }
-              })
-          .start();
-    }
+  /** Notes that this server has sent its vote to a candidate. */
+  void voteSent() {
+    nextVote.complete(true);
   }
 
   @Override

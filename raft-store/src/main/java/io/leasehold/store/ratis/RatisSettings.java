@@ -7,6 +7,7 @@ import io.leasehold.store.guard.ConnectionFilter;
 import io.leasehold.store.guard.MemberTls;
 import io.leasehold.store.workaround.AtomicAppends;
 import io.leasehold.store.workaround.LiteralProperties;
+import io.leasehold.store.workaround.SentVotes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +47,7 @@ final class RatisSettings {
   static Parameters parameters(
       AtomicAppends.Server server,
       ServerServiceDefinition peerInfoService,
+      SentVotes votes,
       CallerGuard callers,
       ConnectionFilter filter,
       Optional<MemberTls> tls) {
@@ -56,7 +58,7 @@ final class RatisSettings {
         parameters,
         (builder, types) ->
             callers // added last, so it runs before AtomicAppends
-                .applyTo(filter.applyTo(guard.customize(builder, types)))
+                .applyTo(filter.applyTo(guard.customize(builder, types).intercept(votes)))
                 .addService(peerInfoService));
     return parameters;
   }

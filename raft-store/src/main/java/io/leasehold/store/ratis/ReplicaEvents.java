@@ -139,7 +139,6 @@ final class ReplicaEvents implements LeaseStateMachine.Listener, Membership.List
   @Override
   public void follows() {
     parts().expiry.follow();
-    parts().local.steppedDown(parts().config.nodeId());
   }
 
   /** This node announces its own leadership only once it is ready, in {@link #leads}. */

@@ -34,6 +34,7 @@ import io.leasehold.store.workaround.EventLoops;
 import io.leasehold.store.workaround.LeaderWatch;
 import io.leasehold.store.workaround.LogAppenders;
 import io.leasehold.store.workaround.RatisThreads;
+import io.leasehold.store.workaround.SentVotes;
 import io.leasehold.store.workaround.ServerStart;
 import io.leasehold.store.workaround.UnreadableLog;
 import io.leasehold.time.Ticker;
@@ -224,6 +225,7 @@ final class ReplicaParts {
         RatisSettings.parameters(
             local,
             membership.peerInfoService(),
+            new SentVotes(local::voteSent),
             callers,
             new ConnectionFilter(config.nodeId(), tls, refusals, ticker),
             tls);
