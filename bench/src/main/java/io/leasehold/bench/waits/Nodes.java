@@ -88,15 +88,20 @@ final class Nodes implements AutoCloseable {
     throw new IllegalStateException(id + " exited during: " + command);
   }
 
-  /** Reads Linux' scheduler statistics, because a process' CPU time advances in steps of 10 ms. */
+  /**
+   * Reads Linux' scheduler statistics, because a process' CPU time advances in steps of 10 ms.
+   * Omits the JIT compilers, whose bursts outweigh all other idle work in a young JVM.
+   */
   Map<Path, Long> cpuNanosByThread() {
     Map<Path, Long> nanos = new HashMap<>();
     for (Process process : running.values()) {
       try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
         for (Path thread : threads.toList()) {
           try {
-            String statistics = Files.readString(thread.resolve("schedstat"));
-            nanos.put(thread, Long.parseLong(statistics.split(" ")[0]));
+            if (!Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
+              String statistics = Files.readString(thread.resolve("schedstat"));
+              nanos.put(thread, Long.parseLong(statistics.split(" ")[0]));
+            }
           } catch (IOException e) {
             if (Files.exists(thread)) { // otherwise it has just ended
               throw e;

@@ -160,7 +160,7 @@ public final class Waits implements Callable<Integer> {
       Patience.rest(IDLE_WINDOW);
       pairs.add(cpuPercent(own, ownBefore), cpuPercent(other, otherBefore));
     }
-    print("idle CPU of three nodes, % of a core", pairs);
+    print("idle CPU of three nodes without the JIT, % of a core", pairs);
   }
 
   private static double cpuPercent(Nodes nodes, Map<Path, Long> before) {
