@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -292,7 +293,14 @@ final class RemoteLeasesIT {
       assertThat(registry.get("leasehold.remote.connected").tag("node", "measured").gauge().value())
           .isOne();
       assertThat(registry.get("leasehold.remote.connects").functionCounter().count()).isPositive();
-      assertThat(threadsOf("measured")).isNotEmpty().allMatch(Thread::isDaemon);
+      // A client's own threads end when idle, so catch one at work.
+      CompletableFuture<Thread> callback = new CompletableFuture<>();
+      var unused =
+          client.inspector().watch("measured", event -> callback.complete(Thread.currentThread()));
+      assertThat(callback)
+          .succeedsWithin(LIMIT)
+          .matches(thread -> thread.isDaemon() && thread.getName().contains("measured"));
+      assertThat(threadsOf("measured")).allMatch(Thread::isDaemon);
       assertThat(threadsOf("lease-remote-timer")).isNotEmpty().allMatch(Thread::isDaemon);
     }
 
