@@ -223,7 +223,7 @@ final class LocalServer
   }
 
   /**
-   * Transfers leadership to the most up-to-date voter. Among three voters, this server's vote
+   * Transfers leadership to the most up-to-date voter. With up to three voters, this server's vote
    * decides the election, so the result does not wait for the successor to take office.
    *
    * @param heardWithin considers only members that responded within this time

@@ -34,7 +34,7 @@ final class Database implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
 
-  /** The start is over after this many background flushes; a replay causes at most two. */
+  /** Startup ends after this many background flushes; a replay usually causes fewer. */
   static final int FLUSHES_AT_START = 3;
 
   private final Path folder;

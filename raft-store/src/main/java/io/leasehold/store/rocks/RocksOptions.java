@@ -23,8 +23,8 @@ final class RocksOptions implements AutoCloseable {
   static final int FILES_PER_COMPACTION = 4;
 
   /**
-   * The same just after opening. A compaction that a crash interrupted would otherwise begin again
-   * at once, and compete with the replay that the lease holders are waiting for.
+   * The higher threshold during startup. A compaction that a crash interrupted would otherwise
+   * begin again at once, and compete with the replay that the lease holders are waiting for.
    */
   static final int FILES_PER_COMPACTION_AT_START = 12;
 
