@@ -124,7 +124,7 @@ final class ClientPortIT {
   }
 
   private static Optional<SslContext> tls(TlsFiles files) throws IOException {
-    return Optional.of(ClientTls.load("test", files));
+    return Optional.of(new ClientTls("test", files).context());
   }
 
   private RawClient connect(String member, TlsFiles files, String name) throws Exception {
@@ -201,7 +201,10 @@ final class ClientPortIT {
 
   @Test
   void aClientRejectsAnotherClustersMember() throws Exception {
-    assertThat(dial(port("n1"), Optional.of(ClientTls.load("other", billing))).end().getCause())
+    assertThat(
+            dial(port("n1"), Optional.of(new ClientTls("other", billing).context()))
+                .end()
+                .getCause())
         .hasMessageContaining("not a member of cluster other");
   }
 

@@ -43,7 +43,7 @@ final class FileWatch implements AutoCloseable {
     this.name = name;
     this.files = List.copyOf(files);
     this.ticker = ticker;
-    this.seen = stamps();
+    this.seen = stamps(files);
   }
 
   /**
@@ -79,14 +79,15 @@ final class FileWatch implements AutoCloseable {
   }
 
   private void lookOnce(Runnable changed) {
-    List<Object> now = stamps();
+    List<Object> now = stamps(files);
     if (!now.equals(seen)) {
       seen = now;
       changed.run();
     }
   }
 
-  private List<Object> stamps() {
+  /** Returns a value that differs once any of the files has been written or replaced. */
+  static List<Object> stamps(List<Path> files) {
     List<Object> stamps = new ArrayList<>();
     for (Path file : files) {
       try {

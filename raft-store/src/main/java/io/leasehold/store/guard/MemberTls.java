@@ -73,7 +73,7 @@ public final class MemberTls implements AutoCloseable {
     this.expires = expiry(pem);
   }
 
-  private static List<Path> watched(TlsFiles files) {
+  static List<Path> watched(TlsFiles files) {
     List<Path> paths = new ArrayList<>(List.of(files.key(), files.certificates(), files.trusted()));
     files.password().flatMap(TlsPassword::file).ifPresent(paths::add);
     files.trustedPassword().flatMap(TlsPassword::file).ifPresent(paths::add);

@@ -25,11 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.util.NetUtil;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connects with gRPC, on the event loops that all its channels in a class loader share. Name
@@ -37,30 +33,24 @@ import org.slf4j.LoggerFactory;
  */
 public final class GrpcNetwork implements Network, AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(GrpcNetwork.class);
-
-  private final String cluster;
-  private final Optional<TlsFiles> tls;
+  private final Optional<ClientTls> tls;
   private final boolean insecureNetwork;
   private final ExecutorService blocking;
-  private volatile @Nullable SslContext sslContext;
   private volatile boolean loaded;
 
   /**
    * @throws IllegalArgumentException if the TLS files cannot be used
    */
   public GrpcNetwork(String name, String cluster, Optional<TlsFiles> tls, boolean insecureNetwork) {
-    this.cluster = cluster;
-    this.tls = tls;
     this.insecureNetwork = insecureNetwork;
     GrpcLogging.hideStartupMessage();
     try {
-      loadTls();
+      this.tls = tls.isEmpty() ? Optional.empty() : Optional.of(new ClientTls(cluster, tls.get()));
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "The client's TLS files cannot be used: " + e.getMessage(), e);
     }
-    // The search limits the tasks to one per name and address.
+    // The search limits the tasks: one per name, and a few dozen connection attempts.
     blocking =
         new ThreadPoolExecutor(
             0,
@@ -70,12 +60,6 @@ public final class GrpcNetwork implements Network, AutoCloseable {
             new SynchronousQueue<>(),
             Threads.daemons("lease-connect-" + name),
             new ThreadPoolExecutor.DiscardPolicy());
-  }
-
-  private void loadTls() throws IOException {
-    if (tls.isPresent()) {
-      sslContext = ClientTls.load(cluster, tls.get());
-    }
   }
 
   @Override
@@ -124,13 +108,6 @@ public final class GrpcNetwork implements Network, AutoCloseable {
       throw new IOException(
           "plaintext is allowed only on loopback; give the client TLS files (withTls; --tls-key; leasehold.tls.key), or allow plaintext on a trusted network (withInsecureNetwork; --insecure; leasehold.insecure-network)");
     }
-    try {
-      loadTls();
-    } catch (IOException e) {
-      LOG.warn(
-          "The client's TLS files cannot be reloaded; using their previous contents: {}",
-          e.getMessage());
-    }
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(new InetSocketAddress(ip, address.port()))
             .proxyDetector(target -> null)
@@ -140,7 +117,8 @@ public final class GrpcNetwork implements Network, AutoCloseable {
             .directExecutor()
             .offloadExecutor(Runnable::run)
             .maxInboundMessageSize(ClientProtocol.RESPONSE_BYTES_MAX);
-    return (sslContext == null ? builder.usePlaintext() : builder.sslContext(sslContext)).build();
+    return (tls.isEmpty() ? builder.usePlaintext() : builder.sslContext(tls.get().context()))
+        .build();
   }
 
   /** Ends this object's threads. The transport closes the connections. */
