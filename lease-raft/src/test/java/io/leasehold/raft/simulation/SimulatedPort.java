@@ -2,6 +2,7 @@ package io.leasehold.raft.simulation;
 
 import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore;
+import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.clients.Backend;
 import io.leasehold.store.clients.InMemoryPort;
@@ -10,15 +11,19 @@ import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Event;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.core.StoreState;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -36,12 +41,46 @@ final class SimulatedPort implements Backend {
   /** Sent in connection order, because the port notifies its clients in hash order. */
   private final TreeMap<Integer, List<Runnable>> output = new TreeMap<>();
 
+  private final Set<CompletableFuture<BatchReply>> forwarded = new LinkedHashSet<>();
+  private final TreeMap<Integer, Runnable> resets = new TreeMap<>();
   private int connections;
 
   SimulatedPort(SimulatedStore store, SimulatedReplica replica) {
     this.store = store;
     this.replica = replica;
     this.port = new InMemoryPort(CLUSTER, replica.node(), this, this::execute, replica.process());
+    var unused = store.watch(new Abandoner());
+  }
+
+  /** Like the real proposer, fails the attempts that went to the previous leader. */
+  private final class Abandoner implements LeaseStore.Watcher {
+    @Override
+    public void applied(long index, List<Event> events) {}
+
+    @Override
+    public void replaced(long index) {}
+
+    @Override
+    public void leaderChanged(Optional<String> leader) {
+      if (leader.isPresent()) {
+        ProposeException abandoned = new ProposeException("the leader has changed", false, null);
+        List.copyOf(forwarded).forEach(attempt -> attempt.completeExceptionally(abandoned));
+      }
+    }
+  }
+
+  CompletableFuture<Void> drain() {
+    return port.drain();
+  }
+
+  int connected() {
+    return port.connected();
+  }
+
+  /** Ends the process, whose operating system resets its connections. */
+  void kill() {
+    process().kill();
+    resets.values().forEach(Runnable::run);
   }
 
   SimulatedProcess process() {
@@ -50,6 +89,7 @@ final class SimulatedPort implements Backend {
 
   ServerCall.Listener<Request> accept(Consumer<Response> responses, Runnable onClose) {
     int connection = connections++;
+    resets.put(connection, onClose);
     return port.accept(
         response -> write(connection, () -> responses.accept(response)),
         () -> write(connection, onClose));
@@ -74,7 +114,15 @@ final class SimulatedPort implements Backend {
 
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, int attempt, Duration maxDelay) {
-    return store.proposeCombined(batch, attempt, maxDelay);
+    CompletableFuture<BatchReply> reply =
+        store.proposeCombined(batch, attempt, maxDelay).toCompletableFuture().copy();
+    forwarded.add(reply);
+    return reply.whenComplete((value, failure) -> forwarded.remove(reply));
+  }
+
+  @Override
+  public Optional<String> clusterId() {
+    return Optional.of(CLUSTER);
   }
 
   @Override

@@ -22,6 +22,9 @@ public interface Backend {
 
   StoreStatus status();
 
+  /** Returns the id of the Raft group; empty until this member has entered one. */
+  Optional<String> clusterId();
+
   /** Returns the table's totals without I/O. */
   StoreState state();
 

@@ -1,17 +1,12 @@
 package io.leasehold.store.clients;
 
 import io.leasehold.store.LeaseStore;
-import io.leasehold.store.Member;
-import io.leasehold.store.StoreStatus;
 import io.leasehold.store.codec.ClientCodec;
 import io.leasehold.store.codec.proto.ClientProtos.Events;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
-import io.leasehold.store.codec.proto.ClientProtos.Topology;
 import io.leasehold.store.codec.proto.ClientProtos.Welcome;
 import io.leasehold.store.codec.proto.EventProto;
 import io.leasehold.store.core.Event;
-import io.leasehold.time.Timer;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,41 +26,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientHub implements LeaseStore.Watcher {
 
-  /** Leader changes are pushed immediately; the rest of the topology is polled. */
-  static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-
   /** If more events await the port's thread, clients are told of a gap instead. */
   static final int UNROUTED_MAX = 50_000;
 
-  /** The number of clients from which their reconnects are spread over time. */
-  static final int CROWD_MIN = 32;
-
-  private static final int RECONNECT_MILLIS_PER_CLIENT = 16;
-
-  /** The pause between two clients that a closing member sends away, and the limit for all. */
-  static final Duration DRAIN_STEP = Duration.ofMillis(12);
-
-  static final Duration DRAIN_MAX = Duration.ofSeconds(10);
-
   final Outbound.Backlog backlog = new Outbound.Backlog();
   final WatchIndex<Outbound> watches = new WatchIndex<>();
+  final TopologyFeed topology;
 
   private final PortContext port;
   private final Map<SessionRange, Outbound> clients = new ConcurrentHashMap<>();
   private final AtomicInteger unrouted = new AtomicInteger();
   private final AtomicLong skippedIndex = new AtomicLong();
   private long reportedGap;
-  private long topologyVersion;
-
-  /** The number of clients within a factor of two, so that the topology rarely changes. */
-  private int crowd;
-
-  private Topology topology = Topology.getDefaultInstance();
-  private Timer.Cancellable poll = () -> {};
+  private @Nullable Drain drain;
   private @Nullable Status stopped;
 
   ClientHub(PortContext port) {
     this.port = port;
+    this.topology = new TopologyFeed(port, clients.values(), this::reportGap);
   }
 
   int size() {
@@ -85,7 +63,7 @@ final class ClientHub implements LeaseStore.Watcher {
               .formatted(port.store().nodeId(), port.config().maxConnections()));
       return Optional.empty();
     }
-    refresh();
+    topology.refresh(false);
     Outbound older = clients.put(client, out);
     if (older != null) {
       older.close(
@@ -98,12 +76,14 @@ final class ClientHub implements LeaseStore.Watcher {
         Welcome.newBuilder()
             .setMember(port.store().nodeId())
             .setIndex(index)
-            .setTopology(topologyFor(out)));
+            .setTopology(topology.latestFor(out)));
   }
 
   void leave(SessionRange client, Outbound out) {
-    clients.remove(client, out);
     watches.removeAll(out);
+    if (clients.remove(client, out) && drain != null) {
+      drain.left(out);
+    }
   }
 
   @Override
@@ -207,14 +187,13 @@ final class ClientHub implements LeaseStore.Watcher {
 
   @Override
   public void leaderChanged(Optional<String> leader) {
-    port.loop().execute(() -> refresh(leader.isPresent()));
+    port.loop().execute(() -> topology.refresh(leader.isPresent()));
   }
 
   /**
-   * Admits no more clients and sends a crowd away one by one, serving the rest meanwhile.
-   * Thread-safe.
+   * Admits no more clients, and serves the connected ones while they move. Thread-safe.
    *
-   * @return completes when too few are left to overload the other members
+   * @return completes when all have left, or when waiting longer is unlikely to help
    */
   CompletableFuture<Void> drain(String why) {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -223,15 +202,13 @@ final class ClientHub implements LeaseStore.Watcher {
         .execute(
             () -> {
               stopped = status;
-              List<Outbound> excess = clients.values().stream().skip(CROWD_MIN).toList();
-              long stepNanos =
-                  Math.min(DRAIN_STEP.toNanos(), DRAIN_MAX.toNanos() / (excess.size() + 1));
-              for (int i = 0; i < excess.size(); i++) {
-                Outbound out = excess.get(i);
-                port.timer().schedule(Duration.ofNanos(i * stepNanos), () -> out.close(status));
+              if (port.backend().status().members().stream()
+                  .allMatch(member -> member.id().equals(port.store().nodeId()))) {
+                done.complete(null);
+              } else {
+                drain = new Drain(port.timer(), clients.values(), topology, status, done);
+                drain.proceed();
               }
-              port.timer()
-                  .schedule(Duration.ofNanos(excess.size() * stepNanos), () -> done.complete(null));
             });
     return done;
   }
@@ -250,74 +227,6 @@ final class ClientHub implements LeaseStore.Watcher {
               stopped = status;
               clients.values().forEach(out -> out.close(status));
             });
-  }
-
-  private void refresh() {
-    refresh(false);
-  }
-
-  /**
-   * @param leaderReady pushes even an unchanged topology, which ends the clients' backoff
-   */
-  private void refresh(boolean leaderReady) {
-    poll.cancel();
-    poll =
-        port.timer()
-            .schedule(
-                POLL_INTERVAL,
-                () -> {
-                  if (!clients.isEmpty()) {
-                    refresh();
-                  }
-                });
-    reportGap();
-    Topology current = topology(port.backend().status());
-    if (leaderReady || !current.equals(topology)) {
-      // A crowd learns of an election with its next responses, instead of slowing it down.
-      boolean lazy = crowd >= CROWD_MIN && topology.getReconnectSpreadMillis() > 0;
-      topology = current;
-      topologyVersion++;
-      for (Outbound out : clients.values()) {
-        if (!lazy || out.awaitsLeader) {
-          pushTopology(out);
-        }
-      }
-    }
-  }
-
-  /** Sends the topology unless the client has it. */
-  void pushTopology(Outbound out) {
-    if (out.topologyVersion != topologyVersion) {
-      out.send(Response.newBuilder().setTopology(topologyFor(out)).build());
-    }
-  }
-
-  private Topology topologyFor(Outbound out) {
-    out.topologyVersion = topologyVersion;
-    out.awaitsLeader = !topology.getNotReady().isEmpty();
-    return topology;
-  }
-
-  private Topology topology(StoreStatus status) {
-    if (clients.size() >= 2 * crowd || (clients.size() < crowd / 2 && stopped == null)) {
-      crowd = Integer.highestOneBit(clients.size());
-    }
-    Topology.Builder current =
-        Topology.newBuilder()
-            .setReconnectSpreadMillis(crowd < CROWD_MIN ? 0 : crowd * RECONNECT_MILLIS_PER_CLIENT);
-    for (Member member : status.members()) {
-      port.backend()
-          .clientAddress(member.id())
-          .ifPresent(
-              address -> current.addMembersBuilder().setMember(member.id()).setAddress(address));
-    }
-    status
-        .leader()
-        .ifPresentOrElse(
-            current::setLeader,
-            () -> current.setNotReady("member " + status.node() + " knows no leader"));
-    status.failure().or(status::waitsFor).ifPresent(current::setNotReady);
-    return current.build();
   }
 
   private void broadcast(Response push) {

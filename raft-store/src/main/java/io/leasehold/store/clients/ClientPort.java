@@ -39,7 +39,7 @@ public final class ClientPort implements AutoCloseable {
   /** Applies to connections without a stream, and to both steps of the keepalive. */
   private static final long IDLE_SECONDS = 20;
 
-  private static final long DRAIN_MILLIS = 200;
+  private static final long SHUTDOWN_MILLIS = 200;
 
   private static final String CLOSING = "it is shutting down";
 
@@ -141,11 +141,12 @@ public final class ClientPort implements AutoCloseable {
   }
 
   private void drain() {
-    if (hub.size() <= ClientHub.CROWD_MIN || threads.hasEnded()) {
+    if (hub.size() == 0 || threads.hasEnded()) {
       return;
     }
+    server.shutdown(); // keeps the streams, and makes load balancers skip this member
     try {
-      hub.drain(CLOSING).get(ClientHub.DRAIN_MAX.toNanos(), TimeUnit.NANOSECONDS);
+      hub.drain(CLOSING).get(Drain.DURATION_MAX.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
@@ -153,7 +154,7 @@ public final class ClientPort implements AutoCloseable {
     }
   }
 
-  /** Tells the clients to use another member, and closes their connections. */
+  /** Waits for the clients to move to other members, and disconnects the rest. */
   @Override
   public void close() {
     closed = true;
@@ -162,8 +163,8 @@ public final class ClientPort implements AutoCloseable {
     hub.stopped(CLOSING);
     try {
       if (!threads.hasEnded()) { // gRPC would wait for the loop forever
-        server.shutdown().awaitTermination(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
-        server.shutdownNow().awaitTermination(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+        server.shutdown().awaitTermination(SHUTDOWN_MILLIS, TimeUnit.MILLISECONDS);
+        server.shutdownNow().awaitTermination(SHUTDOWN_MILLIS, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -89,8 +89,11 @@ final class ClientStream extends ServerCall.Listener<Request> {
           Status.FAILED_PRECONDITION,
           "this member belongs to cluster %s, not %s; correct the cluster name or the address"
               .formatted(Quoted.text(cluster), Quoted.text(hello.getCluster())));
+    } else if (!hello.getMember().isEmpty() && !hello.getMember().equals(port.store().nodeId())) {
+      out.close(Status.UNAVAILABLE.withDescription("this is member " + port.store().nodeId()));
     } else {
       CommandPolicy policy = policy(hello);
+      out.canMove = hello.getCanMove();
       joined =
           new Joined(
               policy.sessions(),
@@ -205,7 +208,7 @@ final class ClientStream extends ServerCall.Listener<Request> {
       caller.rejected(response.getFailure().getMessage());
     }
     hub.reportGap();
-    hub.pushTopology(out);
+    hub.topology.push(out);
     out.send(response.setId(id).build());
   }
 

@@ -39,10 +39,16 @@ final class Outbound {
   /** The size of the message that filled gRPC's buffer. */
   private long bufferedBytes;
 
-  /** The last topology sent to the client, and whether it reported an obstacle to commits. */
+  /** The version of the last topology sent to the client. */
   long topologyVersion;
 
+  /** Whether that topology reported an obstacle to commits. */
   boolean awaitsLeader;
+
+  /** Whether the client understands a request to move, and whether it has been asked. */
+  boolean canMove;
+
+  boolean draining;
 
   private boolean closed;
   private Timer.Cancellable disconnect = () -> {};

@@ -10,6 +10,7 @@ import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.core.StoreState;
+import io.leasehold.store.folder.NodeIdentity;
 import io.leasehold.store.rocks.TableException;
 import io.leasehold.store.rocks.TableReader;
 import java.time.Duration;
@@ -42,6 +43,14 @@ record ClientBackend(LeaseStore store, ReplicaParts parts) implements Backend {
   @Override
   public StoreStatus status() {
     return store.status();
+  }
+
+  @Override
+  public Optional<String> clusterId() {
+    NodeIdentity identity = parts.folder.identity();
+    return identity.hasGroup()
+        ? Optional.of(identity.groupId().getUuid().toString())
+        : Optional.empty();
   }
 
   @Override

@@ -64,11 +64,7 @@ final class ClientEventsTest {
   }
 
   @Test
-  void aCrowdLearnsOfAnElectionWithItsNextResponses() {
-    for (int i = 0; i < ClientHub.CROWD_MIN; i++) {
-      member.connect("crowd" + i);
-    }
-    assertThat(client.last().getTopology().getReconnectSpreadMillis()).isPositive();
+  void anIdleClientLearnsOfAnElectionWithItsNextResponse() {
     client.received.clear();
     member.hub.leaderChanged(Optional.of("n1"));
     member.time.runDue();
@@ -81,18 +77,16 @@ final class ClientEventsTest {
   }
 
   @Test
-  void aClosingMemberSendsACrowdAwayGradually() {
-    List<FakeClient> crowd =
-        IntStream.range(0, 200).mapToObj(i -> member.connect("crowd" + i)).toList();
-    var drained = member.hub.drain("it is shutting down");
-    member.time.advance(ClientHub.DRAIN_STEP.multipliedBy(50));
+  void aHelloForAnotherMemberLeavesTheOlderStreamOpen() {
+    FakeClient first = member.connect("mover");
+    FakeClient second = new FakeClient(member, Optional.empty(), "mover");
+    Request.Builder hello = Requests.hello("test", "mover");
+    hello.getHelloBuilder().setMember("n2");
+    second.send(hello);
 
-    List<FakeClient> left = crowd.stream().filter(each -> each.closed.isEmpty()).toList();
-    assertThat(left).hasSizeBetween(149, 151);
-    assertThat(left.get(0).open().hold("a")).isPositive();
-    assertThat(drained).isNotDone();
-    member.time.advance(ClientHub.DRAIN_MAX);
-    assertThat(drained).isDone();
+    assertThat(second.closed).contains(Status.Code.UNAVAILABLE);
+    assertThat(second.rejections).isEmpty();
+    assertThat(first.open().hold("a")).isPositive();
   }
 
   @Test
@@ -196,7 +190,7 @@ final class ClientEventsTest {
   @Test
   void clientsLearnOfTopologyChangesAndOfAStop() {
     member.addresses.put("n2", "two:7");
-    member.time.advance(ClientHub.POLL_INTERVAL);
+    member.time.advance(TopologyFeed.POLL_INTERVAL);
     assertThat(client.last().getTopology().getMembersList())
         .extracting(Endpoint::getAddress)
         .containsExactly("one:7", "two:7");
@@ -204,7 +198,13 @@ final class ClientEventsTest {
     member.leader = Optional.empty();
     member.hub.leaderChanged(member.leader);
     member.time.runDue();
-    assertThat(client.last().getTopology().getNotReady()).contains("no leader");
+    assertThat(member.connect("waiting").last().getWelcome().getTopology().getNotReady())
+        .contains("no leader");
+    client.call();
+    member.leader = Optional.of("n2");
+    member.hub.leaderChanged(member.leader);
+    member.time.runDue();
+    assertThat(client.last().getTopology().getLeader()).isEqualTo("n2");
 
     member.hub.stopped("removed");
     member.time.runDue();

@@ -118,6 +118,11 @@ final class FakeMember implements Backend, LeaseStore.Reading {
   }
 
   @Override
+  public Optional<String> clusterId() {
+    return Optional.of("test-id");
+  }
+
+  @Override
   public StoreState state() {
     return totals.orElseGet(table::state);
   }

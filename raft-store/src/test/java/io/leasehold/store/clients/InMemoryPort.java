@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -40,6 +41,15 @@ public final class InMemoryPort {
   public ServerCall.Listener<Request> accept(Consumer<Response> responses, Runnable onClose) {
     Call call = new Call(responses, onClose);
     return new ClientStream(port, hub, call, call);
+  }
+
+  /** Completes when the clients have moved, or when the member would disconnect the rest. */
+  public CompletableFuture<Void> drain() {
+    return hub.drain("it is shutting down");
+  }
+
+  public int connected() {
+    return hub.size();
   }
 
   private static final class Call extends ServerCall<Request, Response> implements Caller {

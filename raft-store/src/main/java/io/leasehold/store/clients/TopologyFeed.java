@@ -1,0 +1,117 @@
+package io.leasehold.store.clients;
+
+import io.leasehold.store.Member;
+import io.leasehold.store.StoreStatus;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.codec.proto.ClientProtos.Topology;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.Collection;
+
+/**
+ * Keeps the clients' view of the cluster current. A client learns of an election with its next
+ * response unless it waits for a leader, so that idle clients do not slow the election down.
+ * Confined to the port's thread.
+ */
+final class TopologyFeed {
+
+  static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+  /** Clients of release 9e6e8d9 fail over more slowly if they are given any spread. */
+  private static final int SPREAD_CLIENTS_MIN = 32;
+
+  private static final int SPREAD_MILLIS_PER_CLIENT = 16;
+
+  private final PortContext port;
+  private final Collection<Outbound> clients;
+  private final Runnable onPoll;
+  private Topology topology = Topology.getDefaultInstance();
+  private Timer.Cancellable poll = () -> {};
+  private long version;
+
+  /** The number of clients within a factor of two, so that the topology rarely changes. */
+  private int roundedClients;
+
+  /**
+   * @param clients a live view of the connected clients
+   */
+  TopologyFeed(PortContext port, Collection<Outbound> clients, Runnable onPoll) {
+    this.port = port;
+    this.clients = clients;
+    this.onPoll = onPoll;
+  }
+
+  /**
+   * Reads the topology now, and periodically while there are clients.
+   *
+   * @param leaderReady announces even an unchanged topology, which ends the clients' backoff
+   */
+  void refresh(boolean leaderReady) {
+    poll.cancel();
+    poll =
+        port.timer()
+            .schedule(
+                POLL_INTERVAL,
+                () -> {
+                  if (!clients.isEmpty()) {
+                    refresh(false);
+                  }
+                });
+    onPoll.run();
+    Topology next = read(port.backend().status());
+    if (leaderReady || !next.equals(topology)) {
+      boolean toAll =
+          !next.getMembersList().equals(topology.getMembersList())
+              || next.getReconnectSpreadMillis() > topology.getReconnectSpreadMillis();
+      topology = next;
+      version++;
+      clients.stream().filter(out -> toAll || out.awaitsLeader).forEach(this::push);
+    }
+  }
+
+  /** Sends the topology unless the client has it. */
+  void push(Outbound out) {
+    if (out.topologyVersion != version) {
+      out.send(Response.newBuilder().setTopology(latestFor(out)).build());
+    }
+  }
+
+  void askToMove(Outbound out) {
+    out.draining = true;
+    out.send(Response.newBuilder().setTopology(latestFor(out)).build());
+  }
+
+  /** Returns the topology, which the caller must send to the client. */
+  Topology latestFor(Outbound out) {
+    out.topologyVersion = version;
+    out.awaitsLeader = !topology.getNotReady().isEmpty();
+    return out.draining ? topology.toBuilder().setDraining(true).build() : topology;
+  }
+
+  private Topology read(StoreStatus status) {
+    if (clients.size() >= 2 * roundedClients || clients.size() < roundedClients / 2) {
+      roundedClients = Integer.highestOneBit(clients.size());
+    }
+    Topology.Builder next =
+        Topology.newBuilder()
+            .setClusterId(port.backend().clusterId().orElse(""))
+            .setVoters(status.members().size())
+            .setReconnectSpreadMillis(
+                roundedClients < SPREAD_CLIENTS_MIN
+                    ? 0
+                    : roundedClients * SPREAD_MILLIS_PER_CLIENT);
+    for (Member member : status.members()) {
+      port.backend()
+          .clientAddress(member.id())
+          .ifPresent(
+              address -> next.addMembersBuilder().setMember(member.id()).setAddress(address));
+    }
+    status
+        .leader()
+        .ifPresentOrElse(
+            next::setLeader,
+            () -> next.setNotReady("member " + status.node() + " knows no leader"));
+    status.failure().or(status::waitsFor).ifPresent(next::setNotReady);
+    return next.build();
+  }
+}
