@@ -26,6 +26,7 @@ import io.leasehold.time.VirtualTime;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -56,6 +57,12 @@ final class FakeMembers implements Network {
   String advertisedSuffix = "";
   int reconnectSpreadMillis;
 
+  /** The members that belong to another cluster with the same name. */
+  final Set<String> foreign = new HashSet<>();
+
+  final ManualStore foreignStore = new ManualStore(time);
+  boolean reportsClusterId = true;
+
   enum Fault {
     NONE,
     /** Refuses connections. */
@@ -67,7 +74,11 @@ final class FakeMembers implements Network {
     /** Appears healthy, but delays batches until it recovers. */
     STALLED,
     /** Commits batches, but fails reads. */
-    LAGGING
+    LAGGING,
+    /** Commits batches, but sends no events and leaves reads unanswered. */
+    NOT_APPLYING,
+    /** Serves, and asks its clients to move. */
+    DRAINING
   }
 
   RemoteLeases connect(String seeds) {
@@ -151,23 +162,35 @@ final class FakeMembers implements Network {
     final Set<Watch> watches = new HashSet<>();
     private final List<Request> delayed = new ArrayList<>();
     private final Listener listener;
+    private final boolean isForeign;
     private Subscription events = () -> {};
     boolean open = true;
 
     FakeStream(String member, Listener listener) {
       this.member = member;
       this.listener = listener;
+      this.isForeign = foreign.contains(member);
     }
 
     private Fault fault() {
-      return faults.getOrDefault(member, IDS.contains(member) ? Fault.NONE : Fault.SILENT);
+      boolean exists = IDS.contains(member) || foreign.contains(member);
+      return faults.getOrDefault(member, exists ? Fault.NONE : Fault.SILENT);
+    }
+
+    private ManualStore store() {
+      return isForeign ? foreignStore : store;
     }
 
     private Topology.Builder topology() {
       Topology.Builder topology =
           Topology.newBuilder()
               .setLeader(fault() == Fault.LEADERLESS ? "" : "n1")
+              .setDraining(fault() == Fault.DRAINING)
+              .setVoters(IDS.size())
               .setReconnectSpreadMillis(reconnectSpreadMillis);
+      if (reportsClusterId) {
+        topology.setClusterId(isForeign ? "foreign" : "own");
+      }
       IDS.forEach(
           id ->
               topology.addMembersBuilder().setMember(id).setAddress(id + advertisedSuffix + ":1"));
@@ -187,16 +210,18 @@ final class FakeMembers implements Network {
       requests.add(request);
       Response.Builder response = Response.newBuilder().setId(request.getId());
       if (request.hasHello()) {
-        events = store.watch(this);
+        events = store().watch(this);
         response
             .getWelcomeBuilder()
             .setMember(member)
-            .setIndex(store.status().appliedIndex())
+            .setIndex(store().status().appliedIndex())
             .setTopology(topology());
       } else if (request.hasWatch()) {
         watches.add(request.getWatch());
       } else if (request.hasUnwatch()) {
         watches.remove(request.getUnwatch());
+      } else if (request.hasRead() && fault() == Fault.NOT_APPLYING) {
+        return;
       } else if (request.hasRead()) {
         read(request.getRead(), response);
       } else if (request.hasPropose() && !propose(request.getPropose(), response)) {
@@ -215,17 +240,17 @@ final class FakeMembers implements Network {
     private boolean propose(Propose propose, Response.Builder response) {
       if (fault() == Fault.LEADERLESS) {
         response.getFailureBuilder().setMessage("no leader is known").setNotApplied(true);
-      } else if (fault() == Fault.NONE || fault() == Fault.LAGGING) {
+      } else if (!EnumSet.of(Fault.DOWN, Fault.SILENT, Fault.STALLED).contains(fault())) {
         Batch batch =
             new BatchCodec(Limits.DEFAULT).decode(propose.getBatch().asReadOnlyByteBuffer());
-        response.setReply(ByteString.copyFrom(new ReplyCodec().encode(store.apply(batch))));
+        response.setReply(ByteString.copyFrom(new ReplyCodec().encode(store().apply(batch))));
       }
       return response.hasFailure() || response.hasReply();
     }
 
     private void read(Read read, Response.Builder response) {
-      LeaseStore.Reading table = store.readAt(0).toCompletableFuture().join();
-      if (fault() == Fault.LAGGING || read.getIndex() > store.status().appliedIndex()) {
+      LeaseStore.Reading table = store().readAt(0).toCompletableFuture().join();
+      if (fault() == Fault.LAGGING || read.getIndex() > store().status().appliedIndex()) {
         response.getFailureBuilder().setMessage("the member is behind");
       } else if (read.hasFind() || read.hasPage()) {
         Read.Page page = read.getPage();
@@ -239,6 +264,9 @@ final class FakeMembers implements Network {
 
     @Override
     public void applied(long index, List<Event> applied) {
+      if (fault() == Fault.NOT_APPLYING) {
+        return;
+      }
       Events.Builder message = Events.newBuilder().setIndex(index);
       applied.forEach(event -> message.addEvents(ClientCodec.toProto(event)));
       push(Response.newBuilder().setEvents(message));

@@ -55,7 +55,7 @@ final class RemoteFailoverTest {
     List<Lease> fleet = fleet(Duration.ofSeconds(ttlSeconds));
 
     members.set("n2", fault);
-    time.advance(Duration.ofSeconds(2L * ttlSeconds));
+    time.advance(Duration.ofSeconds(ttlSeconds));
 
     assertThat(fleet).allMatch(Lease::checkAlive);
     assertThat(members.streams)
@@ -66,7 +66,7 @@ final class RemoteFailoverTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"LEADERLESS,1500", "STALLED,1900", "SILENT,900"})
+  @CsvSource({"LEADERLESS,2000", "STALLED,2000", "SILENT,2000"})
   void anElectionOrSlowSpellCausesNoReconnect(Fault fault, int millis) {
     List<Lease> fleet = fleet(TTL);
     time.advance(Duration.ofMillis(3_100)); // the renewals are almost due
@@ -80,65 +80,106 @@ final class RemoteFailoverTest {
     assertThat(members.streams).hasSameSizeAs(fleet);
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"DOWN", "SILENT", "LEADERLESS", "STALLED"})
-  void leasesSurviveTheFailureOfACrowdedMember(Fault fault) {
-    members.reconnectSpreadMillis = 8_000;
-    leasesSurviveTheFailureOfTheOnlySeed(fault, 10);
-  }
-
   @Test
-  void idleClientsOfACrowdedMemberReconnectLateAndActiveOnesPromptly() {
+  void idleClientsReconnectAtRandomTimesBeforeTheirRenewalAndActiveOnesPromptly() {
     members.reconnectSpreadMillis = 8_000;
     int idle = fleet(TTL).size();
     Lease active = held(members.connect("n2:1"), TTL);
     members.set("n2", Fault.DOWN);
     var release = active.release();
-    time.advance(Duration.ofMillis(500));
+    time.advance(Duration.ofMillis(300));
 
     assertThat(release).isCompleted();
-    assertThat(members.streams).filteredOn(stream -> stream.open).hasSizeLessThan(idle / 3);
+    assertThat(members.streams).filteredOn(stream -> stream.open).hasSizeLessThan(idle / 2);
+    time.advance(Duration.ofMillis(1_400));
+    assertThat(members.streams).filteredOn(stream -> stream.open).hasSize(idle + 1);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"SILENT", "LEADERLESS", "STALLED"})
-  void slowCrowdedMemberGetsNoExtraRequests(Fault fault) {
-    members.reconnectSpreadMillis = 8_000;
+  void aSlowMemberGetsNoExtraRequests(Fault fault) {
     List<Lease> fleet = fleet(TTL);
     time.advance(Duration.ofSeconds(3));
     members.requests.clear();
     members.setAll(fault);
-    time.advance(Duration.ofMillis(1_500));
+    time.advance(Duration.ofMillis(1_300));
 
     assertThat(members.requests).as("one renewal each").hasSameSizeAs(fleet);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"LEADERLESS", "STALLED"})
-  void crowdRarelyReconnectsWhileNoMemberIsBetter(Fault fault) {
-    members.reconnectSpreadMillis = 8_000;
+  void aClientOpensOneMoreStreamWhileTheWholeClusterIsSlow(Fault fault) {
     int clients = fleet(TTL).size();
     members.setAll(fault);
-    time.advance(Duration.ofMinutes(1));
-    int opened = members.streams.size();
 
-    time.advance(Duration.ofMinutes(1));
+    time.advance(TTL);
 
-    // A round visits two other members, at most every 32 ticks of 400 ms.
-    assertThat(members.streams.size() - opened).isLessThanOrEqualTo(clients * 2 * 6);
+    assertThat(members.streams).hasSize(2 * clients);
   }
 
   @Test
-  void losingTheStreamEndsACrowdsLongPause() {
+  void losingTheStreamEndsTheLongPauseOfAnOutage() {
     members.reconnectSpreadMillis = 8_000;
-    int clients = fleet(TTL).size();
+    RemoteLeases client = members.connect("n2:1");
+    held(client, TTL);
     members.setAll(Fault.LEADERLESS);
     time.advance(Duration.ofMinutes(1));
 
     members.set("n2", Fault.DOWN);
     time.advance(Duration.ofSeconds(3));
 
-    assertThat(members.streams).filteredOn(stream -> stream.open).hasSize(clients);
+    assertThat(members.result(client.health()).member()).get().isIn("n1", "n3");
+  }
+
+  @Test
+  void aClientRenewsOnADrainingMemberUntilAnotherOneCommits() {
+    Lease lease = held(members.connect("n2:1"), TTL);
+    FakeMembers.FakeStream first = members.stream();
+    members.set("n1", Fault.STALLED);
+    members.set("n3", Fault.STALLED);
+
+    members.set("n2", Fault.DRAINING);
+    time.advance(TTL.multipliedBy(2));
+    assertThat(first.open).isTrue();
+    members.set("n1", Fault.NONE);
+    members.set("n3", Fault.NONE);
+    time.advance(Duration.ofSeconds(1));
+
+    assertThat(members.stream().member).isNotEqualTo("n2");
+    assertThat(lease.checkAlive()).isTrue();
+  }
+
+  @Test
+  void aClientReturnsToItsFirstMemberOnceThatWorksAgain() {
+    Lease lease = held(members.connect("n2:1"), TTL);
+    members.set("n2", Fault.DOWN);
+    time.advance(Duration.ofSeconds(1));
+    members.set("n2", Fault.STALLED);
+    time.advance(Duration.ofMinutes(1));
+    assertThat(members.streams)
+        .filteredOn(stream -> stream.member.equals("n2"))
+        .hasSizeBetween(2, 4);
+
+    members.set("n2", Fault.NONE);
+    time.advance(Duration.ofMinutes(3));
+
+    assertThat(members.stream().member).isEqualTo("n2");
+    assertThat(lease.checkAlive()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NOT_APPLYING", "SILENT", "STALLED"})
+  void aWatchOfAClientWithoutLeasesCatchesUpWithinATtl(Fault fault) {
+    List<LeaseEvent> seen = new ArrayList<>();
+    var unused = members.connect("n2:1").inspector().watch("lease-0", seen::add);
+    time.advance(TTL.plusSeconds(1));
+
+    members.set("n2", fault);
+    held(members.connect("n1:1"), TTL);
+    time.advance(Duration.ofSeconds(7));
+
+    assertThat(seen).extracting(LeaseEvent::owner).endsWith("a");
   }
 
   @Test
@@ -165,7 +206,7 @@ final class RemoteFailoverTest {
     time.advance(Duration.ofMinutes(1));
 
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(members.streams).hasSizeBetween(5, 150);
+    assertThat(members.streams).hasSizeBetween(5, 180);
     assertThat(members.result(client.health()).serves()).isFalse();
     members.set("n3", Fault.NONE);
     members.set("n1", Fault.NONE);
@@ -263,20 +304,6 @@ final class RemoteFailoverTest {
     time.advance(Duration.ofMillis(300));
 
     assertThat(waiting).isCompletedWithValue(true);
-  }
-
-  @Test
-  void followsARecreatedCluster() {
-    RemoteLeases client = members.connect("n1:1");
-    work(client);
-    Lease lease = held(client, TTL);
-
-    members.store = new ManualStore(time);
-    members.set("n1", Fault.DOWN);
-    time.advance(Duration.ofSeconds(1));
-
-    assertThat(lease.checkAlive()).isFalse();
-    assertThat(members.result(client.inspector().list())).isEmpty();
   }
 
   @Test

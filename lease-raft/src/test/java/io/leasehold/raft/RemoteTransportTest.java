@@ -103,18 +103,17 @@ final class RemoteTransportTest {
   }
 
   @Test
-  void onlyTheFirstAttemptOfAPureRenewalMayBeDelayed() {
-    assertThat(delayMillis(renewal, 0, 3_333)).isEqualTo(100);
-    assertThat(delayMillis(renewal, 0, 333)).isEqualTo(10);
-    assertThat(delayMillis(renewal, 1, 3_333)).isZero();
+  void onlyAPureRenewalMayBeDelayedAndLessSoNearItsDeadline() {
+    assertThat(delayMillis(renewal, 0, 30_000)).isEqualTo(100);
+    assertThat(delayMillis(renewal, 0, 480)).isEqualTo(10);
     assertThat(
             delayMillis(
                 Batch.of(transport.newSessionId(), 2, List.of(new Command.Reconcile())), 0, 3_333))
         .isZero();
   }
 
-  private long delayMillis(Batch batch, int attempt, long intervalMillis) {
-    members.result(transport.propose(batch, attempt, intervalMillis * 1_000_000));
+  private long delayMillis(Batch batch, int attempt, long millisLeft) {
+    members.result(transport.propose(batch, attempt, () -> millisLeft * 1_000_000));
     return lastRequest().getPropose().getMaxDelayNanos() / 1_000_000;
   }
 

@@ -11,6 +11,7 @@ import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,17 +27,24 @@ final class SimulatedDialer implements Network {
 
   private final SimulatedGroup group;
   private final SimulatedProcess client;
+  private final Routes routes;
   private @Nullable String lastMember;
   private long lastEventIndex;
 
-  private SimulatedDialer(SimulatedGroup group, SimulatedProcess client) {
+  private SimulatedDialer(SimulatedGroup group, SimulatedProcess client, Routes routes) {
     this.group = group;
     this.client = client;
+    this.routes = routes;
   }
 
   /** Starts the production remote client in a process, with all members as seeds. */
   static HolderSide startClient(
       SimulatedGroup group, SimulatedProcess process, HolderSide.Patience patience) {
+    return startClient(group, process, patience, new Routes(group, Routes.Seed.DIRECT, true, 0));
+  }
+
+  static HolderSide startClient(
+      SimulatedGroup group, SimulatedProcess process, HolderSide.Patience patience, Routes routes) {
     ClientRuntime runtime =
         new ClientRuntime(
             process,
@@ -47,13 +55,16 @@ final class SimulatedDialer implements Network {
                 group
                     .world()
                     .fail(new Violation(Violation.Rule.NO_ERROR, process + " aborted", error)));
-    List<Address> seeds = group.members().stream().map(SimulatedDialer::address).toList();
     RemoteTransport transport =
         new RemoteTransport(
-            new SimulatedDialer(group, process),
+            new SimulatedDialer(group, process, routes),
             runtime,
             new RemoteSettings(
-                SimulatedPort.CLUSTER, process.node(), seeds, true, patience.requestTimeout()),
+                SimulatedPort.CLUSTER,
+                process.node(),
+                routes.seeds(),
+                routes.discovery,
+                patience.requestTimeout()),
             group.world().random().split());
     return new HolderSide(
         transport, runtime, transport::newSessionId, patience, ClientMetrics.NONE);
@@ -65,14 +76,30 @@ final class SimulatedDialer implements Network {
 
   @Override
   public CompletionStage<List<Address>> resolve(Address address) {
-    return CompletableFuture.completedFuture(List.of(address));
+    return CompletableFuture.completedFuture(routes.resolve(address));
   }
 
   @Override
   public Network.Connection open(Address address, Request hello, Network.Listener listener) {
-    Link link = new Link(group.port(address.host()), listener);
-    link.send(hello);
+    Optional<String> member = routes.route(address);
+    if (member.isEmpty()) {
+      return new Unreachable();
+    }
+    Link link = new Link(group.port(member.get()), listener);
+    if (routes.handshakeNanos == 0) {
+      link.send(hello);
+    } else {
+      group.world().after(routes.handshakeNanos, () -> link.send(hello));
+    }
     return link;
+  }
+
+  private static final class Unreachable implements Network.Connection {
+    @Override
+    public void send(Request request) {}
+
+    @Override
+    public void close() {}
   }
 
   private void count(Response response) {
@@ -114,8 +141,10 @@ final class SimulatedDialer implements Network {
 
     @Override
     public void send(Request request) {
-      requests.send(() -> stream().onMessage(request));
-      client.reached(SimulatedProcess.Moment.SENT);
+      if (!closedByClient) {
+        requests.send(() -> stream().onMessage(request));
+        client.reached(SimulatedProcess.Moment.SENT);
+      }
     }
 
     private void respond(Response response) {

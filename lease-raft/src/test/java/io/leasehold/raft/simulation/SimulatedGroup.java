@@ -12,6 +12,7 @@ import io.leasehold.store.core.LeaseMachine;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.MapLeaseTable;
 import io.leasehold.store.core.Waiter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,6 @@ public final class SimulatedGroup {
   private static final long LOOK_NANOS = 50_000_000L;
   private static final long FORWARD_NANOS_MAX = 4_000_000_000L;
   private static final long ELECTION_NANOS_MIN = 150_000_000L;
-  private static final long ELECTION_NANOS_MAX = 300_000_000L;
 
   private final World world;
   private final SimulatedNetwork network;
@@ -46,6 +46,7 @@ public final class SimulatedGroup {
   private final Map<String, Long> wallSeconds = new TreeMap<>();
   private Behaviour behaviour = Behaviour.PROMPT;
   private long leaderlessSinceNanos = Long.MIN_VALUE;
+  private long electionNanosMin = ELECTION_NANOS_MIN;
   private long patienceNanos = ELECTION_NANOS_MIN;
 
   /**
@@ -98,6 +99,11 @@ public final class SimulatedGroup {
 
   void setBehaviour(Behaviour newBehaviour) {
     behaviour = newBehaviour;
+  }
+
+  /** An election starts after one to two times this long without a leader. */
+  void setElectionTimeout(Duration min) {
+    electionNanosMin = min.toNanos();
   }
 
   void observe(Observer observer) {
@@ -272,7 +278,7 @@ public final class SimulatedGroup {
     }
     if (leaderlessSinceNanos == Long.MIN_VALUE) {
       leaderlessSinceNanos = world.nanos();
-      patienceNanos = log.term() == 0 ? 0 : world.between(ELECTION_NANOS_MIN, ELECTION_NANOS_MAX);
+      patienceNanos = log.term() == 0 ? 0 : world.between(electionNanosMin, 2 * electionNanosMin);
     }
     if (world.nanos() - leaderlessSinceNanos >= patienceNanos) {
       electSomebody();

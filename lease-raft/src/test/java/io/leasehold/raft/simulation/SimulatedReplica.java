@@ -248,6 +248,13 @@ final class SimulatedReplica {
     applyUpTo(committed);
   }
 
+  /** Its election timeout has passed without contact. */
+  void forgetLeader() {
+    depose();
+    knownLeader = Optional.empty();
+    tellLeader();
+  }
+
   private void install(String leader) {
     MapLeaseTable snapshot = group.replica(leader).table();
     if (snapshot.appliedIndex() > applied) {

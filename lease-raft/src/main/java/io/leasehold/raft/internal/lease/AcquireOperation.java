@@ -106,7 +106,10 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
 
   void begin(AcquireCaller caller) {
     callers.add(caller);
-    client.session().schedule().add(settings.renewalInterval().toNanos());
+    client
+        .session()
+        .schedule()
+        .add(settings.renewalInterval().toNanos(), validityNanos(), client.nowNanos());
     deadline = client.afterRequestTimeout(this::timedOut);
     Grant held = holder.grant();
     if (held != null && held.isAliveAt(client.nowNanos())) {
@@ -318,12 +321,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     }
     Grant grant =
         new Grant(
-            holder,
-            current,
-            token,
-            index,
-            client.config().validityNanos(settings.ttl()),
-            settings.renewalInterval().toNanos());
+            holder, current, token, index, validityNanos(), settings.renewalInterval().toNanos());
     if (!grant.isAliveAt(client.nowNanos())) {
       client.releaser().releaseInBackground(holder.name(), token);
       fail(failures.grantedTooLate());
@@ -457,12 +455,16 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     end(Optional.of(failure));
   }
 
+  private long validityNanos() {
+    return client.config().validityNanos(settings.ttl());
+  }
+
   private void end(Optional<LeaseException> failure) {
     state = State.ENDED;
     cancelDeadline();
     cancelNextTry();
     endQueued();
-    client.session().schedule().remove(settings.renewalInterval().toNanos());
+    client.session().schedule().remove(settings.renewalInterval().toNanos(), validityNanos());
     holder.operationEnded(this, () -> releases.forEach(release -> release.accept(failure)));
   }
 

@@ -48,7 +48,7 @@ final class GrantTable {
     grant.slot = grants.size() - 1;
     meters.held(++count);
     wakeUpInTime();
-    schedule.add(grant.renewalIntervalNanos());
+    schedule.add(grant.renewalIntervalNanos(), grant.validityNanos(), runtime.nowNanos());
   }
 
   void remove(Grant grant) {
@@ -65,7 +65,7 @@ final class GrantTable {
         byValidity.remove(grant.validityNanos());
       }
     }
-    schedule.remove(grant.renewalIntervalNanos());
+    schedule.remove(grant.renewalIntervalNanos(), grant.validityNanos());
   }
 
   List<Grant> all() {

@@ -16,12 +16,11 @@ public record ConnectionStatus(
     return new ConnectionStatus(Optional.empty(), Optional.empty(), Optional.of(problem));
   }
 
-  static ConnectionStatus of(StreamMonitor monitor) {
-    MemberStream stream = monitor.stream();
+  static ConnectionStatus of(MemberStream stream) {
     return new ConnectionStatus(
         Optional.of(stream.member()),
         leaderIn(stream.topology()),
-        problemOf(monitor)
+        problemOf(stream)
             .map(
                 problem ->
                     "member "
@@ -36,15 +35,15 @@ public record ConnectionStatus(
     return Optional.of(topology.getLeader()).filter(id -> !id.isEmpty());
   }
 
-  private static Optional<String> problemOf(StreamMonitor monitor) {
-    if (monitor.isSilent()) {
+  private static Optional<String> problemOf(MemberStream stream) {
+    if (!stream.isResponsive()) {
       return Optional.of(
           "does not respond, and no other has been reached; check the network and the members");
     }
-    if (monitor.stream().isReady()) {
+    if (stream.isReady()) {
       return Optional.empty();
     }
-    String reason = monitor.stream().topology().getNotReady();
+    String reason = stream.topology().getNotReady();
     return Optional.of(
         reason.isEmpty()
             ? "knows no leader; check that a majority of the members is running and reachable"

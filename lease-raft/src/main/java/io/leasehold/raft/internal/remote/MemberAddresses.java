@@ -5,6 +5,7 @@ import io.leasehold.store.codec.proto.ClientProtos.Endpoint;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -45,9 +46,6 @@ final class MemberAddresses {
 
   /** Records the addresses that a stream's member advertises. */
   void update(MemberStream source) {
-    if (!settings.discovery()) {
-      return;
-    }
     if (source.isReady()) {
       advertised.clear(); // any other member may know only part of the cluster
     }
@@ -61,9 +59,13 @@ final class MemberAddresses {
     resolved.keySet().retainAll(names());
   }
 
+  private Collection<Address> discovered() {
+    return settings.discovery() ? advertised.values() : List.of();
+  }
+
   private Set<Address> names() {
     Set<Address> names = new LinkedHashSet<>(settings.seeds());
-    names.addAll(advertised.values());
+    names.addAll(discovered());
     return names;
   }
 
@@ -99,16 +101,32 @@ final class MemberAddresses {
     }
   }
 
-  /** Returns the IP addresses that a member advertises. */
-  List<Address> of(String member) {
-    return resolved.getOrDefault(advertised.get(member), List.of());
+  boolean isAdvertised(String member) {
+    return advertised.containsKey(member);
   }
 
-  /** Like {@link #of}, but empty if members share the address, as with a load balancer. */
-  List<Address> exclusiveTo(String member) {
-    return Collections.frequency(advertised.values(), advertised.get(member)) == 1
-        ? of(member)
-        : List.of();
+  /**
+   * Returns the only member that advertises an IP address. Empty for any other address, which may
+   * be a load balancer and lead to a different member each time.
+   */
+  String memberAt(Address address) {
+    List<String> members =
+        advertised.entrySet().stream()
+            .filter(
+                each ->
+                    resolved
+                        .getOrDefault(each.getValue(), List.of(each.getValue()))
+                        .contains(address))
+            .map(Map.Entry::getKey)
+            .toList();
+    return members.size() == 1 ? members.get(0) : "";
+  }
+
+  /** Returns the IP addresses of each seed. */
+  Map<Address, List<Address>> bySeed() {
+    Map<Address, List<Address>> seeds = new HashMap<>(resolved);
+    seeds.keySet().retainAll(settings.seeds());
+    return seeds;
   }
 
   /**
@@ -123,12 +141,12 @@ final class MemberAddresses {
     if (failed != null && order.remove(failed.address())) {
       order.add(failed.address());
     }
-    order.addAll(shuffled(advertised.values()));
+    order.addAll(shuffled(discovered()));
+    List<Address> list = new ArrayList<>(order);
     if (failed != null) {
-      of(failed.member()).forEach(order::remove);
-      order.addAll(of(failed.member()));
+      list.sort(Comparator.comparing(address -> memberAt(address).equals(failed.member())));
     }
-    return new ArrayList<>(order);
+    return list;
   }
 
   private List<Address> shuffled(Collection<Address> names) {

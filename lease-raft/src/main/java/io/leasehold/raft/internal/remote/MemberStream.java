@@ -3,6 +3,7 @@ package io.leasehold.raft.internal.remote;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Hello;
+import io.leasehold.store.codec.proto.ClientProtos.Ping;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.codec.proto.ClientProtos.Topology;
@@ -19,16 +20,20 @@ final class MemberStream {
   private static final long HELLO_ID = 1;
 
   private final Address address;
+  private final ClientRuntime runtime;
   private final Network.Connection connection;
   private final Map<Long, Consumer<Response>> pending = new LinkedHashMap<>();
   private Owner owner;
   private Welcome welcome = Welcome.getDefaultInstance();
   private Topology topology = Topology.getDefaultInstance();
   private long lastId = HELLO_ID;
-  private long received;
+  private long heardNanos;
+  private long pingedNanos;
+  private boolean pinged;
+  private boolean silent;
   private boolean closed;
 
-  /** The search until the member's welcome, and then the selector. */
+  /** The search until the stream is selected, and then the selector. */
   interface Owner {
 
     /** Receives the welcome and each pushed message. */
@@ -41,7 +46,9 @@ final class MemberStream {
   /** Connects in the background. */
   MemberStream(Network network, ClientRuntime runtime, Address address, Hello hello, Owner owner) {
     this.address = address;
+    this.runtime = runtime;
     this.owner = owner;
+    this.heardNanos = runtime.nowNanos();
     this.connection =
         network.open(
             address,
@@ -67,6 +74,7 @@ final class MemberStream {
     return address;
   }
 
+  /** Returns the member's id; empty before its welcome. */
   String member() {
     return welcome.getMember();
   }
@@ -85,9 +93,9 @@ final class MemberStream {
     return !topology.getLeader().isEmpty() && topology.getNotReady().isEmpty();
   }
 
-  /** Whether the member has so many clients that their retries could overload it. */
-  boolean isCrowded() {
-    return topology.getReconnectSpreadMillis() > 0;
+  /** Returns the time in which the member can take in its clients; zero if it has only a few. */
+  long spreadNanos() {
+    return Math.max(0, topology.getReconnectSpreadMillis()) * 1_000_000L;
   }
 
   boolean isLeader() {
@@ -98,12 +106,25 @@ final class MemberStream {
     return closed;
   }
 
-  long messagesReceived() {
-    return received;
+  /** Returns the time since the last message, or since the stream was opened. */
+  long quietNanos() {
+    return runtime.nowNanos() - heardNanos;
   }
 
-  int pendingRequests() {
-    return pending.size();
+  /** Whether the member has welcomed this client, and has not left a ping unanswered. */
+  boolean isResponsive() {
+    return !closed && !silent && !member().isEmpty();
+  }
+
+  /** Sends a ping, or notes that the last one has been unanswered for the given time. */
+  void ping(long timeoutNanos) {
+    if (!pinged) {
+      pinged = true;
+      pingedNanos = runtime.nowNanos();
+      send(Request.newBuilder().setPing(Ping.getDefaultInstance()), response -> {});
+    } else if (runtime.nowNanos() - pingedNanos >= timeoutNanos) {
+      silent = true;
+    }
   }
 
   /**
@@ -118,7 +139,9 @@ final class MemberStream {
     if (closed) {
       return;
     }
-    received++;
+    heardNanos = runtime.nowNanos();
+    pinged = false;
+    silent = false;
     try {
       dispatch(response);
     } catch (RuntimeException e) {

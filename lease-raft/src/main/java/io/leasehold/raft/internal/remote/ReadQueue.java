@@ -57,7 +57,7 @@ final class ReadQueue {
   }
 
   void flush() {
-    StreamMonitor member = selector.current();
+    MemberStream member = selector.current();
     while (member != null && !unsent.isEmpty() && rowsInFlight < ROWS_IN_FLIGHT_MAX) {
       PendingRead<?> next = unsent.iterator().next();
       unsent.remove(next);
@@ -95,29 +95,39 @@ final class ReadQueue {
       flush();
     }
 
-    void send(StreamMonitor member) {
+    void send(MemberStream member) {
       rowsInFlight += rows;
       query.setIndex(Math.max(query.getIndex(), subscriptions.seenIndex()));
-      member.stream()
-          .send(Request.newBuilder().setRead(query), response -> onResponse(member, response));
-      member.requestSent();
+      member.send(Request.newBuilder().setRead(query), response -> onResponse(member, response));
+      selector.reads.begin();
     }
 
-    private void onResponse(StreamMonitor member, Response response) {
+    private void onResponse(MemberStream member, Response response) {
       if (!response.hasFailure()) {
         T value = decode.apply(response);
         subscriptions.observed(response.getLeases().getIndex());
-        member.readEnded(true);
+        served();
         expiry.cancel();
         result.complete(value);
-      } else if (!member.stream().isClosed()) {
-        member.readEnded(response.getFailure().getCode() != Failure.Code.UNAVAILABLE);
+      } else if (!member.isClosed()) {
+        if (response.getFailure().getCode() == Failure.Code.UNAVAILABLE) {
+          selector.reads.expire();
+        } else {
+          served();
+        }
         fail(Quoted.line(response.getFailure().getMessage()));
       } else if (!result.isDone()) {
         unsent.add(this);
       }
       rowsInFlight -= rows;
       flush();
+    }
+
+    private void served() {
+      selector.reads.end();
+      if (rowsInFlight > rows) {
+        selector.reads.begin();
+      }
     }
 
     private void timedOut() {

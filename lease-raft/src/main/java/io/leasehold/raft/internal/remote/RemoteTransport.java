@@ -22,10 +22,14 @@ import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -37,13 +41,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteTransport implements Transport, AutoCloseable {
 
-  private static final long RENEWAL_DELAY_NANOS_MAX = 100_000_000L;
+  /** The least and the most time between two checks that the member's events are current. */
+  private static final long WATCH_CHECK_NANOS_MIN = 1_000_000_000L;
 
-  /** The renewal interval divided by the time that a renewal may wait for others. */
-  private static final int RENEWAL_DELAY_DIVISOR = 32;
-
-  /** How long a crowded member may take before it gets the same batch again. */
-  private static final int RESEND_TICKS = 5;
+  private static final long WATCH_CHECK_NANOS_MAX = 4_000_000_000L;
 
   private final ClientRuntime runtime;
   private final String name;
@@ -53,17 +54,19 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   private final BatchCodec batches = new BatchCodec(Limits.DEFAULT);
   private final ReplyCodec replies = new ReplyCodec();
   private final Subscriptions subscriptions = new Subscriptions();
-  private final FailoverTiming timing;
+  private final Map<Optional<Batch.Origin>, Attempt> unanswered = new HashMap<>();
+  private final FailoverBudget budget;
   private final MemberSelector selector;
   private final ReadQueue reads;
-  private @Nullable Batch unanswered;
-  private long sentNanos;
+  private long watchCheckNanos;
   private boolean rejoining;
   private Runnable heldRejection = () -> {};
   private Timer.Cancellable heldUntil = () -> {};
   private volatile @Nullable String lastRejection;
   private volatile @Nullable String stopReason;
   private volatile @Nullable Throwable fatalError;
+
+  private record Attempt(CompletableFuture<BatchReply> result, long resendNanos) {}
 
   /**
    * Starts to connect.
@@ -83,10 +86,22 @@ public final class RemoteTransport implements Transport, AutoCloseable {
             .setCluster(settings.cluster())
             .setName(name)
             .setSecret(ByteString.copyFrom(secret))
+            .setCanMove(true)
             .build();
-    timing = new FailoverTiming(random);
+    // No session has this id, so the batch commits without any effect.
+    ByteString noOp = encode(Batch.of(newSessionId(), 2, List.of()));
+    watchCheckNanos = runtime.nowNanos();
+    budget = new FailoverBudget(runtime::nowNanos, random);
+    MemberAddresses addresses = new MemberAddresses(network, runtime, settings, random);
     selector =
-        new MemberSelector(network, runtime, settings, hello, timing, random, new SelectedStream());
+        new MemberSelector(
+            runtime,
+            settings,
+            addresses,
+            budget,
+            new Placement(runtime::nowNanos, random),
+            policy -> new MemberSearch(network, runtime, hello, noOp, addresses, budget, policy),
+            new SelectedStream());
     reads = new ReadQueue(runtime, selector, subscriptions, settings.readTimeout());
     runtime.run(selector::connect);
   }
@@ -119,70 +134,80 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
     CompletableFuture<BatchReply> result = new CompletableFuture<>();
-    runtime.run(() -> send(batch, attempt, 0, result));
+    runtime.run(() -> send(batch, attempt, result));
     return result;
   }
 
   @Override
-  public CompletionStage<BatchReply> propose(Batch batch, int attempt, long renewalIntervalNanos) {
-    long delayNanos =
-        Math.min(RENEWAL_DELAY_NANOS_MAX, renewalIntervalNanos / RENEWAL_DELAY_DIVISOR);
-    CompletableFuture<BatchReply> result = new CompletableFuture<>();
-    runtime.run(
-        () -> {
-          timing.setRenewalInterval(renewalIntervalNanos);
-          send(batch, attempt, delayNanos, result);
-        });
-    return result;
+  public CompletionStage<BatchReply> propose(Batch batch, int attempt, LongSupplier nanosLeft) {
+    budget.follow(nanosLeft);
+    return propose(batch, attempt);
   }
 
-  private void send(
-      Batch batch, int attempt, long delayNanos, CompletableFuture<BatchReply> result) {
+  @Override
+  public long idleNanosMax() {
+    return subscriptions.isWatching() ? WATCH_CHECK_NANOS_MAX : Long.MAX_VALUE;
+  }
+
+  private void send(Batch batch, int attempt, CompletableFuture<BatchReply> result) {
     if (fatalError != null) {
       stop("this client stopped after " + fatalError + "; restart the process");
     }
-    StreamMonitor member = selector.current();
-    if (member == null || member.isSilent()) { // retries must not pile up in a dead connection
+    selector.proposed(!isRoutine(batch));
+    MemberStream member = selector.current();
+    Attempt earlier = unanswered.get(batch.origin());
+    if (member == null || !member.isResponsive()) { // retries must not pile up in a dead connection
       reject(batch, "no member is reachable", result);
-      return;
-    }
-    member.proposed();
-    if (attempt > 0 && member.stream().topology().getLeader().isEmpty()) {
+    } else if (attempt > 0 && member.topology().getLeader().isEmpty()) {
       // The member announces the next leader. Until then, retries would only slow the election.
       reject(batch, "no leader is known", result);
-      return;
-    }
-    boolean crowded = member.stream().isCrowded();
-    if (crowded
-        && batch.equals(unanswered)
-        && runtime.nowNanos() - sentNanos < RESEND_TICKS * timing.tickNanos()) {
+    } else if (earlier != null && runtime.nowNanos() - earlier.resendNanos() < 0) {
       // The stream is reliable, and the member fails an attempt when the leader changes.
-      reject(batch, "the member has not responded yet", result);
-      return;
+      var unused =
+          earlier
+              .result()
+              .whenComplete(
+                  (reply, failure) -> {
+                    if (failure == null) {
+                      result.complete(reply);
+                    } else {
+                      result.completeExceptionally(failure);
+                    }
+                  });
+    } else {
+      sendTo(member, batch, result);
     }
-    unanswered = batch;
-    sentNanos = runtime.nowNanos();
-    Propose.Builder propose =
-        Propose.newBuilder()
-            .setBatch(UnsafeByteOperations.unsafeWrap(batches.encode(batch)))
-            .setAttempt(attempt)
-            .setMaxDelayNanos(isRoutine(batch) && (attempt == 0 || crowded) ? delayNanos : 0);
-    long seenIndex = subscriptions.seenIndex();
-    member.stream()
-        .send(
-            Request.newBuilder().setPropose(propose),
-            response -> {
-              unanswered = null;
-              if (response.hasFailure()) {
-                fail(batch, onFailure(response.getFailure()), result);
-              } else {
-                rejoining = false;
-                result.complete(onReply(response.getReply(), seenIndex));
-              }
-            });
   }
 
-  /** Whether a batch is a renewal, or the first after many clients may have lost their member. */
+  private void sendTo(MemberStream member, Batch batch, CompletableFuture<BatchReply> result) {
+    Attempt sent = new Attempt(result, runtime.nowNanos() + budget.stepNanos());
+    unanswered.put(batch.origin(), sent);
+    long delayNanos =
+        batch.commands().isEmpty() ? Long.MAX_VALUE : rejoining ? member.spreadNanos() : 0;
+    // Always as a first attempt: a later one would make the member bypass the leader it knows.
+    Propose.Builder propose =
+        Propose.newBuilder()
+            .setBatch(encode(batch))
+            .setMaxDelayNanos(Math.min(delayNanos, budget.combineNanos()));
+    long seenIndex = subscriptions.seenIndex();
+    member.send(
+        Request.newBuilder().setPropose(propose),
+        response -> {
+          unanswered.remove(batch.origin(), sent);
+          if (response.hasFailure()) {
+            fail(batch, onFailure(response.getFailure()), result);
+          } else {
+            rejoining = false;
+            result.complete(onReply(response.getReply(), seenIndex));
+          }
+        });
+  }
+
+  private ByteString encode(Batch batch) {
+    return UnsafeByteOperations.unsafeWrap(batches.encode(batch));
+  }
+
+  /** Whether a batch is a renewal, or the first after a change of member. */
   private boolean isRoutine(Batch batch) {
     return batch.commands().isEmpty() || rejoining;
   }
@@ -191,15 +216,12 @@ public final class RemoteTransport implements Transport, AutoCloseable {
     fail(batch, new ProposeException(why, true, null), result);
   }
 
-  /** A routine batch fails only after a tick or a change, so that idle clients do not poll. */
+  /** A routine batch fails only after a pause or a change, so that idle clients do not poll. */
   private void fail(Batch batch, ProposeException failure, CompletableFuture<BatchReply> result) {
     releaseRejection();
     heldRejection = () -> result.completeExceptionally(failure);
-    if (selector.current() == null) {
-      selector.needed();
-    }
     if (isRoutine(batch)) {
-      heldUntil = runtime.after(timing.ticks(1), this::releaseRejection);
+      heldUntil = runtime.after(budget.retryPause(), this::releaseRejection);
     } else {
       releaseRejection();
     }
@@ -233,7 +255,17 @@ public final class RemoteTransport implements Transport, AutoCloseable {
             ? "the cluster refused a session; its session limit, or this client's, may be reached"
             : null;
     selector.committed();
+    checkWatches(reply.index());
     return reply;
+  }
+
+  /** A member can forward batches while it applies nothing, and thus sends no events. */
+  private void checkWatches(long index) {
+    if (subscriptions.isWatching()
+        && runtime.nowNanos() - watchCheckNanos >= WATCH_CHECK_NANOS_MIN) {
+      watchCheckNanos = runtime.nowNanos();
+      var unused = readAt(index); // the selector leaves a member that does not serve it
+    }
   }
 
   @Override
@@ -281,11 +313,12 @@ public final class RemoteTransport implements Transport, AutoCloseable {
 
   private final class SelectedStream implements MemberSelector.Listener {
     @Override
-    public void connected(MemberStream stream) {
-      rejoining = connections.incrementAndGet() > 1 && stream.isCrowded();
-      unanswered = null;
+    public void connected(MemberStream stream, boolean recreated) {
+      rejoining = connections.incrementAndGet() > 1;
+      // First, because a read must not complete before the gap is reported.
+      subscriptions.connected(stream, recreated);
       releaseRejection();
-      subscriptions.connected(stream); // first: a read must not complete before the gap is reported
+      subscriptions.leaderChanged(stream.topology()); // the session retries immediately
       reads.flush();
     }
 

@@ -91,16 +91,24 @@ final class Subscriptions {
     }
   }
 
-  void connected(MemberStream next) {
-    boolean first = stream == null;
+  /**
+   * Changes over to a new stream, and closes the previous one.
+   *
+   * @param recreated whether the member belongs to a new cluster, whose log has other indexes
+   */
+  void connected(MemberStream next, boolean recreated) {
+    if (recreated) {
+      seenIndex = 0;
+    }
+    MemberStream previous = stream;
     stream = next;
     subscribersByFilter
         .keySet()
         .forEach(filter -> send(Request.newBuilder().setWatch(toProto(filter))));
-    if (!first) {
+    if (previous != null) {
       gap(next.startIndex());
+      previous.close();
     }
-    leaderChanged(next.topology());
   }
 
   void pushed(Response message) {
@@ -128,7 +136,7 @@ final class Subscriptions {
 
   /**
    * Handles a new entry whose index had been seen before it was proposed. The cluster has been
-   * recreated, and its events would otherwise be dropped as repeats.
+   * recreated by members that report no id, and its events would otherwise be dropped as repeats.
    */
   void logRestarted(long index) {
     LOG.warn(
@@ -145,7 +153,7 @@ final class Subscriptions {
     subscribers.forEach(subscriber -> subscriber.replaced(gapIndex));
   }
 
-  private void leaderChanged(Topology topology) {
+  void leaderChanged(Topology topology) {
     subscribers.forEach(
         subscriber -> subscriber.leaderChanged(ConnectionStatus.leaderIn(topology)));
   }

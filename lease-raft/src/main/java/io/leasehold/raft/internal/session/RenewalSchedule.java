@@ -3,8 +3,8 @@ package io.leasehold.raft.internal.session;
 import java.util.TreeMap;
 
 /**
- * Derives the renewal interval and the attempt timeout from the shortest interval among the held
- * and requested leases. Confined to the strand.
+ * Derives the renewal interval, the attempt timeout and the nearest deadline from the held and
+ * requested leases. Confined to the strand.
  */
 public final class RenewalSchedule {
 
@@ -14,18 +14,47 @@ public final class RenewalSchedule {
 
   private final long idleIntervalNanos;
   private final TreeMap<Long, Integer> intervals = new TreeMap<>();
+  private final TreeMap<Long, Integer> validities = new TreeMap<>();
+  private long renewedNanos;
+
+  /** The nearest deadline when the last lease was added, which may postdate the last renewal. */
+  private long deadlineAtAddNanos;
 
   /** Creates a schedule with the interval to use while no lease is held or requested. */
   public RenewalSchedule(long idleIntervalNanos) {
     this.idleIntervalNanos = idleIntervalNanos;
   }
 
-  public void add(long intervalNanos) {
+  /**
+   * @param validityNanos the time from a renewal to the lease's deadline
+   */
+  public void add(long intervalNanos, long validityNanos, long nowNanos) {
+    if (isIdle()) {
+      renewedNanos = nowNanos;
+    }
+    deadlineAtAddNanos = nowNanos + Math.min(validityNanos, nanosLeft(nowNanos));
     intervals.merge(intervalNanos, 1, Integer::sum);
+    validities.merge(validityNanos, 1, Integer::sum);
   }
 
-  public void remove(long intervalNanos) {
+  public void remove(long intervalNanos, long validityNanos) {
     intervals.computeIfPresent(intervalNanos, (interval, n) -> n == 1 ? null : n - 1);
+    validities.computeIfPresent(validityNanos, (validity, n) -> n == 1 ? null : n - 1);
+  }
+
+  void renewed(long sentNanos) {
+    renewedNanos = sentNanos;
+  }
+
+  /**
+   * Returns the time until a grant or a queue position needs a renewal to survive. It paces
+   * failovers only; validity is decided by each grant.
+   */
+  long nanosLeft(long nowNanos) {
+    return isIdle()
+        ? Long.MAX_VALUE
+        : Math.max(
+            deadlineAtAddNanos - nowNanos, validities.firstKey() - (nowNanos - renewedNanos));
   }
 
   /** Whether no lease is held or requested. */

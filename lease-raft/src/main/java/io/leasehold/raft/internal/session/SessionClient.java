@@ -293,7 +293,8 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
             ? outbox.next(settings.batchSize())
             : finalBatches.apply(settings.batchSize());
     meters.unsent(outbox.size());
-    long untilRenewalNanos = schedule.intervalNanos() - (runtime.nowNanos() - lastSentNanos);
+    long intervalNanos = Math.min(schedule.intervalNanos(), transport.idleNanosMax());
+    long untilRenewalNanos = intervalNanos - (runtime.nowNanos() - lastSentNanos);
     if (calls.isEmpty() && untilRenewalNanos > 0 && !lastRejected) {
       scheduleWakeUp(untilRenewalNanos, this::sendNextBatch);
       return;
@@ -310,10 +311,14 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
 
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
-    CompletionStage<BatchReply> reply = transport.propose(batch, attempt, schedule.intervalNanos());
+    CompletionStage<BatchReply> reply = transport.propose(batch, attempt, this::nanosLeft);
     return reconciliation.isLarge() && !isClosing()
         ? reply.thenCompose(reconciliation::awaitJournal)
         : reply;
+  }
+
+  private long nanosLeft() {
+    return schedule.nanosLeft(runtime.nowNanos());
   }
 
   @Override
@@ -351,6 +356,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   }
 
   private void applied(BatchSender.InFlightBatch sent, BatchReply reply) {
+    schedule.renewed(sent.firstSentNanos);
     LiveSession renewed = session;
     if (renewed == null) {
       opened(sent, reply);

@@ -11,6 +11,7 @@ import io.leasehold.store.core.ClaimPage;
 import io.leasehold.store.core.SessionId;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 
 /**
  * A client's connection to the store. Implementations are thread-safe, and may complete stages and
@@ -28,11 +29,18 @@ public interface Transport {
   CompletionStage<BatchReply> propose(Batch batch, int attempt);
 
   /**
-   * Like {@link #propose(Batch, int)}, for a session with renewals. Their interval limits how long
-   * the transport may delay a batch or wait for a failed member.
+   * Like {@link #propose(Batch, int)}, for the session with renewals.
+   *
+   * @param nanosLeft the time until its nearest deadline, which limits how long the transport may
+   *     delay a batch or wait for a failed member; may be read on the strand at any later time
    */
-  default CompletionStage<BatchReply> propose(Batch batch, int attempt, long renewalIntervalNanos) {
+  default CompletionStage<BatchReply> propose(Batch batch, int attempt, LongSupplier nanosLeft) {
     return propose(batch, attempt);
+  }
+
+  /** Returns the longest pause between two batches that this transport needs. For the strand. */
+  default long idleNanosMax() {
+    return Long.MAX_VALUE;
   }
 
   /**

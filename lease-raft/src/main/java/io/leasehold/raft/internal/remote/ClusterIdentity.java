@@ -1,0 +1,111 @@
+package io.leasehold.raft.internal.remote;
+
+import io.leasehold.text.Quoted;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a client with the first cluster that it reaches. Another cluster of that name is accepted
+ * only if it has taken the first one's place. Confined to the strand.
+ */
+final class ClusterIdentity {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentity.class);
+
+  /** Longer than a restart, during which a load balancer or a reused IP address may mislead. */
+  private static final Duration ABSENCE = Duration.ofSeconds(30);
+
+  private final String client;
+  private final MemberAddresses addresses;
+
+  /** The seeds that have led to the cluster, each with the IP address that did so last. */
+  private final Map<Address, Address> ownSeeds = new HashMap<>();
+
+  /** The other clusters at the members' own addresses, by member. */
+  private final Map<String, String> replacements = new HashMap<>();
+
+  private final Set<String> reported = new HashSet<>();
+  private String id = "";
+
+  ClusterIdentity(String client, MemberAddresses addresses) {
+    this.client = client;
+    this.addresses = addresses;
+  }
+
+  /**
+   * Returns why a member must not be used, if so.
+   *
+   * @param own the last stream to this client's cluster
+   */
+  Optional<String> objection(MemberStream candidate, @Nullable MemberStream own) {
+    String other = candidate.topology().getClusterId();
+    if (own == null || id.isEmpty() || !candidate.topology().hasClusterId() || other.equals(id)) {
+      return Optional.empty();
+    }
+    if (other.isEmpty()) {
+      return Optional.of(
+          "it has not joined this client's cluster: "
+              + Quoted.line(candidate.topology().getNotReady()));
+    }
+    if (hasReplaced(candidate.address(), other, own)) {
+      return Optional.empty();
+    }
+    String objection =
+        "it belongs to another cluster with the same name (id %s instead of %s); correct the seeds, or restart this client to change clusters"
+            .formatted(Quoted.line(other), Quoted.line(id));
+    if (reported.size() < 16 && reported.add(other)) {
+      LOG.warn("Client {} does not use {}: {}", client, candidate.address(), objection);
+    }
+    return Optional.of(objection);
+  }
+
+  private boolean hasReplaced(Address address, String other, MemberStream own) {
+    String member = addresses.memberAt(address);
+    if (!member.isEmpty()) {
+      replacements.put(member, other);
+    }
+    boolean atOwnAddress = !member.isEmpty();
+    for (Map.Entry<Address, List<Address>> seed : addresses.bySeed().entrySet()) {
+      Address known = ownSeeds.get(seed.getKey());
+      List<Address> now = seed.getValue();
+      atOwnAddress |=
+          known != null && now.contains(address) && (known.equals(address) || !now.contains(known));
+    }
+    int members = Math.max(own.topology().getVoters(), own.topology().getMembersCount());
+    return Collections.frequency(replacements.values(), other) > members / 2
+        || (atOwnAddress && own.quietNanos() >= ABSENCE.toNanos());
+  }
+
+  /** Records the cluster of the selected stream, and returns whether it replaces another. */
+  boolean selected(MemberStream stream) {
+    String next = stream.topology().getClusterId();
+    boolean recreated = !id.isEmpty() && !next.isEmpty() && !next.equals(id);
+    if (recreated) {
+      LOG.warn(
+          "The cluster of client {} was recreated or restored (id {} instead of {}); its leases are lost, and fencing tokens may have restarted",
+          client,
+          Quoted.line(next),
+          Quoted.line(id));
+    }
+    id = next.isEmpty() ? id : next;
+    replacements.clear();
+    addresses
+        .bySeed()
+        .forEach(
+            (seed, resolved) -> {
+              if (resolved.contains(stream.address())) {
+                ownSeeds.put(seed, stream.address());
+              }
+            });
+    return recreated;
+  }
+}

@@ -1,0 +1,102 @@
+package io.leasehold.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseSettings;
+import io.leasehold.raft.FakeMembers.Fault;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A client among clusters with the same name, in virtual time. */
+final class ClusterIdentityTest {
+
+  private static final Duration TTL = Duration.ofMinutes(10);
+
+  private final FakeMembers members = new FakeMembers();
+  private final VirtualTime time = members.time;
+
+  private Lease held(RemoteLeases client) {
+    Lease lease = client.lease(LeaseSettings.of("nightly", "a", TTL));
+    assertThat(members.result(lease.acquire())).isTrue();
+    return lease;
+  }
+
+  private void assertNothingReachedTheOtherCluster() {
+    assertThat(members.foreignStore.status().appliedIndex()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n1:1,other:1", "both:1"})
+  void waitsForItsOwnClusterWhenASeedLeadsToAnother(String seeds) {
+    members.names.put("both", List.of("n1", "other"));
+    RemoteLeases client = members.connect(seeds);
+    Lease lease = held(client);
+    members.foreign.add("other");
+
+    members.setAll(Fault.DOWN);
+    time.advance(Duration.ofMinutes(2));
+    assertThat(members.result(client.health()).problem().orElseThrow())
+        .contains("other:1", "another cluster with the same name");
+    members.setAll(Fault.NONE);
+    time.advance(Duration.ofSeconds(5));
+
+    assertThat(members.result(client.health()).serves()).isTrue();
+    assertThat(lease.checkAlive()).isTrue();
+    assertNothingReachedTheOtherCluster();
+  }
+
+  @Test
+  void ignoresAnotherClusterAtTheAddressOfOneMember() {
+    Lease lease = held(members.connect("n1:1"));
+    members.setAll(Fault.DOWN);
+    time.advance(Duration.ofSeconds(1));
+    members.foreign.add("n1");
+    members.set("n1", Fault.NONE);
+    time.advance(Duration.ofSeconds(15));
+    members.setAll(Fault.NONE);
+    time.advance(Duration.ofMinutes(5));
+
+    assertThat(lease.checkAlive()).isTrue();
+    assertNothingReachedTheOtherCluster();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void followsAClusterThatWasRecreatedAtTheSameAddresses(boolean reportsClusterId) {
+    members.reportsClusterId = reportsClusterId;
+    RemoteLeases client = members.connect("n1:1");
+    for (int i = 0; i < 20; i++) {
+      members.result(held(client).release());
+    }
+    Lease lease = held(client);
+
+    members.foreign.addAll(FakeMembers.IDS);
+    members.set("n1", Fault.DOWN);
+    time.advance(Duration.ofSeconds(1));
+
+    assertThat(lease.checkAlive()).isFalse();
+    assertThat(members.result(client.inspector().list())).isEmpty();
+  }
+
+  @Test
+  void followsItsSeedToANewClusterOnlyAfterTheOldOneHasBeenAbsent() {
+    members.names.put("service", List.of("n1"));
+    RemoteLeases client = members.connect("service:1");
+    Lease lease = held(client);
+
+    members.foreign.add("other");
+    members.names.put("service", List.of("other"));
+    members.setAll(Fault.DOWN);
+    time.advance(Duration.ofSeconds(25));
+    assertNothingReachedTheOtherCluster();
+    time.advance(Duration.ofSeconds(10));
+
+    assertThat(lease.checkAlive()).isFalse();
+    held(client);
+  }
+}

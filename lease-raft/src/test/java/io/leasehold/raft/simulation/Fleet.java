@@ -1,0 +1,163 @@
+package io.leasehold.raft.simulation;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseSettings;
+import io.leasehold.raft.internal.lease.HolderSide;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** Healthy remote clients with one lease each, on members that fail. Time is virtual. */
+final class Fleet {
+
+  private static final Duration STEP = Duration.ofMillis(100);
+  private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
+
+  private final Scenario scenario;
+  private final World world;
+  private final SimulatedNetwork network;
+  private final SimulatedGroup group;
+  private final List<String> clients;
+  private final List<Lease> leases = new ArrayList<>();
+  private int granted;
+
+  enum Fault {
+    /** The process ends, and its connections are reset. */
+    KILLED,
+    /** The process is paused. */
+    SILENT,
+    /** The host drops all packets. */
+    UNREACHABLE,
+    /** The member answers clients, but reaches no peer and reports that it knows no leader. */
+    PARTITIONED,
+    /** Like {@link #PARTITIONED}, but the member still reports a leader. */
+    STALLED
+  }
+
+  /** The size and the network of a run. */
+  record Scenario(
+      long seed,
+      int members,
+      int clients,
+      Duration ttl,
+      Routes.Seed route,
+      boolean discovery,
+      boolean tls) {}
+
+  /** Starts the members and the clients, and waits until each client holds its lease. */
+  Fleet(Scenario scenario) {
+    this.scenario = scenario;
+    world = new World(scenario.seed(), Long.MAX_VALUE);
+    network = new SimulatedNetwork(world);
+    network.setWeather(new SimulatedNetwork.Weather(200_000, 2_000_000, 0, 0, 0, 0));
+    group = new SimulatedGroup(world, network, names("n", scenario.members()));
+    group.setElectionTimeout(ELECTION_TIMEOUT);
+    group.setBehaviour(new SimulatedGroup.Behaviour(1_000_000, 10_000_000, 0, 0, 0));
+    group.members().forEach(this::startMember);
+    clients = names("c", scenario.clients());
+    Routes routes =
+        new Routes(group, scenario.route(), scenario.discovery(), scenario.tls() ? 30_000_000 : 0);
+    long intervalNanos = scenario.ttl().toNanos() / 3;
+    clients.forEach(
+        name -> world.after(world.between(0, intervalNanos), () -> startClient(name, routes)));
+    for (int steps = 0; granted < clients.size(); steps++) {
+      if (steps > 1_000) {
+        throw new AssertionError("only " + granted + " leases were granted in " + scenario);
+      }
+      world.advance(STEP);
+    }
+    world.advance(Duration.ofNanos(world.between(0, intervalNanos)));
+  }
+
+  private static List<String> names(String prefix, int count) {
+    return IntStream.rangeClosed(1, count).mapToObj(i -> prefix + i).toList();
+  }
+
+  private void startMember(String name) {
+    group.start(new SimulatedProcess(world, name, 0, 1, 500_000));
+  }
+
+  private void startClient(String name, Routes routes) {
+    SimulatedProcess process = new SimulatedProcess(world, name, 0, 1, 500_000);
+    Lease lease =
+        SimulatedDialer.startClient(group, process, HolderSide.Patience.USUAL, routes)
+            .lease(LeaseSettings.of(name, name, scenario.ttl()));
+    leases.add(lease);
+    var unused = lease.acquire().thenAccept(won -> granted += won ? 1 : 0);
+  }
+
+  /**
+   * Fails the largest minority: one member as given, and any other in a random way up to a renewal
+   * interval later.
+   */
+  void failMinority(Fault fault, boolean withLeader) {
+    SplittableRandom random = world.random();
+    List<String> followers = new ArrayList<>(group.members());
+    String leader = group.leader().orElseThrow();
+    followers.remove(leader);
+    fail(withLeader ? leader : followers.remove(random.nextInt(followers.size())), fault);
+    for (int i = 1; i < scenario.members() / 2; i++) {
+      String member = followers.remove(random.nextInt(followers.size()));
+      Fault other = random.nextBoolean() ? fault : Fault.values()[random.nextInt(5)];
+      long delayNanos = random.nextBoolean() ? 0 : random.nextLong(scenario.ttl().toNanos() / 3);
+      world.after(delayNanos, () -> fail(member, other));
+    }
+  }
+
+  private void fail(String member, Fault fault) {
+    SimulatedReplica replica = group.replica(member);
+    switch (fault) {
+      case KILLED -> group.port(member).kill();
+      case SILENT -> replica.process().pause();
+      case UNREACHABLE -> {
+        partition(member, group.members());
+        partition(member, clients);
+      }
+      case PARTITIONED -> {
+        partition(member, group.members());
+        world.after(ELECTION_TIMEOUT.toNanos(), replica::forgetLeader);
+      }
+      case STALLED -> partition(member, group.members());
+    }
+  }
+
+  private void partition(String member, List<String> others) {
+    for (String other : others) {
+      network.cut(member, other);
+      network.cut(other, member);
+    }
+  }
+
+  /** Drains and restarts each member in turn, and returns how many clients were disconnected. */
+  int restartEach() {
+    int disconnected = 0;
+    for (String member : group.members()) {
+      CompletableFuture<Void> drained = group.port(member).drain();
+      while (!drained.isDone()) {
+        world.advance(STEP);
+      }
+      disconnected += group.port(member).connected();
+      group.port(member).kill();
+      world.advance(Duration.ofSeconds(2));
+      startMember(member);
+      world.advance(Duration.ofMillis(500));
+    }
+    return disconnected;
+  }
+
+  void advance(Duration duration) {
+    world.advance(duration);
+  }
+
+  /** A lost lease is not acquired again. */
+  long lost() {
+    return leases.stream().filter(lease -> !lease.checkAlive()).count();
+  }
+
+  List<Integer> clientsByMember() {
+    return group.members().stream().map(member -> group.port(member).connected()).toList();
+  }
+}

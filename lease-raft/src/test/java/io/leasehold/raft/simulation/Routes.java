@@ -1,0 +1,70 @@
+package io.leasehold.raft.simulation;
+
+import io.leasehold.raft.internal.remote.Address;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** How the remote clients of one run reach the members: seeds, name lookups and a load balancer. */
+final class Routes {
+
+  private static final Address NAME = new Address("name", 2);
+  private static final Address BALANCER = new Address("balancer", 2);
+  private static final Address STALE = new Address("stale", 2);
+
+  final boolean discovery;
+
+  /** The time before a connection's first request, as for a TLS handshake. */
+  final long handshakeNanos;
+
+  private final SimulatedGroup group;
+  private final Seed seed;
+  private int connections;
+
+  enum Seed {
+    DIRECT,
+    /** One name for all members, which also lists an address that no longer responds. */
+    DNS,
+    /** A round-robin TCP load balancer without health checks. */
+    BALANCER,
+    /** A balancer that picks at random, in front of members that are not reachable otherwise. */
+    GATEWAY
+  }
+
+  Routes(SimulatedGroup group, Seed seed, boolean discovery, long handshakeNanos) {
+    this.group = group;
+    this.seed = seed;
+    this.discovery = discovery;
+    this.handshakeNanos = handshakeNanos;
+  }
+
+  List<Address> seeds() {
+    return switch (seed) {
+      case DIRECT -> members().toList();
+      case DNS -> List.of(NAME);
+      case BALANCER, GATEWAY -> List.of(BALANCER);
+    };
+  }
+
+  private Stream<Address> members() {
+    return group.members().stream().map(SimulatedDialer::address);
+  }
+
+  List<Address> resolve(Address address) {
+    return address.equals(NAME)
+        ? Stream.concat(members(), Stream.of(STALE)).toList()
+        : List.of(address);
+  }
+
+  /** Returns the member that a new connection reaches; empty if its packets are dropped. */
+  Optional<String> route(Address address) {
+    List<String> members = group.members();
+    if (address.equals(BALANCER)) {
+      int next = seed == Seed.GATEWAY ? group.world().random().nextInt(1 << 20) : connections++;
+      return Optional.of(members.get(next % members.size()));
+    }
+    return Optional.of(address.host())
+        .filter(members::contains)
+        .filter(any -> seed != Seed.GATEWAY);
+  }
+}
