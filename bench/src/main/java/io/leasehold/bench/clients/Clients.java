@@ -4,10 +4,12 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remote clients in this JVM, each with its own connection, session and leases. Not thread-safe.
@@ -23,8 +25,12 @@ final class Clients implements AutoCloseable {
   private final List<RemoteLeases> clients = new ArrayList<>();
   private final List<Lease> held = new ArrayList<>();
 
-  Clients(String seeds) {
-    this.config = RemoteLeasesConfig.of(MemberMain.CLUSTER, seeds);
+  Clients(String seeds, @Nullable Path secrets) {
+    RemoteLeasesConfig plain = RemoteLeasesConfig.of(MemberMain.CLUSTER, seeds);
+    this.config =
+        secrets == null
+            ? plain
+            : plain.withTls(MemberMain.tlsFiles(secrets.resolve("leasehold-client"), "worker"));
   }
 
   /** Adds clients up to the given number, and waits until each holds its leases. */

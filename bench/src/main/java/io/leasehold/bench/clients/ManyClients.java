@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -44,6 +45,17 @@ public final class ManyClients implements Callable<Integer> {
       description = "Jars of the new client (default: those of this program).")
   @Nullable String clientClassPath;
 
+  @Option(names = "--busy", description = "Busy processes beside the rolling restart.")
+  int busyLoops;
+
+  @Option(
+      names = "--tls",
+      description = "A directory in which docs/deploy/secrets.sh has run with: clients n1 n2 n3")
+  @Nullable Path secrets;
+
+  @Option(names = "--losses-only", description = "Skips the measurements at rest.")
+  boolean lossesOnly;
+
   private ManyClients() {}
 
   public static void main(String[] args) {
@@ -59,9 +71,9 @@ public final class ManyClients implements Callable<Integer> {
     }
     try (WorkFolder folder = WorkFolder.create("many-clients")) {
       ClusterPlan plan = ClusterPlan.ofThree(folder.path());
-      try (MemberProcess first = new MemberProcess(plan, 0);
-          MemberProcess second = new MemberProcess(plan, 1);
-          MemberProcess third = new MemberProcess(plan, 2)) {
+      try (MemberProcess first = new MemberProcess(plan, 0, secrets);
+          MemberProcess second = new MemberProcess(plan, 1, secrets);
+          MemberProcess third = new MemberProcess(plan, 2, secrets)) {
         return run(List.of(first, second, third), folder.path()) == 0 ? 0 : 1;
       }
     }
@@ -72,6 +84,33 @@ public final class ManyClients implements Callable<Integer> {
     members.forEach(MemberProcess::awaitReady);
     String seeds =
         members.stream().map(MemberProcess::clientAddress).collect(Collectors.joining(","));
+    if (!lossesOnly && secrets == null) {
+      printFirstLease(seeds, folder);
+    }
+    System.out.println(
+        "| Clients | Log entries/s | CPU, percent of a core | Heap, MB | Direct memory, MB"
+            + " | Lost at rest | Lost in leader kill | Lost in rolling restart"
+            + " | Rolling restart, s |");
+    System.out.println("| --: ".repeat(9) + "|");
+    int lost = 0;
+    try (Clients clients = new Clients(seeds, secrets)) {
+      for (int count : counts.stream().sorted().toList()) {
+        clients.growTo(count);
+        Patience.rest(Duration.ofSeconds(settleSeconds));
+        System.out.printf(
+            Locale.ROOT, "| %,d | %s |", count, lossesOnly ? "| | |" : costAtRest(members));
+        lost += printLosses(clients);
+        killLeader(members);
+        lost += printLosses(clients);
+        Duration took = restartEach(members);
+        lost += printLosses(clients);
+        System.out.printf(Locale.ROOT, " %d |%n", took.toSeconds());
+      }
+    }
+    return lost;
+  }
+
+  private void printFirstLease(String seeds, Path folder) throws IOException {
     String classPath =
         Objects.requireNonNullElse(clientClassPath, System.getProperty("java.class.path"));
     // The first launch makes the members load their own classes.
@@ -81,24 +120,6 @@ public final class ManyClients implements Callable<Integer> {
     System.out.printf(
         "First lease of a new JVM, s: %s%n%n",
         FirstLease.measure(seeds, classPath, rounds, folder).format(2));
-    System.out.println(
-        "| Clients | Log entries/s | CPU, percent of a core | Heap, MB | Direct memory, MB"
-            + " | Lost at rest | Lost in leader kill | Lost in rolling restart |");
-    System.out.println("| --: ".repeat(8) + "|");
-    int lost = 0;
-    try (Clients clients = new Clients(seeds)) {
-      for (int count : counts.stream().sorted().toList()) {
-        clients.growTo(count);
-        System.out.printf(Locale.ROOT, "| %,d | %s |", count, costAtRest(members));
-        lost += printLosses(clients);
-        killLeader(members);
-        lost += printLosses(clients);
-        restartEach(members);
-        lost += printLosses(clients);
-        System.out.println();
-      }
-    }
-    return lost;
   }
 
   private static int printLosses(Clients clients) {
@@ -109,7 +130,6 @@ public final class ManyClients implements Callable<Integer> {
 
   /** CPU is the sum over the members; memory is their maximum. */
   private String costAtRest(List<MemberProcess> members) {
-    Patience.rest(Duration.ofSeconds(settleSeconds));
     MemberProcess leader = leader(members);
     Spread entries = new Spread();
     Spread cpu = new Spread();
@@ -145,12 +165,23 @@ public final class ManyClients implements Callable<Integer> {
   }
 
   /** Stops each member as soon as the previous one is ready, then waits for late losses. */
-  private static void restartEach(List<MemberProcess> members) throws IOException {
-    for (MemberProcess member : members) {
-      member.shutDown();
-      member.restart();
+  private Duration restartEach(List<MemberProcess> members) throws IOException {
+    List<Process> busy = new ArrayList<>();
+    try {
+      for (int i = 0; i < busyLoops; i++) {
+        busy.add(new ProcessBuilder("sh", "-c", "while kill -0 $PPID; do :; done").start());
+      }
+      long start = System.nanoTime();
+      for (MemberProcess member : members) {
+        member.shutDown();
+        member.restart();
+      }
+      Duration took = Duration.ofNanos(System.nanoTime() - start);
+      Patience.rest(Clients.TTL);
+      return took;
+    } finally {
+      busy.forEach(Process::destroyForcibly);
     }
-    Patience.rest(Clients.TTL);
   }
 
   private static MemberProcess leader(List<MemberProcess> members) {

@@ -5,6 +5,7 @@ import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
+import io.leasehold.store.TlsFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -24,12 +25,18 @@ final class MemberMain {
 
   private MemberMain() {}
 
-  /** Arguments: node id, members, the parent of the data directories, and the client port. */
+  /**
+   * Arguments: node id, members, the parent of the data directories, the client port and, for TLS,
+   * the directory of the secrets.
+   */
   public static void main(String[] args) throws IOException {
     String id = args[0];
     NodeLog.toFile(Path.of(args[2], id + ".log"), "INFO");
     RaftLeasesConfig config =
         RaftLeasesConfig.of(CLUSTER, id, Member.parseAll(args[1]), Path.of(args[2], id));
+    if (args.length > 4) {
+      config = config.withTls(tlsFiles(Path.of(args[4], "leasehold-members"), id));
+    }
     ClientPortConfig port = ClientPortConfig.of(Integer.parseInt(args[3]));
     try (RaftLeases leases =
         RaftLeases.start(config.withStore(config.store().withClientPort(port)))) {
@@ -39,6 +46,13 @@ final class MemberMain {
         System.out.println(RESPONSE + run(line, leases));
       }
     }
+  }
+
+  static TlsFiles tlsFiles(Path directory, String name) {
+    return new TlsFiles(
+        directory.resolve(name + ".key"),
+        directory.resolve(name + ".crt"),
+        directory.resolve("ca.crt"));
   }
 
   private static Object run(String command, RaftLeases leases) {

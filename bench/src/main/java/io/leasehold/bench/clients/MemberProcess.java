@@ -13,36 +13,42 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Controls a {@link MemberMain} process across restarts. Not thread-safe. */
 final class MemberProcess implements AutoCloseable {
 
-  static final Duration LIMIT = Duration.ofMinutes(1);
+  static final Duration LIMIT = Duration.ofMinutes(2);
 
   private final ClusterPlan plan;
   private final Member member;
   private final int clientPort = FreePorts.find(1).get(0);
+  private final @Nullable Path secrets;
   private Process process;
 
-  MemberProcess(ClusterPlan plan, int position) throws IOException {
+  MemberProcess(ClusterPlan plan, int position, @Nullable Path secrets) throws IOException {
+    this.secrets = secrets;
     this.plan = plan;
     this.member = plan.members().get(position);
     this.process = launch();
   }
 
   private Process launch() throws IOException {
-    return ChildJvm.start(
-        MemberMain.class,
-        List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError"),
-        List.of(
-            member.id(),
-            Member.textOf(plan.members()),
-            plan.folder().toString(),
-            Integer.toString(clientPort)),
-        errors());
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                member.id(),
+                Member.textOf(plan.members()),
+                plan.folder().toString(),
+                Integer.toString(clientPort)));
+    if (secrets != null) {
+      arguments.add(secrets.toString());
+    }
+    return ChildJvm.start(MemberMain.class, List.of(), arguments, errors());
   }
 
   private Path errors() {
