@@ -1,5 +1,7 @@
 package io.leasehold.bench.scale;
 
+import java.util.stream.Stream;
+import io.leasehold.harness.process.FreePorts;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.bench.cluster.ClusterPlan;
@@ -41,7 +43,15 @@ public final class RollingUpgrade implements Callable<Integer> {
   @Option(names = "--leases", description = "Session size (default: ${DEFAULT-VALUE}).")
   int size = 20_000;
 
+  @Option(
+      names = "--clients",
+      description =
+          "Remote clients of each version; 0 for release b6c38a8 (default: ${DEFAULT-VALUE}).")
+  int clientsEach;
+
   private final List<ScaleProcess> nodes = new ArrayList<>();
+  private final List<ScaleProcess> clients = new ArrayList<>();
+  private final List<Integer> clientPorts = FreePorts.find(3);
 
   private RollingUpgrade() {}
 
@@ -55,6 +65,7 @@ public final class RollingUpgrade implements Callable<Integer> {
       try {
         upgrade(ClusterPlan.ofThree(folder.path()));
       } finally {
+        clients.forEach(ScaleProcess::kill);
         nodes.forEach(ScaleProcess::kill);
       }
     }
@@ -64,10 +75,18 @@ public final class RollingUpgrade implements Callable<Integer> {
   private void upgrade(ClusterPlan plan) throws IOException {
     String oldClassPath =
         oldJar.toRealPath() + File.pathSeparator + extractNodeClass(plan.folder());
-    for (Member member : plan.members()) {
-      nodes.add(new ScaleProcess(plan, member.id(), oldClassPath));
+    List<String> seeds = new ArrayList<>();
+    for (int place = 0; place < 3; place++) {
+      nodes.add(start(plan, place, oldClassPath));
+      seeds.add(plan.members().get(place).host() + ":" + clientPorts.get(place));
     }
     nodes.forEach(ScaleProcess::awaitQuorum);
+    if (clientsEach > 0) {
+      String all = String.join(",", seeds);
+      clients.add(ScaleProcess.clients(plan, "old-clients", oldClassPath, all, clientsEach));
+      clients.add(
+          ScaleProcess.clients(plan, "new-clients", ScaleProcess.OWN_CLASS_PATH, all, clientsEach));
+    }
     restart(plan, 0, 2, "old node closes under an old leader");
     restart(plan, 0, 2, "new node closes under an old leader");
     restart(plan, 1, 0, "old node closes under a new leader");
@@ -76,15 +95,20 @@ public final class RollingUpgrade implements Callable<Integer> {
     restart(plan, 1, 0, "new node closes in the upgraded cluster");
   }
 
-  /** Restarts one node on this build while the other two are under load. */
+  private ScaleProcess start(ClusterPlan plan, int place, String classPath) throws IOException {
+    int clientPort = clientsEach > 0 ? clientPorts.get(place) : 0;
+    return ScaleProcess.member(plan, plan.members().get(place).id(), classPath, clientPort);
+  }
+
+  /** Restarts one node on this build while the other two and the clients are under load. */
   private void restart(ClusterPlan plan, int place, int leader, String step) throws IOException {
     nodes.get(leader).lead();
     ScaleProcess closing = nodes.get(place);
-    List<ScaleProcess> others = nodes.stream().filter(node -> !node.equals(closing)).toList();
+    List<ScaleProcess> others = Stream.concat(nodes.stream(), clients.stream()).filter(node -> !node.equals(closing)).toList();
     others.forEach(node -> node.startLoad(TTL));
     closing.hold(size, TTL);
     closing.shutDown();
-    nodes.set(place, new ScaleProcess(plan, closing.id(), ScaleProcess.OWN_CLASS_PATH));
+    nodes.set(place, start(plan, place, ScaleProcess.OWN_CLASS_PATH));
     nodes.get(place).awaitFreed(closing, size);
     List<LoadResult> results = others.stream().map(ScaleProcess::stopLoad).toList();
     List<String> digests = Patience.until("Digests at one index", TTL, this::digestsAtOneIndex);

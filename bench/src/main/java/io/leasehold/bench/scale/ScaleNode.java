@@ -1,5 +1,9 @@
 package io.leasehold.bench.scale;
 
+import io.leasehold.LeaseProvider;
+import io.leasehold.raft.RemoteLeases;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.store.ClientPortConfig;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leasehold.Lease;
@@ -25,7 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * A node process that answers one command per line of standard input, and closes at its end. It is
+ * A member, or a group of remote clients, that answers one command per line of standard input, and closes at its end. It is
  * a single class and uses released API only, so it also runs on an earlier release's harness jar.
  */
 final class ScaleNode {
@@ -33,10 +37,12 @@ final class ScaleNode {
   /** Distinguishes responses from the JVM's own output. */
   static final String RESPONSE = "= ";
 
+  private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(1);
   private static final int ACQUIRES_IN_FLIGHT = 500;
   private static final long CYCLE_PAUSE_NANOS = Duration.ofMillis(5).toNanos();
 
-  private final RaftLeases leases;
+  private final List<LeaseProvider> providers;
+  private final LeaseProvider leases;
   private final String id;
   private final List<Lease> held = new ArrayList<>();
   private final AtomicLong requests = new AtomicLong();
@@ -46,35 +52,67 @@ final class ScaleNode {
   private CompletableFuture<?> load = CompletableFuture.completedFuture(true);
   private volatile boolean loading;
 
-  private ScaleNode(RaftLeases leases, String id) {
-    this.leases = leases;
+  private ScaleNode(List<LeaseProvider> providers, String id) {
+    this.providers = providers;
+    this.leases = providers.get(0);
     this.id = id;
   }
 
-  /** Arguments: node id, members, and the parent of the data directories. */
+  /**
+   * Arguments: the id, the parent of the data directories, and either {@code member MEMBERS
+   * CLIENT_PORT} (0 for none) or {@code clients SEEDS COUNT}.
+   */
   public static void main(String[] args) throws IOException {
     String id = args[0];
-    NodeLog.toFile(Path.of(args[2], id + ".log"), "INFO");
-    RaftLeasesConfig config =
-        RaftLeasesConfig.of("scale", id, Member.parseAll(args[1]), Path.of(args[2], id))
-            .withRequestTimeout(Duration.ofMinutes(1));
-    try (RaftLeases leases = RaftLeases.start(config)) {
-      ScaleNode node = new ScaleNode(leases, id);
+    NodeLog.toFile(Path.of(args[1], id + ".log"), "INFO");
+    int number = Integer.parseInt(args[4]);
+    List<LeaseProvider> providers =
+        args[2].equals("member")
+            ? List.of(startMember(id, args[3], Path.of(args[1], id), number))
+            : connectClients(args[3], number);
+    try {
+      ScaleNode node = new ScaleNode(providers, id);
       BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         System.out.println(RESPONSE + node.run(line.split(" ")));
       }
+    } finally {
+      providers.forEach(LeaseProvider::close);
     }
+  }
+
+  private static LeaseProvider startMember(String id, String members, Path directory, int port) {
+    RaftLeasesConfig config =
+        RaftLeasesConfig.of("scale", id, Member.parseAll(members), directory)
+            .withRequestTimeout(REQUEST_TIMEOUT);
+    return RaftLeases.start(
+        port == 0
+            ? config
+            : config.withStore(config.store().withClientPort(ClientPortConfig.of(port))));
+  }
+
+  private static List<LeaseProvider> connectClients(String seeds, int count) {
+    List<LeaseProvider> clients = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      clients.add(
+          RemoteLeases.connect(
+              RemoteLeasesConfig.of("scale", seeds).withRequestTimeout(REQUEST_TIMEOUT)));
+    }
+    return clients;
+  }
+
+  private RaftLeases member() {
+    return (RaftLeases) leases;
   }
 
   private Object run(String[] words) {
     return switch (words[0]) {
       case "find" -> outcome(leases.inspector().find(words[1]).thenApply(Optional::isPresent));
-      case "lead" -> outcome(leases.transferLeadership(id));
+      case "lead" -> outcome(member().transferLeadership(id));
       case "hold" -> hold(Integer.parseInt(words[1]), Duration.parse(words[2]));
       case "load" -> startLoad(Duration.parse(words[1]));
       case "stop" -> stopLoad();
-      case "applied" -> leases.status().appliedIndex();
+      case "applied" -> member().status().appliedIndex();
       case "digest" -> digest(Long.parseLong(words[1]));
       default -> throw new IllegalArgumentException("Unknown command: " + words[0]);
     };
@@ -98,11 +136,14 @@ final class ScaleNode {
     return held.stream().filter(Lease::checkAlive).count();
   }
 
-  /** Holds one lease, and acquires and releases another in a loop. */
+  /** Holds one lease per provider, and acquires and releases another in a loop. */
   private boolean startLoad(Duration ttl) {
-    Lease kept = leases.lease(LeaseSettings.of("kept-" + id, id, ttl));
+    List<Lease> kept = new ArrayList<>();
+    for (LeaseProvider provider : providers) {
+      kept.add(provider.lease(LeaseSettings.of("kept-" + id + "-" + kept.size(), id, ttl)));
+    }
     Lease cycled = leases.lease(LeaseSettings.of("cycled-" + id, id, ttl));
-    boolean acquired = join(kept.acquire(ttl.multipliedBy(2)));
+    boolean acquired = kept.stream().allMatch(lease -> join(lease.acquire(ttl.multipliedBy(2))));
     loading = true;
     load =
         CompletableFuture.runAsync(
@@ -112,8 +153,8 @@ final class ScaleNode {
                 measure(cycled::release);
                 LockSupport.parkNanos(CYCLE_PAUSE_NANOS);
               }
-              losses.set(kept.checkAlive() ? 0 : 1);
-              measure(kept::release);
+              losses.set(kept.stream().filter(lease -> !lease.checkAlive()).count());
+              kept.forEach(lease -> measure(lease::release));
             });
     return acquired;
   }
@@ -144,7 +185,7 @@ final class ScaleNode {
   }
 
   private String digest(long index) {
-    TableDigest digest = join(leases.digestAt(index));
+    TableDigest digest = join(member().digestAt(index));
     return digest.index() + " " + digest.sha256();
   }
 

@@ -23,7 +23,7 @@ final class ScaleProcess implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final int PROBES = 50;
 
-  /** The outcome of a load: its requests, and whether the lease held throughout was lost. */
+  /** The outcome of a load: its requests, and how many of the leases held throughout were lost. */
   record LoadResult(long requests, long failures, long losses, long slowestMillis) {
 
     boolean isClean() {
@@ -36,7 +36,19 @@ final class ScaleProcess implements AutoCloseable {
   private final PrintWriter commands;
   private final BufferedReader responses;
 
-  ScaleProcess(ClusterPlan plan, String id, String classPath) throws IOException {
+  static ScaleProcess member(ClusterPlan plan, String id, String classPath, int clientPort)
+      throws IOException {
+    return new ScaleProcess(plan, id, classPath, "member", Member.textOf(plan.members()), clientPort);
+  }
+
+  static ScaleProcess clients(
+      ClusterPlan plan, String id, String classPath, String seeds, int count) throws IOException {
+    return new ScaleProcess(plan, id, classPath, "clients", seeds, count);
+  }
+
+  private ScaleProcess(
+      ClusterPlan plan, String id, String classPath, String role, String addresses, int number)
+      throws IOException {
     this.id = id;
     this.process =
         new ProcessBuilder(
@@ -46,8 +58,10 @@ final class ScaleProcess implements AutoCloseable {
                 classPath,
                 ScaleNode.class.getName(),
                 id,
-                Member.textOf(plan.members()),
-                plan.folder().toString())
+                plan.folder().toString(),
+                role,
+                addresses,
+                Integer.toString(number))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     this.commands = new PrintWriter(process.outputWriter(UTF_8), true);

@@ -67,9 +67,9 @@ public final class SessionEnd implements Callable<Integer> {
   }
 
   private static LoadResult measure(ClusterPlan plan, int size, Ending ending) throws IOException {
-    try (ScaleProcess leader = new ScaleProcess(plan, "n1", OWN_CLASS_PATH);
-        ScaleProcess holder = new ScaleProcess(plan, "n2", OWN_CLASS_PATH);
-        ScaleProcess bystander = new ScaleProcess(plan, "n3", OWN_CLASS_PATH)) {
+    try (ScaleProcess leader = ScaleProcess.member(plan, "n1", OWN_CLASS_PATH, 0);
+        ScaleProcess holder = ScaleProcess.member(plan, "n2", OWN_CLASS_PATH, 0);
+        ScaleProcess bystander = ScaleProcess.member(plan, "n3", OWN_CLASS_PATH, 0)) {
       List.of(leader, holder, bystander).forEach(ScaleProcess::awaitQuorum);
       leader.lead();
       holder.hold(size, HOLDER_TTL);
