@@ -134,6 +134,44 @@ final class RemoteLeasesIT {
   }
 
   @Test
+  void waitsForItsOwnClusterAndFollowsItWhenItIsRecreated(@TempDir Path directory) {
+    int ownPort = FreeMembers.named("own").port();
+    int otherPort = FreeMembers.named("other").port();
+    RaftLeasesConfig own = singleNode(directory.resolve("own"), ownPort);
+    RaftLeases member = RaftLeases.start(own);
+    RemoteLeases client =
+        connect(
+            RemoteLeasesConfig.of("dev", "127.0.0.1:%d,127.0.0.1:%d".formatted(ownPort, otherPort))
+                .withCloseTimeout(Duration.ZERO)
+                .withRequestTimeout(LIMIT));
+    Lease lease = client.lease(LeaseSettings.of("nightly", "a", Duration.ofHours(1)));
+    try {
+      assertThat(join(lease.acquire())).isTrue();
+    } finally {
+      member.close();
+    }
+
+    try (RaftLeases other = RaftLeases.start(singleNode(directory.resolve("other"), otherPort))) {
+      await()
+          .atMost(LIMIT)
+          .until(() -> join(client.health()).problem().orElse("").contains("another cluster"));
+      assertThat(lease.checkAlive()).isTrue();
+
+      try (RaftLeases recreated = RaftLeases.start(singleNode(directory.resolve("new"), ownPort))) {
+        await().atMost(LIMIT).until(() -> !lease.checkAlive());
+        held(client, "nightly");
+        assertThat(join(recreated.inspector().find("nightly"))).isPresent();
+        assertThat(join(other.inspector().find("nightly"))).isEmpty();
+      }
+    }
+  }
+
+  private static RaftLeasesConfig singleNode(Path directory, int clientPort) {
+    RaftLeasesConfig single = SingleNodeConfig.of(directory);
+    return single.withStore(single.store().withClientPort(ClientPortConfig.of(clientPort)));
+  }
+
+  @Test
   void replacesASilentConnectionToTheSameAddress() {
     try (CuttableLink link = CuttableLink.to(cluster.clientPorts().iterator().next());
         RemoteLeases client =
@@ -259,13 +297,11 @@ final class RemoteLeasesIT {
     TlsFiles member = certificates.certificate("n1", "ca", "leasehold:dev/n1");
     TlsFiles billing = certificates.certificate("billing", "ca", "leasehold-client:dev/billing");
     int port = FreeMembers.named("tls").port();
-    RaftLeasesConfig single = SingleNodeConfig.of(directory.resolve("data")).withTls(member);
     RemoteLeasesConfig config =
         RemoteLeasesConfig.of("dev", "localhost:" + port).withName("c1").withRequestTimeout(LIMIT);
 
     try (RaftLeases node =
-            RaftLeases.start(
-                single.withStore(single.store().withClientPort(ClientPortConfig.of(port))));
+            RaftLeases.start(singleNode(directory.resolve("data"), port).withTls(member));
         RemoteLeases client = RemoteLeases.connect(config.withTls(billing))) {
       held(client, "tls");
 
