@@ -36,6 +36,7 @@ spec:
       labels: {app: leasehold, member-of: leasehold}
     spec:
       securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001}
+      terminationGracePeriodSeconds: 70
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
