@@ -42,7 +42,6 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
-    <last.release>b6c38a8</last.release>
 
     <!-- Libraries -->
     <archunit.version>1.5.0</archunit.version>
@@ -458,12 +457,6 @@
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>${japicmp-plugin.version}</version>
           <configuration>
-            <!-- The classes of the last release are committed, so a shallow clone is checked too. -->
-            <oldVersion>
-              <file>
-                <path>${project.basedir}/src/test/api/${last.release}.jar</path>
-              </file>
-            </oldVersion>
             <parameter>
               <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
               <excludes>
@@ -493,12 +486,34 @@
             </parameter>
           </configuration>
           <executions>
+            <!-- One per release, newest first. The classes are committed, so a shallow clone is checked too. -->
             <execution>
-              <id>compatible-with-last-release</id>
+              <id>compatible-with-9e6e8d9</id>
               <goals>
                 <goal>cmp</goal>
               </goals>
               <phase>package</phase>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/src/test/api/9e6e8d9.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
+            <execution>
+              <id>compatible-with-b6c38a8</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <phase>package</phase>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/src/test/api/b6c38a8.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
             </execution>
           </executions>
         </plugin>
@@ -873,6 +888,7 @@
         <failsafe.included>*IT</failsafe.included>
         <failsafe.excluded>${quick.integration.tests}</failsafe.excluded>
         <jacoco.skip>true</jacoco.skip>
+        <japicmp.skip>true</japicmp.skip>
       </properties>
     </profile>
     <!-- The libraries compile against the oldest supported Micrometer, because newer ones add overloads.
