@@ -4,10 +4,15 @@ import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.HeldLease;
 import io.leasehold.store.core.Reply;
+import io.leasehold.store.core.Waiter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -24,7 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Data written by earlier releases still opens. {@link #leave} produced the fixtures: {@code
  * node-folder-1.zip} at 2b73c7e, {@code node-folder-2.zip} and {@code backup-1.zip} at b6c38a8.
- * Never change a fixture; add one for each new format.
+ * {@link #leaveCluster} produced {@code cluster-9e6e8d9.zip} and {@code backup-9e6e8d9.zip}. Never
+ * change a fixture; add one for each new format.
  */
 final class OldFolderIT {
 
@@ -54,6 +60,46 @@ final class OldFolderIT {
     }
   }
 
+  /**
+   * Leaves the data directories of a three-member cluster and a backup. Values and combined entries
+   * are in the snapshot and after it. The fixture has n1 and n2 only.
+   */
+  static void leaveCluster(Path root, Path backup) throws Exception {
+    try (StoreCluster cluster = StoreCluster.start("fixture", root, FreeMembers.three())) {
+      for (String id : List.of("n1", "n2")) {
+        Path formats = cluster.folder(id).resolve("node.formats");
+        await().until(() -> Files.exists(formats) && Files.readAllLines(formats).size() == 2);
+      }
+      StoreNode node = cluster.node("n1");
+      HOLDER.open(node, TTL);
+      WAITER.open(node, TTL);
+      contend(node, "in the snapshot", 1);
+      for (StoreNode each : cluster.nodes()) {
+        cluster.awaitSameIndex(each, node);
+        get(each.snapshot(), LIMIT);
+      }
+      contend(node, "in the log", 2);
+      HOLDER.call(node, acquire("no value", TTL, 3));
+      Client abandoned = new Client(3);
+      abandoned.open(node, TTL);
+      abandoned.call(node, new Command.AbandonSession());
+      get(node.backupConfirmed(backup), LIMIT);
+      cluster.awaitSameIndex(cluster.node("n2"), node);
+    }
+  }
+
+  /** Grants a lease and queues a waiter in one combined entry. */
+  private static void contend(StoreNode node, String name, long id) throws Exception {
+    var held = node.proposeCombined(HOLDER.batch(valued(name, "held " + name, id)), 0, LIMIT);
+    var queued =
+        node.proposeCombined(WAITER.batch(valued(name, "grüße " + name, id)), 0, Duration.ZERO);
+    assertThat(get(held, LIMIT).index()).isEqualTo(get(queued, LIMIT).index());
+  }
+
+  private static Command.Acquire valued(String name, String value, long acquisitionId) {
+    return new Command.Acquire(name, "owner", TTL.toNanos(), acquisitionId, true, false, value, "");
+  }
+
   private static Command.Acquire waiting(String name, long acquisitionId) {
     return new Command.Acquire(name, "owner", TTL.toNanos(), acquisitionId, true, false);
   }
@@ -73,15 +119,97 @@ final class OldFolderIT {
 
   @Test
   void backupIsRestoredByThisVersion() throws Exception {
-    Path backup = root.resolve("backup.zip");
-    try (InputStream resource = OldFolderIT.class.getResourceAsStream("backup-1.zip")) {
-      Files.copy(resource, backup);
-    }
-    StoreConfig config =
-        StoreConfig.of("restored", "n1", FreeMembers.three().subList(0, 1), root.resolve("n1"));
+    StoreConfig config = restoredConfig();
 
-    assertThat(StoreNode.restore(backup, config).cluster()).isEqualTo("fixture");
+    assertThat(StoreNode.restore(copy("backup-1.zip"), config).cluster()).isEqualTo("fixture");
     assertHoldsTheFixture(config);
+  }
+
+  @Test
+  void clusterWithValuesAndCombinedEntriesStartsWithoutOneMember() throws Exception {
+    unpack("cluster-9e6e8d9.zip", root);
+    StoreCluster.delete(root.resolve("n2/table")); // n2 has to replay its snapshot and log
+    List<Member> members = FreeMembers.three();
+
+    try (StoreNode n1 = StoreNode.start(fixtureMember("n1", members));
+        StoreNode n2 = StoreNode.start(fixtureMember("n2", members))) {
+      // A new value is accepted only because node.formats says that n3 can read it.
+      assertHoldsTheValues(n1, new Client(11));
+      assertHoldsTheValues(n2, new Client(12));
+
+      await()
+          .atMost(LIMIT)
+          .untilAsserted(
+              () -> {
+                TableDigest first = get(n1.digestAt(n2.status().appliedIndex()), LIMIT);
+                assertThat(get(n2.digestAt(first.index()), LIMIT)).isEqualTo(first);
+              });
+    }
+  }
+
+  @Test
+  void flushedIndexOfAnEarlierReleaseRevealsALostLog() throws Exception {
+    unpack("cluster-9e6e8d9.zip", root);
+    // Only node.flushed still knows of the entries after the snapshot.
+    StoreCluster.delete(root.resolve("n1/table"));
+    Files.delete(root.resolve("n1/node.applied"));
+    Files.delete(new FileTree(root.resolve("n1")).find("log_inprogress_.*"));
+
+    assertThatThrownBy(() -> StoreNode.start(fixtureMember("n1", FreeMembers.three())).close())
+        .isInstanceOf(StoreStartException.class)
+        .hasMessageContaining("it had entry");
+  }
+
+  @Test
+  void backupWithValuesIsRestored() throws Exception {
+    Path backup = copy("backup-9e6e8d9.zip");
+    StoreConfig config = restoredConfig();
+
+    BackupContents contents = StoreNode.restore(backup, config);
+
+    assertThat(BackupReport.read(backup))
+        .contains(new BackupReport(contents.index(), 3, true, TTL));
+    try (StoreNode node = StoreNode.start(config)) {
+      assertHoldsTheValues(node, new Client(11));
+    }
+  }
+
+  private StoreConfig fixtureMember(String id, List<Member> members) {
+    return StoreConfig.of("fixture", id, members, root.resolve(id));
+  }
+
+  private StoreConfig restoredConfig() {
+    return StoreConfig.of("restored", "n1", FreeMembers.three().subList(0, 1), root.resolve("n1"));
+  }
+
+  private static void assertHoldsTheValues(StoreNode node, Client client) throws Exception {
+    long index = client.open(node, TTL).index();
+    List<HeldLease> held =
+        get(node.readAt(index), LIMIT).all().leases().stream().map(LeaseReading::lease).toList();
+    assertThat(held)
+        .extracting(
+            HeldLease::name,
+            HeldLease::value,
+            lease -> lease.holder().session(),
+            lease -> lease.queue().stream().map(Waiter::value).toList())
+        .containsExactly(
+            tuple("in the log", "held in the log", HOLDER.id(), List.of("grüße in the log")),
+            tuple(
+                "in the snapshot",
+                "held in the snapshot",
+                HOLDER.id(),
+                List.of("grüße in the snapshot")),
+            tuple("no value", "", HOLDER.id(), List.of()));
+    assertThat(granted(client.call(node, valued("new", "value", 1)).replies().get(0)))
+        .isGreaterThan(held.stream().mapToLong(HeldLease::token).max().orElseThrow());
+    client.call(node, new Command.Leave("new", 1));
+  }
+
+  private Path copy(String name) throws IOException {
+    try (InputStream resource = OldFolderIT.class.getResourceAsStream(name)) {
+      Files.copy(resource, root.resolve(name));
+    }
+    return root.resolve(name);
   }
 
   private static void assertHoldsTheFixture(StoreConfig config) throws Exception {
