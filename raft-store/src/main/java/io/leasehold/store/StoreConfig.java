@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *     are running with this list. Afterwards the list is only used for discovery, and Raft manages
  *     the membership
  * @param folder the data directory for the Raft log and the table. It is permanently bound to this
- *     node and cluster; a node that loses it must be added again
+ *     node and cluster; a node that loses it must be added again. {@code DIR} and {@code DIR/store}
+ *     lead to the same data: the node uses whichever exists
  * @param bindHost the listen address; defaults to this member's host. A wildcard address opens the
  *     port on all interfaces
  * @param electionTimeoutMin the minimum time without contact from the leader before a follower
@@ -228,6 +229,10 @@ public record StoreConfig(
     return with(builder -> builder.clientPort = Optional.of(port));
   }
 
+  StoreConfig withFolder(Path located) {
+    return with(builder -> builder.folder = located);
+  }
+
   private StoreConfig with(Consumer<Builder> change) {
     Builder builder = new Builder(this);
     change.accept(builder);
@@ -238,6 +243,7 @@ public record StoreConfig(
   private static final class Builder {
 
     private final StoreConfig from;
+    private Path folder;
     private String bindHost;
     private Duration electionTimeoutMin;
     private Duration electionTimeoutMax;
@@ -253,6 +259,7 @@ public record StoreConfig(
 
     Builder(StoreConfig from) {
       this.from = from;
+      this.folder = from.folder;
       this.bindHost = from.bindHost;
       this.electionTimeoutMin = from.electionTimeoutMin;
       this.electionTimeoutMax = from.electionTimeoutMax;
@@ -272,7 +279,7 @@ public record StoreConfig(
           from.cluster,
           from.nodeId,
           from.members,
-          from.folder,
+          folder,
           bindHost,
           electionTimeoutMin,
           electionTimeoutMax,

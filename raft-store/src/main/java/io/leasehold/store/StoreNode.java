@@ -7,6 +7,8 @@ import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.folder.BackupFile;
 import io.leasehold.store.folder.Recovery;
+import io.leasehold.store.folder.StartFailures;
+import io.leasehold.store.folder.StoreLocation;
 import io.leasehold.store.ratis.Replica;
 import io.leasehold.store.ratis.StartChecks;
 import java.nio.file.Path;
@@ -39,7 +41,17 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
    * @throws StoreStartException if the node cannot start; the message gives the cause and remedy
    */
   public static StoreNode start(StoreConfig config) {
-    return new StoreNode(Replica.start(config, System::nanoTime, Clock.systemUTC()));
+    return new StoreNode(Replica.start(prepare(config), System::nanoTime, Clock.systemUTC()));
+  }
+
+  /** Checks the process, and returns the configuration with the directory that has the store. */
+  private static StoreConfig prepare(StoreConfig config) {
+    StartChecks.run(config);
+    try {
+      return config.withFolder(StoreLocation.find(config.folder(), config.cluster()));
+    } catch (RuntimeException | LinkageError e) {
+      throw StartFailures.explain(config, e);
+    }
   }
 
   @Override
@@ -147,8 +159,8 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
    * @throws StoreStartException if the restore fails; the data directory is left empty
    */
   public static BackupContents restore(Path backup, StoreConfig config) {
-    StartChecks.run(config);
-    return new BackupFile(backup).restore(config, Clock.systemUTC());
+    StoreConfig prepared = prepare(config);
+    return new BackupFile(backup).restore(prepared, Clock.systemUTC());
   }
 
   /**
@@ -165,8 +177,7 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
    * @throws StoreStartException if recovery fails; the new data directory is left empty
    */
   public static RecoveryReport recover(Path survivor, StoreConfig config) {
-    StartChecks.run(config);
-    return Recovery.run(survivor, config, Clock.systemUTC());
+    return Recovery.run(survivor, prepare(config), Clock.systemUTC());
   }
 
   /**

@@ -46,6 +46,7 @@ final class NewMemberOptions {
       throw new ParameterException(
           spec.commandLine(), "--id " + id + " is not among the --members");
     }
+    DirOption.requireNotOfUp(spec, dir);
     try {
       return StoreConfig.of(cluster, id, members.list(), NodeOptions.storeIn(dir));
     } catch (IllegalArgumentException e) {

@@ -148,6 +148,7 @@ final class NodeCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--id " + id + " is not among the --members");
     }
+    DirOption.requireNotOfUp(spec, dir);
     NodeOptions options =
         new NodeOptions(
             cluster,

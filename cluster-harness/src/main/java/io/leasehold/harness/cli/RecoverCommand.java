@@ -43,7 +43,7 @@ final class RecoverCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     StoreConfig config = member.store(spec);
-    // The node command keeps its store in a subdirectory; an embedded node does not.
+    // With two stores in the directory, prefer the one that the node command would use.
     Path store = NodeOptions.storeIn(survivor);
     RecoveryReport report;
     try {

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class FolderClaim {
 
-  private static final String FILE = "node.lock";
+  /** Not {@code node.lock}, which the store locks if it is in the same directory. */
+  private static final String FILE = NodeLog.FILE + ".lock";
 
   private static @Nullable FileLock held;
 

@@ -3,6 +3,7 @@ package io.leasehold.harness.node;
 import io.leasehold.harness.HostPort;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.folder.StoreLocation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,8 +34,6 @@ public record NodeOptions(
     NodeSecurity security,
     UnaryOperator<StoreConfig> overrides) {
 
-  private static final String STORE_FOLDER = "store";
-
   public NodeOptions {
     members = List.copyOf(members);
   }
@@ -61,9 +60,9 @@ public record NodeOptions(
         UnaryOperator.identity());
   }
 
-  /** Where in a node's folder its member of the store keeps its state. */
+  /** Where a node creates its store, unless {@link StoreLocation} finds an existing one. */
   public static Path storeIn(Path folder) {
-    return folder.resolve(STORE_FOLDER);
+    return folder.resolve(StoreLocation.SUBDIRECTORY);
   }
 
   /** How its member of the store is to run. */

@@ -2,6 +2,7 @@ package io.leasehold.harness.up;
 
 import io.leasehold.harness.process.WorkFolder;
 import io.leasehold.harness.wire.Wire;
+import io.leasehold.store.folder.StoreLocation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -9,6 +10,7 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -45,10 +47,16 @@ final class ClusterFolder {
    */
   static ClusterFolder of(Path given, OptionalInt nodes) {
     Path path = given.toAbsolutePath().normalize();
+    Path file = path.resolve("cluster.json");
+    Optional<Path> store = StoreLocation.existing(path);
+    if (store.isPresent() && !Files.exists(file)) {
+      throw new IllegalArgumentException(
+          "--dir %s is a member's data directory, with its store in %s; start it with `node`, or choose another directory"
+              .formatted(path, store.get()));
+    }
     try {
       Files.createDirectories(path);
       FileLock claim = claim(path);
-      Path file = path.resolve("cluster.json");
       Ports ports =
           Files.exists(file)
               ? read(path, file, nodes).stillFree()

@@ -198,7 +198,7 @@ public final class DataDirectory implements AutoCloseable {
       identity = NodeIdentity.read(root, config);
     } else {
       requireEmpty("is not empty and does not belong to a node");
-      identity = NodeIdentity.create(root, config, NodeIdentity.Origin.NOTHING);
+      begin(NodeIdentity.Origin.NOTHING);
     }
     applied = AppliedIndexFile.open(root, config.nodeId());
     flushed = new FlushedIndexFile(root);
@@ -228,9 +228,15 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Writes the identity of a member whose cluster will bootstrap from the restored table. */
+  /** Writes the identity of a new member, whose cluster may bootstrap from a restored table. */
   void begin(NodeIdentity.Origin origin) throws IOException {
     identity = NodeIdentity.create(root, config, origin);
+    try {
+      StoreLocation.requireAlone(root);
+    } catch (StoreStartException e) {
+      Files.delete(root.resolve(NodeIdentity.FILE));
+      throw e;
+    }
   }
 
   /**
@@ -269,7 +275,9 @@ public final class DataDirectory implements AutoCloseable {
   /** Undoes a failed restore. Hidden and system entries stay. */
   void clear() throws IOException {
     for (Path entry : contents()) {
-      DurableFiles.deleteTree(entry);
+      if (!entry.endsWith(StoreLocation.SUBDIRECTORY)) { // created by another node in the meantime
+        DurableFiles.deleteTree(entry);
+      }
     }
   }
 

@@ -21,7 +21,8 @@ public final class Recovery {
   private Recovery() {}
 
   /** See {@link io.leasehold.store.StoreNode#recover}. */
-  public static RecoveryReport run(Path source, StoreConfig config, Clock wallClock) {
+  public static RecoveryReport run(Path directory, StoreConfig config, Clock wallClock) {
+    Path source = StoreLocation.findAny(directory);
     try (Survivor survivor = Survivor.open(source)) {
       if (survivor.identity().cluster().equals(config.cluster())) {
         throw new IOException(

@@ -103,7 +103,8 @@ public final class Replica implements LeaseStore, AutoCloseable {
   }
 
   /**
-   * Starts a replica. Its cluster may not have a leader yet when this returns.
+   * Starts a replica, after {@link StartChecks}. Its cluster may not have a leader yet when this
+   * returns.
    *
    * @param wallClock determines the first fencing token of a new cluster
    * @throws StoreStartException with the cause and the remedy
@@ -111,7 +112,6 @@ public final class Replica implements LeaseStore, AutoCloseable {
   public static Replica start(StoreConfig config, Ticker ticker, Clock wallClock) {
     Deque<Runnable> opened = new ArrayDeque<>();
     try {
-      StartChecks.run(config);
       Subscription ratisGlobals = RatisGlobals.open();
       opened.push(ratisGlobals::close);
       PlaintextCheck.of(config)

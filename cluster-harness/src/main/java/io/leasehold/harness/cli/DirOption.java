@@ -1,0 +1,25 @@
+package io.leasehold.harness.cli;
+
+import io.leasehold.store.folder.StoreLocation;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+
+/** Checks the {@code --dir} of a command that may create a member's store. */
+final class DirOption {
+
+  private DirOption() {}
+
+  /** Rejects a new store beside the nodes of {@code up}, which are in subdirectories. */
+  static void requireNotOfUp(CommandSpec spec, Path dir) {
+    if (Files.exists(dir.resolve("up.lock"))
+        && StoreLocation.existing(dir.resolve("n1")).isPresent()
+        && StoreLocation.existing(dir).isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--dir %s holds a cluster created by `up`; pass a node's directory, such as %s, or choose another one"
+              .formatted(dir, dir.resolve("n1")));
+    }
+  }
+}
