@@ -133,6 +133,9 @@ final class ChaosCluster implements AutoCloseable {
   }
 
   private Network network(List<String> ids, List<String> clientIds) throws IOException {
+    if (settings.balancer()) {
+      return LoopbackNetwork.open(ids, clientIds, true, "clients are behind a balancer");
+    }
     try {
       return NamespaceNetwork.open(
           ProcessHandle.current().pid(),
@@ -142,7 +145,7 @@ final class ChaosCluster implements AutoCloseable {
           settings.folder().resolve("relays.log"));
     } catch (IOException e) {
       return LoopbackNetwork.open(
-          ids, clientIds, "network namespaces unavailable (" + e.getMessage() + ")");
+          ids, clientIds, false, "network namespaces unavailable (" + e.getMessage() + ")");
     }
   }
 

@@ -90,6 +90,18 @@ public final class ChaosCommand implements Callable<Integer> {
   private int clients;
 
   @Option(
+      names = "--balancer",
+      description =
+          "Let clients reach the members only through a round-robin TCP balancer without health"
+              + " checks.")
+  private boolean balancer;
+
+  @Option(
+      names = "--no-discovery",
+      description = "Make clients ignore the addresses that members advertise.")
+  private boolean noDiscovery;
+
+  @Option(
       names = "--leases",
       defaultValue = "20",
       paramLabel = "COUNT",
@@ -166,6 +178,8 @@ public final class ChaosCommand implements Callable<Integer> {
           kinds(),
           nodes,
           clients,
+          balancer,
+          !noDiscovery,
           leases,
           checkedTtl(),
           SNAPSHOT_LOG_BYTES,
@@ -218,6 +232,8 @@ public final class ChaosCommand implements Callable<Integer> {
 
   private String again() {
     return "java -jar cluster-harness/target/cluster-harness.jar chaos --duration %s --seed %s --faults %s --nodes %s --clients %s --leases %s --ttl %s"
-        .formatted(duration, seed, String.join(",", faults), nodes, clients, leases, ttl);
+            .formatted(duration, seed, String.join(",", faults), nodes, clients, leases, ttl)
+        + (balancer ? " --balancer" : "")
+        + (noDiscovery ? " --no-discovery" : "");
   }
 }

@@ -152,7 +152,7 @@ final class ChaosNode {
   private List<String> clientOptions() {
     return List.of(
         "--members=" + Member.textOf(around.network().seeds(id)),
-        "--discovery=" + around.network().allowsDiscovery());
+        "--discovery=" + (around.settings().discovery() && around.network().allowsDiscovery()));
   }
 
   private List<String> memberOptions() {
@@ -162,6 +162,7 @@ final class ChaosNode {
     options.add("--snapshot-log-bytes=" + around.settings().snapshotLogBytes());
     if (around.settings().clients() > 0) {
       options.add("--client-port=" + around.network().clientPort(id).port());
+      around.network().advertisedAddress(id).ifPresent(at -> options.add("--advertised=" + at));
     }
     return options;
   }

@@ -9,6 +9,8 @@ import java.util.Set;
 /**
  * What a run under faults is to be.
  *
+ * @param balancer whether clients reach the members only through a TCP balancer
+ * @param discovery whether clients may use the addresses that members advertise
  * @param command how to run it again, for the history
  * @param folder where everything of the run goes; the history and the report stay there
  */
@@ -18,6 +20,8 @@ record ChaosSettings(
     Set<FaultKind> kinds,
     int nodes,
     int clients,
+    boolean balancer,
+    boolean discovery,
     int leases,
     Duration ttl,
     long snapshotLogBytes,
@@ -35,6 +39,10 @@ record ChaosSettings(
     if (clients == 0 && kinds.stream().anyMatch(FaultKind::targetsClient)) {
       throw new IllegalArgumentException(
           "client faults need a client, but --clients is 0; raise it or omit those faults");
+    }
+    if (clients == 0 && balancer) {
+      throw new IllegalArgumentException(
+          "--balancer needs a client, but --clients is 0; raise it or omit --balancer");
     }
     if (leases < 1 || leases > 1_000) {
       throw new IllegalArgumentException("leases must be 1 to 1000: " + leases);

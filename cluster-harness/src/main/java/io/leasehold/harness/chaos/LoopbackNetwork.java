@@ -14,7 +14,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All nodes on this machine's loopback, with a relay of ours in each link: what needs no rights. A
@@ -26,6 +28,7 @@ final class LoopbackNetwork implements Network {
   private final Map<String, Member> clientPorts = new LinkedHashMap<>();
   private final Map<Link, Relay> relays = new LinkedHashMap<>();
   private final String why;
+  private @Nullable Balancer balancer;
   private int disturbances;
 
   /** From who connects to who is connected to. */
@@ -42,13 +45,17 @@ final class LoopbackNetwork implements Network {
   /**
    * Opens it.
    *
+   * @param balanced whether clients reach the members only through a {@link Balancer}
    * @param why there is no better one
    */
-  static LoopbackNetwork open(List<String> nodes, List<String> clients, String why)
-      throws IOException {
+  static LoopbackNetwork open(
+      List<String> nodes, List<String> clients, boolean balanced, String why) throws IOException {
     LoopbackNetwork network = new LoopbackNetwork(why);
     try {
       network.build(nodes, clients);
+      if (balanced) {
+        network.openBalancer(clients);
+      }
     } catch (IOException e) {
       network.close();
       throw e;
@@ -65,6 +72,16 @@ final class LoopbackNetwork implements Network {
     }
     openRelays(nodes, members.values());
     openRelays(clients, clientPorts.values());
+  }
+
+  private void openBalancer(List<String> clients) throws IOException {
+    balancer = new Balancer();
+    for (String client : clients) {
+      balancer.addClient(client, relayed(client, clientPorts.values()));
+    }
+    for (Member member : clientPorts.values()) {
+      balancer.addMember(member);
+    }
   }
 
   private void openRelays(List<String> sources, Collection<Member> targets) throws IOException {
@@ -98,12 +115,19 @@ final class LoopbackNetwork implements Network {
 
   @Override
   public List<Member> seeds(String client) {
-    return relayed(client, clientPorts.values());
+    return balancer == null
+        ? relayed(client, clientPorts.values())
+        : List.of(balancer.addressOf(client));
+  }
+
+  @Override
+  public Optional<String> advertisedAddress(String member) {
+    return Optional.ofNullable(balancer).map(it -> it.addressOf(member).address());
   }
 
   @Override
   public boolean allowsDiscovery() {
-    return false;
+    return balancer != null;
   }
 
   private List<Member> relayed(String node, Collection<Member> targets) {
@@ -189,6 +213,9 @@ final class LoopbackNetwork implements Network {
 
   @Override
   public void close() {
+    if (balancer != null) {
+      balancer.close();
+    }
     relays.values().forEach(Relay::close);
   }
 }

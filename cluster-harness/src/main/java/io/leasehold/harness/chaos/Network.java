@@ -3,6 +3,7 @@ package io.leasehold.harness.chaos;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** How the nodes of a run reach each other, and how that is disturbed. Confined to one thread. */
 interface Network extends AutoCloseable {
@@ -19,7 +20,12 @@ interface Network extends AutoCloseable {
   /** The members' client ports as a remote client reaches them. */
   List<Member> seeds(String client);
 
-  /** Whether faults also affect the addresses that members advertise to clients. */
+  /** The address that a member advertises to clients; empty for the member's default. */
+  default Optional<String> advertisedAddress(String member) {
+    return Optional.empty();
+  }
+
+  /** Whether clients can use the advertised addresses without bypassing the faults. */
   boolean allowsDiscovery();
 
   /** What a node's program has to be started with to be in its place. */

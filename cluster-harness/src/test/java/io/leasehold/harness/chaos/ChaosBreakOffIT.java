@@ -37,7 +37,7 @@ class ChaosBreakOffIT {
       // Ends with the output, whatever happens: the rest is what the assertions are about.
       for (String line = out.readLine(); line != null; line = out.readLine()) {
         said.add(line);
-        if (line.contains("  kill n") && !line.endsWith("ended")) {
+        if (line.contains("  kill n") && !line.endsWith("ended") && hasConnected(report)) {
           chaos.toHandle().destroy(); // Process.destroy would close its output, too.
         }
       }
@@ -49,6 +49,8 @@ class ChaosBreakOffIT {
     assertThat(said)
         .contains("history  " + report.resolve("history.jsonl"), "logs     " + report)
         .anyMatch(line -> line.startsWith("interrupted: run check"));
+    assertThat(said).anyMatch(line -> line.contains("clients are behind a balancer"));
+    assertThat(hasConnected(report)).isTrue();
     assertThat(report.resolve("n1.log")).exists();
     Verdict verdict = HistoryChecker.check(report.resolve("history.jsonl")).verdict();
     assertThat(verdict.violations()).isEmpty();
@@ -56,9 +58,16 @@ class ChaosBreakOffIT {
     assertThat(leftIn(temporary)).isEmpty();
   }
 
+  /** Whether a client has reached a member through the balancer. */
+  private static boolean hasConnected(Path report) throws IOException {
+    return Files.readString(report.resolve("c1.log"), StandardCharsets.ISO_8859_1)
+        .contains("is connected to member");
+  }
+
   private static Process start(Path report, Path temporary) throws IOException {
     List<String> command = Program.command(List.of("-Djava.io.tmpdir=" + temporary), Main.class);
-    command.addAll(List.of("chaos", "--duration=10m", "--faults=kill", "--report=" + report));
+    command.addAll(
+        List.of("chaos", "--duration=10m", "--faults=kill", "--balancer", "--report=" + report));
     return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 

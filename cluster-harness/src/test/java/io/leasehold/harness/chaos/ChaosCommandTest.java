@@ -40,8 +40,12 @@ class ChaosCommandTest {
   void clientFaultsNeedClients() {
     assertThat(run("--clients", "-1")).isEqualTo(2);
     assertThat(run("--clients", "0", "--faults", "client-kill")).isEqualTo(2);
+    assertThat(run("--clients", "0", "--balancer")).isEqualTo(2);
     assertThat(err.toString())
-        .contains("clients must be 0 to 9: -1", "client faults need a client");
+        .contains(
+            "clients must be 0 to 9: -1",
+            "client faults need a client",
+            "--balancer needs a client");
   }
 
   @Test

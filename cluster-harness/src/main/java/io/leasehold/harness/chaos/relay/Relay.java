@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 
 /**
  * One link: takes connections and passes on what comes, both ways, under all conditions that are
@@ -31,25 +32,31 @@ public final class Relay implements AutoCloseable {
   private static final int BYTES_UNDER_WAY_MAX = 1 << 20;
 
   private final ServerSocket listening;
-  private final InetSocketAddress target;
+  private final Supplier<InetSocketAddress> targets;
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final Lock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Map<String, LinkCondition> imposed = new HashMap<>();
   private LinkCondition condition = LinkCondition.GOOD;
 
-  private Relay(ServerSocket listening, InetSocketAddress target) {
+  private Relay(ServerSocket listening, Supplier<InetSocketAddress> targets) {
     this.listening = listening;
-    this.target = target;
+    this.targets = targets;
   }
 
   /** Opens a link. */
   public static Relay open(InetSocketAddress at, InetSocketAddress target) throws IOException {
+    return open(at, () -> target);
+  }
+
+  /** Opens a link that asks for the target of each connection, in the order of their arrival. */
+  public static Relay open(InetSocketAddress at, Supplier<InetSocketAddress> targets)
+      throws IOException {
     ServerSocket listening = new ServerSocket();
     listening.setReuseAddress(true);
     listening.bind(at);
-    Relay relay = new Relay(listening, target);
-    start("relay-to-" + target, relay::accept);
+    Relay relay = new Relay(listening, targets);
+    start("relay-" + relay.port(), relay::accept);
     return relay;
   }
 
@@ -101,14 +108,15 @@ public final class Relay implements AutoCloseable {
     while (!listening.isClosed()) {
       try {
         Socket near = listening.accept();
-        start("relay-connect", () -> connect(near));
+        InetSocketAddress target = targets.get();
+        start("relay-connect", () -> connect(near, target));
       } catch (IOException e) {
         // Closed, or one connection less.
       }
     }
   }
 
-  private void connect(Socket near) {
+  private void connect(Socket near, InetSocketAddress target) {
     Socket far = new Socket();
     Connection connection = new Connection(near, far);
     connections.add(connection);

@@ -66,6 +66,9 @@ public final class WorkloadCommand implements Callable<Integer> {
   @Option(names = "--client-port")
   private int clientPort;
 
+  @Option(names = "--advertised")
+  private @Nullable String advertised;
+
   @Option(names = "--discovery", arity = "1")
   private boolean discovery;
 
@@ -109,11 +112,12 @@ public final class WorkloadCommand implements Callable<Integer> {
             .withSnapshotLogBytes(snapshotLogBytes)
             .withInsecureNetwork(); // The namespaces are private.
     if (clientPort != 0) {
+      ClientPortConfig port =
+          ClientPortConfig.of(clientPort)
+              .withRevokers(Set.of("*"))
+              .withMaxLeasesPerClient(CLIENT_LEASES_MAX);
       store =
-          store.withClientPort(
-              ClientPortConfig.of(clientPort)
-                  .withRevokers(Set.of("*"))
-                  .withMaxLeasesPerClient(CLIENT_LEASES_MAX));
+          store.withClientPort(advertised == null ? port : port.withAdvertisedAddress(advertised));
     }
     RaftLeases leases =
         RaftLeases.start(RaftLeasesConfig.of(CLUSTER, id, all, directory).withStore(store));
