@@ -51,6 +51,40 @@ final class ClusterIdentityTest {
   }
 
   @Test
+  void tellsItsOwnOlderMembersFromThoseOfAnotherCluster() {
+    members.withoutClusterId.addAll(List.of("n2", "other"));
+    RemoteLeases client = members.connect("n1:1,other:1");
+    Lease lease = held(client);
+    members.foreign.add("other");
+
+    members.set("n3", Fault.DOWN);
+    members.set("n1", Fault.DOWN);
+    time.advance(Duration.ofSeconds(5));
+
+    assertThat(members.stream().member).isEqualTo("n2");
+    assertThat(lease.checkAlive()).isTrue();
+    assertNothingReachedTheOtherCluster();
+  }
+
+  @Test
+  void idleTimeDoesNotCountAsAbsence() {
+    members.names.put("service", List.of("n1"));
+    Lease lease =
+        held(
+            members.connect(
+                RemoteLeasesConfig.of("shop", "service:1").withSessionTtl(Duration.ofMinutes(5))));
+    time.advance(Duration.ofSeconds(35));
+
+    members.foreign.add("other");
+    members.names.put("service", List.of("other"));
+    members.set("n1", Fault.DOWN);
+    time.advance(Duration.ofSeconds(5));
+
+    assertThat(lease.checkAlive()).isTrue();
+    assertNothingReachedTheOtherCluster();
+  }
+
+  @Test
   void ignoresAnotherClusterAtTheAddressOfOneMember() {
     Lease lease = held(members.connect("n1:1"));
     members.setAll(Fault.DOWN);
@@ -68,7 +102,9 @@ final class ClusterIdentityTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void followsAClusterThatWasRecreatedAtTheSameAddresses(boolean reportsClusterId) {
-    members.reportsClusterId = reportsClusterId;
+    if (!reportsClusterId) {
+      members.withoutClusterId.addAll(FakeMembers.IDS);
+    }
     RemoteLeases client = members.connect("n1:1");
     for (int i = 0; i < 20; i++) {
       members.result(held(client).release());

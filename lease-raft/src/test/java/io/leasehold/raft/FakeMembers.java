@@ -13,6 +13,7 @@ import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.ClientCodec;
 import io.leasehold.store.codec.ReplyCodec;
 import io.leasehold.store.codec.proto.ClientProtos.Events;
+import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Propose;
 import io.leasehold.store.codec.proto.ClientProtos.Read;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
@@ -61,7 +62,9 @@ final class FakeMembers implements Network {
   final Set<String> foreign = new HashSet<>();
 
   final ManualStore foreignStore = new ManualStore(time);
-  boolean reportsClusterId = true;
+  final Set<String> withoutClusterId = new HashSet<>();
+  Duration queryTime = Duration.ZERO;
+  Duration commandTime = Duration.ZERO;
 
   enum Fault {
     NONE,
@@ -78,7 +81,9 @@ final class FakeMembers implements Network {
     /** Commits batches, but sends no events and leaves reads unanswered. */
     NOT_APPLYING,
     /** Serves, and asks its clients to move. */
-    DRAINING
+    DRAINING,
+    /** Rejects every batch with commands as invalid. */
+    REJECTING
   }
 
   RemoteLeases connect(String seeds) {
@@ -188,12 +193,16 @@ final class FakeMembers implements Network {
               .setDraining(fault() == Fault.DRAINING)
               .setVoters(IDS.size())
               .setReconnectSpreadMillis(reconnectSpreadMillis);
-      if (reportsClusterId) {
+      if (!withoutClusterId.contains(member)) {
         topology.setClusterId(isForeign ? "foreign" : "own");
       }
-      IDS.forEach(
-          id ->
-              topology.addMembersBuilder().setMember(id).setAddress(id + advertisedSuffix + ":1"));
+      (IDS.contains(member) ? IDS : List.of(member))
+          .forEach(
+              id ->
+                  topology
+                      .addMembersBuilder()
+                      .setMember(id)
+                      .setAddress(id + advertisedSuffix + ":1"));
       return topology;
     }
 
@@ -228,7 +237,25 @@ final class FakeMembers implements Network {
         delayed.add(request);
         return;
       }
-      push(response);
+      Duration work =
+          request.getRead().getQueryCase() != Read.QueryCase.QUERY_NOT_SET
+              ? queryTime
+              : request.hasPropose() && hasCommands(request.getPropose())
+                  ? commandTime
+                  : Duration.ZERO;
+      if (work.isZero()) {
+        push(response);
+      } else {
+        time.schedule(work, () -> push(response));
+      }
+    }
+
+    private static Batch batch(Propose propose) {
+      return new BatchCodec(Limits.DEFAULT).decode(propose.getBatch().asReadOnlyByteBuffer());
+    }
+
+    private static boolean hasCommands(Propose propose) {
+      return !batch(propose).commands().isEmpty();
     }
 
     private void resume() {
@@ -240,10 +267,11 @@ final class FakeMembers implements Network {
     private boolean propose(Propose propose, Response.Builder response) {
       if (fault() == Fault.LEADERLESS) {
         response.getFailureBuilder().setMessage("no leader is known").setNotApplied(true);
+      } else if (fault() == Fault.REJECTING && hasCommands(propose)) {
+        response.getFailureBuilder().setCode(Failure.Code.INVALID).setNotApplied(true);
       } else if (!EnumSet.of(Fault.DOWN, Fault.SILENT, Fault.STALLED).contains(fault())) {
-        Batch batch =
-            new BatchCodec(Limits.DEFAULT).decode(propose.getBatch().asReadOnlyByteBuffer());
-        response.setReply(ByteString.copyFrom(new ReplyCodec().encode(store().apply(batch))));
+        response.setReply(
+            ByteString.copyFrom(new ReplyCodec().encode(store().apply(batch(propose)))));
       }
       return response.hasFailure() || response.hasReply();
     }

@@ -133,6 +133,79 @@ final class RemoteFailoverTest {
   }
 
   @Test
+  void aRefusingAddressDoesNotKeepTheOthersFromBeingTriedAgain() {
+    RemoteLeases client = members.connect("n1:1");
+    held(client, TTL);
+    members.setAll(Fault.SILENT);
+    members.set("n1", Fault.DOWN);
+    time.advance(Duration.ofMinutes(1));
+
+    members.set("n3", Fault.NONE);
+    time.advance(Duration.ofSeconds(15));
+
+    assertThat(members.stream().member).isEqualTo("n3");
+  }
+
+  @Test
+  void aSlowQueryIsNoReasonToMove() {
+    RemoteLeases client = members.connect("n2:1");
+    held(client, Duration.ofSeconds(1));
+    members.queryTime = Duration.ofSeconds(3);
+
+    assertThat(members.result(client.inspector().list())).hasSize(1);
+    assertThat(members.streams).hasSize(1);
+  }
+
+  @Test
+  void aMemberThatGoesSilentDuringAQueryIsLeft() {
+    RemoteLeases client = members.connect("n2:1");
+    members.queryTime = Duration.ofMillis(900);
+    CompletionStage<List<LeaseStatus>> list = client.inspector().list();
+    time.advance(Duration.ofMillis(100));
+
+    members.set("n2", Fault.SILENT);
+
+    assertThat(members.result(list)).isEmpty();
+  }
+
+  @Test
+  void aBatchThatIsSlowOnEveryMemberGetsMoreTime() {
+    RemoteLeases client =
+        members.connect(RemoteLeasesConfig.of("shop", "n2:1").withRequestTimeout(TTL.plus(TTL)));
+    time.advance(Duration.ofSeconds(1));
+    members.commandTime = Duration.ofSeconds(3);
+
+    held(client, Duration.ofMinutes(1));
+
+    assertThat(members.streams).hasSizeLessThanOrEqualTo(3);
+  }
+
+  @Test
+  void aBatchThatEveryMemberRejectsIsNoReasonToMove() {
+    members.setAll(Fault.REJECTING);
+    members.connect("n2:1");
+    time.advance(Duration.ofMinutes(1));
+
+    assertThat(members.streams).hasSize(1);
+  }
+
+  @Test
+  void losingAShortLeaseDoesNotSlowTheFailoverOfALongerOne() {
+    members.names.put("service", List.of("n2"));
+    RemoteLeases client =
+        members.connect(RemoteLeasesConfig.of("shop", "service:1").withoutDiscovery());
+    Lease longer = held(client, Duration.ofSeconds(5));
+    held(client, Duration.ofSeconds(1));
+    members.set("n2", Fault.DOWN);
+    time.advance(Duration.ofMillis(3_500));
+
+    members.set("n2", Fault.NONE);
+    time.advance(TTL);
+
+    assertThat(longer.checkAlive()).isTrue();
+  }
+
+  @Test
   void aClientRenewsOnADrainingMemberUntilAnotherOneCommits() {
     Lease lease = held(members.connect("n2:1"), TTL);
     FakeMembers.FakeStream first = members.stream();

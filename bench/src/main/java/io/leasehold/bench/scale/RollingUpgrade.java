@@ -1,14 +1,12 @@
 package io.leasehold.bench.scale;
 
-import java.util.stream.Stream;
-import io.leasehold.harness.process.FreePorts;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.scale.ScaleProcess.LoadResult;
+import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.WorkFolder;
-import io.leasehold.store.Member;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -104,7 +103,10 @@ public final class RollingUpgrade implements Callable<Integer> {
   private void restart(ClusterPlan plan, int place, int leader, String step) throws IOException {
     nodes.get(leader).lead();
     ScaleProcess closing = nodes.get(place);
-    List<ScaleProcess> others = Stream.concat(nodes.stream(), clients.stream()).filter(node -> !node.equals(closing)).toList();
+    List<ScaleProcess> others =
+        Stream.concat(nodes.stream(), clients.stream())
+            .filter(node -> !node.equals(closing))
+            .toList();
     others.forEach(node -> node.startLoad(TTL));
     closing.hold(size, TTL);
     closing.shutDown();

@@ -1,16 +1,16 @@
 package io.leasehold.bench.scale;
 
-import io.leasehold.LeaseProvider;
-import io.leasehold.raft.RemoteLeases;
-import io.leasehold.raft.RemoteLeasesConfig;
-import io.leasehold.store.ClientPortConfig;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leasehold.Lease;
+import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.harness.node.NodeLog;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RaftLeasesConfig;
+import io.leasehold.raft.RemoteLeases;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.TableDigest;
 import java.io.BufferedReader;
@@ -29,8 +29,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * A member, or a group of remote clients, that answers one command per line of standard input, and closes at its end. It is
- * a single class and uses released API only, so it also runs on an earlier release's harness jar.
+ * A member, or a group of remote clients, that answers one command per line of standard input, and
+ * closes at its end. It is a single class and uses released API only, so it also runs on an earlier
+ * release's harness jar.
  */
 final class ScaleNode {
 

@@ -38,7 +38,8 @@ final class ScaleProcess implements AutoCloseable {
 
   static ScaleProcess member(ClusterPlan plan, String id, String classPath, int clientPort)
       throws IOException {
-    return new ScaleProcess(plan, id, classPath, "member", Member.textOf(plan.members()), clientPort);
+    return new ScaleProcess(
+        plan, id, classPath, "member", Member.textOf(plan.members()), clientPort);
   }
 
   static ScaleProcess clients(

@@ -65,7 +65,7 @@ final class FleetSimulationTest {
 
   @ParameterizedTest
   @CsvSource({
-    "3, 36, 10, BALANCER, true, SILENT",
+    "3, 144, 10, BALANCER, true, SILENT",
     "3, 36, 10, BALANCER, false, SILENT",
     "3, 36, 10, BALANCER, true, PARTITIONED",
     "3, 27, 10, BALANCER, true, PARTITIONED",

@@ -1,6 +1,8 @@
 package io.leasehold.raft.internal.remote;
 
+import io.leasehold.store.codec.proto.ClientProtos.Topology;
 import io.leasehold.text.Quoted;
+import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -26,6 +28,7 @@ final class ClusterIdentity {
 
   private final String client;
   private final MemberAddresses addresses;
+  private final Ticker ticker;
 
   /** The seeds that have led to the cluster, each with the IP address that did so last. */
   private final Map<Address, Address> ownSeeds = new HashMap<>();
@@ -35,10 +38,21 @@ final class ClusterIdentity {
 
   private final Set<String> reported = new HashSet<>();
   private String id = "";
+  private boolean reachable;
+  private long absentSinceNanos;
 
-  ClusterIdentity(String client, MemberAddresses addresses) {
+  ClusterIdentity(String client, MemberAddresses addresses, Ticker ticker) {
+    this.ticker = ticker;
     this.client = client;
     this.addresses = addresses;
+  }
+
+  /** Notes whether a member of this client's cluster responds. */
+  void setReachable(boolean now) {
+    if (reachable && !now) {
+      absentSinceNanos = ticker.nanos();
+    }
+    reachable = now;
   }
 
   /**
@@ -47,9 +61,14 @@ final class ClusterIdentity {
    * @param own the last stream to this client's cluster
    */
   Optional<String> objection(MemberStream candidate, @Nullable MemberStream own) {
-    String other = candidate.topology().getClusterId();
-    if (own == null || id.isEmpty() || !candidate.topology().hasClusterId() || other.equals(id)) {
+    Topology topology = candidate.topology();
+    String other = topology.hasClusterId() ? topology.getClusterId() : "unknown";
+    if (own == null || id.isEmpty() || other.equals(id)) {
       return Optional.empty();
+    }
+    if (!topology.hasClusterId()
+        && !Collections.disjoint(topology.getMembersList(), own.topology().getMembersList())) {
+      return Optional.empty(); // a member that has not been upgraded yet
     }
     if (other.isEmpty()) {
       return Optional.of(
@@ -82,7 +101,7 @@ final class ClusterIdentity {
     }
     int members = Math.max(own.topology().getVoters(), own.topology().getMembersCount());
     return Collections.frequency(replacements.values(), other) > members / 2
-        || (atOwnAddress && own.quietNanos() >= ABSENCE.toNanos());
+        || (atOwnAddress && !reachable && ticker.nanos() - absentSinceNanos >= ABSENCE.toNanos());
   }
 
   /** Records the cluster of the selected stream, and returns whether it replaces another. */

@@ -23,7 +23,9 @@ final class FailoverBudget {
   private long lastReadNanos;
   private boolean batchWaits;
   private boolean callWaits;
-  private boolean spent;
+  private boolean missed;
+  private long waitStartNanos;
+  private int moves;
 
   FailoverBudget(Ticker ticker, RandomGenerator random) {
     this.ticker = ticker;
@@ -39,6 +41,7 @@ final class FailoverBudget {
    * @param call whether the application waits for the batch
    */
   void proposed(boolean call) {
+    waitStartNanos = batchWaits ? waitStartNanos : ticker.nanos();
     batchWaits = true;
     callWaits |= call;
   }
@@ -46,19 +49,26 @@ final class FailoverBudget {
   void committed() {
     batchWaits = false;
     callWaits = false;
-    spent = false;
+    missed = false;
+    moves = 0;
     lastLeftNanos = Long.MAX_VALUE;
   }
 
-  /** Whether a batch has missed a deadline, so that haste would only add load. */
+  /** Notes a move to a member that works. If the batch is slow there too, it needs more time. */
+  void moved() {
+    moves = batchWaits ? Math.min(moves + 1, 3) : 0;
+  }
+
+  /** Whether this is an outage that has outlasted a deadline, so that haste would only add load. */
   boolean isSpent() {
-    if (batchWaits) {
-      long now = ticker.nanos();
-      spent |= now - lastReadNanos >= lastLeftNanos;
-      lastReadNanos = now;
-      lastLeftNanos = nanosLeft.getAsLong();
+    if (!batchWaits) {
+      return false;
     }
-    return spent;
+    long now = ticker.nanos();
+    missed |= now - lastReadNanos >= lastLeftNanos;
+    lastReadNanos = now;
+    lastLeftNanos = nanosLeft.getAsLong();
+    return lastLeftNanos <= 0 || (missed && now - waitStartNanos > 2 * HORIZON_NANOS);
   }
 
   boolean isDeadlineNear() {
@@ -66,13 +76,18 @@ final class FailoverBudget {
   }
 
   private long leftNanos() {
-    long horizon = callWaits ? HORIZON_NANOS / 2 : HORIZON_NANOS;
-    return isSpent() ? horizon : Math.max(LEFT_NANOS_MIN, Math.min(horizon, nanosLeft.getAsLong()));
+    return leftNanos(0);
+  }
+
+  private long leftNanos(int doublings) {
+    long horizon = (callWaits ? HORIZON_NANOS / 2 : HORIZON_NANOS) << doublings;
+    long left = isSpent() ? 0 : nanosLeft.getAsLong();
+    return left <= 0 ? horizon : Math.max(LEFT_NANOS_MIN, Math.min(horizon, left));
   }
 
   /** Returns how long a member may take to serve a request before others are tried. */
   long patienceNanos() {
-    return leftNanos() / 2;
+    return leftNanos(moves) / 2;
   }
 
   /** Returns how long an attempt runs before further ones start beside it. */

@@ -15,7 +15,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,6 +122,11 @@ final class MemberAddresses {
             .map(Map.Entry::getKey)
             .toList();
     return members.size() == 1 ? members.get(0) : "";
+  }
+
+  /** Filters addresses by their {@link #memberAt}. */
+  Stream<Address> select(List<Address> all, Predicate<String> member) {
+    return all.stream().filter(address -> member.test(memberAt(address)));
   }
 
   /** Returns the IP addresses of each seed. */

@@ -1,14 +1,16 @@
 package io.leasehold.raft.internal.remote;
 
 import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.store.codec.proto.ClientProtos.Failure;
+import io.leasehold.store.codec.proto.ClientProtos.Read;
+import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,7 +26,8 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
   private static final Logger LOG = LoggerFactory.getLogger(MemberSelector.class);
   private static final Duration WARN_AFTER = Duration.ofSeconds(5);
 
-  final ResponseWait reads;
+  /** The least time between two checks that a watched member's events are current. */
+  private static final long WATCH_CHECK_NANOS = 1_000_000_000L;
 
   private final ClientRuntime runtime;
   private final RemoteSettings settings;
@@ -35,9 +38,12 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
   private final MemberSearch search;
   private final ClusterIdentity identity;
   private final ResponseWait commits;
+  private final ResponseWait reads;
   private @Nullable MemberStream latest;
   private Timer.Cancellable warning = () -> {};
   private Goal goal = Goal.STAY;
+  private long verifiedNanos;
+  private boolean verifying;
   private boolean closed;
   private volatile @Nullable ConnectionStatus status;
 
@@ -66,23 +72,18 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
   }
 
   MemberSelector(
-      ClientRuntime runtime,
-      RemoteSettings settings,
-      MemberAddresses addresses,
-      FailoverBudget budget,
-      Placement placement,
-      Function<MemberSearch.Policy, MemberSearch> newSearch,
-      Listener listener) {
-    this.runtime = runtime;
+      Candidate.Dialer dialer, RemoteSettings settings, RandomGenerator random, Listener listener) {
+    this.runtime = dialer.runtime();
     this.settings = settings;
-    this.addresses = addresses;
-    this.budget = budget;
-    this.placement = placement;
+    this.addresses = new MemberAddresses(dialer.network(), runtime, settings, random);
+    this.budget = dialer.budget();
+    this.placement = new Placement(runtime::nowNanos, random);
+    this.verifiedNanos = runtime.nowNanos();
     this.listener = listener;
-    this.identity = new ClusterIdentity(settings.name(), addresses);
+    this.identity = new ClusterIdentity(settings.name(), addresses, runtime::nowNanos);
     this.commits = new ResponseWait(runtime, budget, this::check);
     this.reads = new ResponseWait(runtime, budget, this::check);
-    this.search = newSearch.apply(this);
+    this.search = new MemberSearch(dialer, addresses, this);
   }
 
   void connect() {
@@ -119,7 +120,7 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     if (connected != null) {
       return connected;
     }
-    String failures = search.failureSummary();
+    String failures = search.failures.summary();
     return ConnectionStatus.disconnected(
         failures.isEmpty()
             ? "no member has responded yet; check that these are reachable client ports: "
@@ -143,10 +144,20 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     }
   }
 
-  /** Notes that the current member has answered a batch. */
-  void committed() {
+  /** Notes that a batch was rejected for a reason that holds on every member. */
+  void rejected() {
+    commits.end();
+    review();
+  }
+
+  /** Notes that the current member has committed a batch at an index. */
+  void committed(long index) {
     commits.end();
     budget.committed();
+    if (reads.isOverdue()
+        || (listener.isWatching() && runtime.nowNanos() - verifiedNanos >= WATCH_CHECK_NANOS)) {
+      verify(index);
+    }
     boolean mayFollowLeader = settings.discovery() && !listener.isWatching();
     if (placement.committed(Objects.requireNonNull(latest), mayFollowLeader) || goal != Goal.STAY) {
       review();
@@ -154,6 +165,34 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     if (goal == Goal.STAY) {
       search.reset();
     }
+  }
+
+  /**
+   * Leaves the member unless it applies an index in time. A member can forward batches while it
+   * applies nothing, and thus sends no events. A slow query alone is no reason to leave.
+   */
+  void verify(long index) {
+    MemberStream member = current();
+    if (member == null || verifying) {
+      return;
+    }
+    verifying = true;
+    verifiedNanos = runtime.nowNanos();
+    reads.begin();
+    member.send(
+        Request.newBuilder().setRead(Read.newBuilder().setIndex(index)),
+        response -> {
+          verifying = false;
+          if (!member.isClosed()) {
+            if (response.hasFailure()
+                && response.getFailure().getCode() == Failure.Code.UNAVAILABLE) {
+              reads.expire();
+            } else {
+              reads.end();
+              review();
+            }
+          }
+        });
   }
 
   private void check(long waitedNanos) {
@@ -172,23 +211,32 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     if (closed) {
       return;
     }
-    if (!isResponsive() && !search.responsive().isEmpty()) {
-      List<MemberStream> others = search.responsive();
-      select(others.stream().filter(MemberStream::isReady).findFirst().orElse(others.get(0)));
+    identity.setReachable(isResponsive());
+    List<Candidate> others = isResponsive() ? List.of() : search.responsive();
+    if (!others.isEmpty()) {
+      select(
+          others.stream().filter(each -> each.stream.isReady()).findFirst().orElse(others.get(0)));
       return;
     }
     MemberStream current = current();
     status = current == null ? null : ConnectionStatus.of(current);
     Goal previous = goal;
     goal = chooseGoal(current);
-    if (goal != previous && (goal == Goal.STAY || previous == Goal.RELOCATE)) {
+    if (goal == previous) {
+      return;
+    }
+    if (goal == Goal.STAY || previous == Goal.RELOCATE) {
       search.stop();
     }
-    if (goal == Goal.CONNECT && previous != goal && latest != null) {
+    if (goal == Goal.CONNECT && latest != null) {
       search.restart(latest.spreadNanos());
-    } else if (goal.compareTo(previous) > 0 || (goal == Goal.RELOCATE && previous != goal)) {
+    } else if (goal != Goal.STAY && previous != Goal.CONNECT) {
       search.startWithin(0);
     }
+  }
+
+  private boolean isUnserved() {
+    return goal == Goal.FAIL_OVER || goal == Goal.CONNECT;
   }
 
   private Goal chooseGoal(@Nullable MemberStream current) {
@@ -203,24 +251,22 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
   }
 
   @Override
-  public List<Address> candidates() {
+  public List<Address> addresses() {
     runtime.run(this::review); // ends a search whose reason has passed
-    if (goal == Goal.FAIL_OVER && !isUrgent()) {
-      return List.of();
+    List<Address> all = addresses.inOrder(latest);
+    if (goal == Goal.RELOCATE) {
+      String target = target();
+      return target.isEmpty()
+          ? List.of()
+          : Stream.concat(
+                  addresses.select(all, target::equals),
+                  addresses.select(all, member -> member.isEmpty() && placement.isReturning()))
+              .toList();
     }
-    String target = target();
-    String skipped = latest != null && isResponsive() ? latest.member() : "";
-    return addresses.inOrder(latest).stream()
-        .filter(
-            address -> {
-              String member = addresses.memberAt(address);
-              return member.isEmpty()
-                  ? target.isEmpty() || placement.isReturning()
-                  : target.isEmpty() ? !member.equals(skipped) : member.equals(target);
-            })
-        .sorted(
-            Comparator.comparing(each -> !target.isEmpty() && addresses.memberAt(each).isEmpty()))
-        .toList();
+    String skipped = latest != null && isResponsive() ? latest.member() : null;
+    return goal == Goal.FAIL_OVER && !isUrgent()
+        ? List.of()
+        : addresses.select(all, member -> !member.equals(skipped)).toList();
   }
 
   @Override
@@ -230,14 +276,14 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
 
   @Override
   public boolean isUrgent() {
-    return latest != null && goal.compareTo(Goal.FAIL_OVER) >= 0 && !reachesMajority(latest);
+    return latest != null && isUnserved() && !reachesMajority(latest);
   }
 
   /** If a majority is healthy, any majority includes one of its members. */
   private boolean reachesMajority(MemberStream current) {
     int voters = current.topology().getVoters();
     return voters > 0
-        && Stream.concat(Stream.of(current), search.responsive().stream())
+        && Stream.concat(Stream.of(current), search.responsive().stream().map(each -> each.stream))
                 .filter(MemberStream::isResponsive)
                 .map(MemberStream::member)
                 .filter(addresses::isAdvertised)
@@ -251,7 +297,7 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     if (latest == null || (isUrgent() && !budget.isSpent())) {
       return budget.stepNanos();
     }
-    if (goal.compareTo(Goal.FAIL_OVER) < 0) {
+    if (!isUnserved()) {
       return FailoverBudget.HORIZON_NANOS / 6;
     }
     // In an outage, the handshakes of all clients must not add to the members' trouble.
@@ -260,26 +306,30 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
   }
 
   @Override
-  public void responded(MemberStream stream) {
-    identity.objection(stream, latest).ifPresentOrElse(stream::fail, this::review);
+  public void responded(Candidate candidate) {
+    identity
+        .objection(candidate.stream, latest)
+        .ifPresentOrElse(candidate.stream::fail, this::review);
   }
 
   @Override
-  public void works(MemberStream stream) {
-    if (target().isEmpty() || target().equals(stream.member())) {
+  public void passed(Candidate candidate) {
+    if (target().isEmpty() || target().equals(candidate.stream.member())) {
+      budget.moved();
       commits.end();
-      select(stream);
+      select(candidate);
     }
   }
 
-  private void select(MemberStream stream) {
+  private void select(Candidate candidate) {
+    MemberStream stream = search.take(candidate);
     LOG.info(
         "Client {} is connected to member {} at {}",
         settings.name(),
         Quoted.line(stream.member()),
         stream.address());
     warning.cancel();
-    search.remove(stream);
+    search.failures.clear();
     stream.transferTo(this);
     latest = stream;
     reads.end();
@@ -302,7 +352,7 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
   @Override
   public void onFailure(MemberStream stream, String reason) {
     LOG.info("Client {} lost its connection to {}: {}", settings.name(), stream.address(), reason);
-    search.recordFailure(stream.address(), reason);
+    search.failures.add(stream.address(), reason);
     connect();
   }
 }

@@ -33,7 +33,7 @@ final class MemberStream {
   private boolean silent;
   private boolean closed;
 
-  /** The search until the stream is selected, and then the selector. */
+  /** The candidate until the stream is selected, and then the selector. */
   interface Owner {
 
     /** Receives the welcome and each pushed message. */

@@ -2,7 +2,6 @@ package io.leasehold.raft.internal.remote;
 
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.ProposeException;
-import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Read;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
@@ -32,6 +31,7 @@ final class ReadQueue {
 
   private final ClientRuntime runtime;
   private final MemberSelector selector;
+  private final FailoverBudget budget;
   private final Subscriptions subscriptions;
   private final Duration timeout;
   private final Set<PendingRead<?>> unsent = new LinkedHashSet<>();
@@ -41,10 +41,12 @@ final class ReadQueue {
   ReadQueue(
       ClientRuntime runtime,
       MemberSelector selector,
+      FailoverBudget budget,
       Subscriptions subscriptions,
       Duration timeout) {
     this.runtime = runtime;
     this.selector = selector;
+    this.budget = budget;
     this.subscriptions = subscriptions;
     this.timeout = timeout;
   }
@@ -77,6 +79,7 @@ final class ReadQueue {
     private final Function<Response, T> decode;
     private final int rows;
     private Timer.Cancellable expiry = () -> {};
+    private Timer.Cancellable slow = () -> {};
 
     PendingRead(Read.Builder query, Function<Response, T> decode) {
       this.query = query;
@@ -99,35 +102,34 @@ final class ReadQueue {
       rowsInFlight += rows;
       query.setIndex(Math.max(query.getIndex(), subscriptions.seenIndex()));
       member.send(Request.newBuilder().setRead(query), response -> onResponse(member, response));
-      selector.reads.begin();
+      verifyLater();
+    }
+
+    private void verifyLater() {
+      slow =
+          runtime.after(
+              budget.retryPause(),
+              () -> {
+                selector.verify(query.getIndex());
+                verifyLater();
+              });
     }
 
     private void onResponse(MemberStream member, Response response) {
+      slow.cancel();
       if (!response.hasFailure()) {
         T value = decode.apply(response);
         subscriptions.observed(response.getLeases().getIndex());
-        served();
         expiry.cancel();
         result.complete(value);
       } else if (!member.isClosed()) {
-        if (response.getFailure().getCode() == Failure.Code.UNAVAILABLE) {
-          selector.reads.expire();
-        } else {
-          served();
-        }
+        selector.verify(query.getIndex());
         fail(Quoted.line(response.getFailure().getMessage()));
       } else if (!result.isDone()) {
         unsent.add(this);
       }
       rowsInFlight -= rows;
       flush();
-    }
-
-    private void served() {
-      selector.reads.end();
-      if (rowsInFlight > rows) {
-        selector.reads.begin();
-      }
     }
 
     private void timedOut() {
@@ -143,6 +145,7 @@ final class ReadQueue {
 
     void fail(String why) {
       expiry.cancel();
+      slow.cancel();
       unsent.remove(this);
       result.completeExceptionally(new ProposeException(why, true, null));
     }

@@ -41,9 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteTransport implements Transport, AutoCloseable {
 
-  /** The least and the most time between two checks that the member's events are current. */
-  private static final long WATCH_CHECK_NANOS_MIN = 1_000_000_000L;
-
+  /** The most time between two checks that a watched member's events are current. */
   private static final long WATCH_CHECK_NANOS_MAX = 4_000_000_000L;
 
   private final ClientRuntime runtime;
@@ -58,7 +56,6 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   private final FailoverBudget budget;
   private final MemberSelector selector;
   private final ReadQueue reads;
-  private long watchCheckNanos;
   private boolean rejoining;
   private Runnable heldRejection = () -> {};
   private Timer.Cancellable heldUntil = () -> {};
@@ -90,19 +87,10 @@ public final class RemoteTransport implements Transport, AutoCloseable {
             .build();
     // No session has this id, so the batch commits without any effect.
     ByteString noOp = encode(Batch.of(newSessionId(), 2, List.of()));
-    watchCheckNanos = runtime.nowNanos();
     budget = new FailoverBudget(runtime::nowNanos, random);
-    MemberAddresses addresses = new MemberAddresses(network, runtime, settings, random);
-    selector =
-        new MemberSelector(
-            runtime,
-            settings,
-            addresses,
-            budget,
-            new Placement(runtime::nowNanos, random),
-            policy -> new MemberSearch(network, runtime, hello, noOp, addresses, budget, policy),
-            new SelectedStream());
-    reads = new ReadQueue(runtime, selector, subscriptions, settings.readTimeout());
+    Candidate.Dialer dialer = new Candidate.Dialer(network, runtime, budget, hello, noOp);
+    selector = new MemberSelector(dialer, settings, random, new SelectedStream());
+    reads = new ReadQueue(runtime, selector, budget, subscriptions, settings.readTimeout());
     runtime.run(selector::connect);
   }
 
@@ -239,6 +227,9 @@ public final class RemoteTransport implements Transport, AutoCloseable {
     if (failure.getCode() != Failure.Code.UNAVAILABLE) {
       lastRejection = message;
     }
+    if (failure.getCode() == Failure.Code.INVALID || failure.getCode() == Failure.Code.DENIED) {
+      selector.rejected();
+    }
     return new ProposeException(message, failure.getNotApplied(), null);
   }
 
@@ -254,18 +245,8 @@ public final class RemoteTransport implements Transport, AutoCloseable {
         reply.status() == BatchReply.Status.REFUSED
             ? "the cluster refused a session; its session limit, or this client's, may be reached"
             : null;
-    selector.committed();
-    checkWatches(reply.index());
+    selector.committed(reply.index());
     return reply;
-  }
-
-  /** A member can forward batches while it applies nothing, and thus sends no events. */
-  private void checkWatches(long index) {
-    if (subscriptions.isWatching()
-        && runtime.nowNanos() - watchCheckNanos >= WATCH_CHECK_NANOS_MIN) {
-      watchCheckNanos = runtime.nowNanos();
-      var unused = readAt(index); // the selector leaves a member that does not serve it
-    }
   }
 
   @Override

@@ -1,0 +1,121 @@
+package io.leasehold.raft.internal.remote;
+
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.store.codec.ReplyCodec;
+import io.leasehold.store.codec.proto.ClientProtos.Hello;
+import io.leasehold.store.codec.proto.ClientProtos.Propose;
+import io.leasehold.store.codec.proto.ClientProtos.Read;
+import io.leasehold.store.codec.proto.ClientProtos.Request;
+import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+
+/**
+ * A new stream, and the test of whether its member commits and applies a batch. Confined to the
+ * strand.
+ */
+final class Candidate implements MemberStream.Owner {
+
+  static final String NO_RESPONSE = "no response; check that this is a reachable client port";
+
+  /** Long, since repeating slow handshakes would keep an overloaded member from recovering. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  final MemberStream stream;
+
+  private final Dialer dialer;
+  private final Observer observer;
+  private final Timer.Cancellable timeout;
+  private Timer.Cancellable retry = () -> {};
+  private boolean testing;
+  private boolean timedOut;
+  private boolean ended;
+
+  /**
+   * The parts that all candidates of a client share.
+   *
+   * @param noOp an encoded batch without any effect
+   */
+  record Dialer(
+      Network network,
+      ClientRuntime runtime,
+      FailoverBudget budget,
+      Hello hello,
+      ByteString noOp) {}
+
+  interface Observer {
+
+    /** The member has sent its welcome or a new topology. */
+    void responded(Candidate candidate);
+
+    void passed(Candidate candidate);
+
+    void failed(Candidate candidate, String reason, boolean timedOut);
+  }
+
+  /**
+   * @param member the only member that may accept the stream; empty for any
+   */
+  Candidate(Dialer dialer, Address address, String member, Observer observer) {
+    this.dialer = dialer;
+    this.observer = observer;
+    Hello hello = dialer.hello().toBuilder().setMember(member).build();
+    this.stream = new MemberStream(dialer.network(), dialer.runtime(), address, hello, this);
+    this.timeout = dialer.runtime().after(TIMEOUT, this::timeOut);
+  }
+
+  private void timeOut() {
+    timedOut = true;
+    stream.fail(NO_RESPONSE);
+  }
+
+  /** Ends the test, and returns the stream to select or close. */
+  MemberStream end() {
+    ended = true;
+    timeout.cancel();
+    retry.cancel();
+    return stream;
+  }
+
+  @Override
+  public void onMessage(MemberStream source, Response message) {
+    if (stream.member().isEmpty()) {
+      stream.fail("it did not answer the hello; check the member's version");
+    } else if (message.hasWelcome() || message.hasTopology()) {
+      observer.responded(this);
+      test();
+    }
+  }
+
+  private void test() {
+    if (!ended && !testing && stream.isReady()) {
+      testing = true;
+      long delayNanos = Math.min(stream.spreadNanos(), dialer.budget().combineNanos());
+      Propose.Builder noOp = Propose.newBuilder().setBatch(dialer.noOp());
+      stream.send(Request.newBuilder().setPropose(noOp.setMaxDelayNanos(delayNanos)), this::onTest);
+    }
+  }
+
+  private void onTest(Response response) {
+    if (ended) {
+      return;
+    }
+    if (response.hasReply()) {
+      long index = new ReplyCodec().decode(response.getReply().asReadOnlyByteBuffer()).index();
+      stream.send(Request.newBuilder().setRead(Read.newBuilder().setIndex(index)), this::onTest);
+    } else if (response.hasFailure()) {
+      testing = false;
+      retry.cancel();
+      retry = dialer.runtime().after(dialer.budget().retryPause(), this::test);
+    } else {
+      observer.passed(this);
+    }
+  }
+
+  @Override
+  public void onFailure(MemberStream source, String reason) {
+    var unused = end();
+    observer.failed(this, reason, timedOut);
+  }
+}

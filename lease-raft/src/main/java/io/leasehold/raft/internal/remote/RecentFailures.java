@@ -1,0 +1,36 @@
+package io.leasehold.raft.internal.remote;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The latest connection failures, for error messages. Written on the strand. */
+final class RecentFailures {
+
+  private static final int ADDRESSES_MAX = 5;
+
+  private final Map<Address, String> failures = new LinkedHashMap<>();
+  private volatile String summary = "";
+
+  void add(Address address, String reason) {
+    failures.remove(address);
+    failures.put(address, reason);
+    if (failures.size() > ADDRESSES_MAX) {
+      failures.remove(failures.keySet().iterator().next());
+    }
+    summary =
+        failures.entrySet().stream()
+            .map(each -> each.getKey() + ": " + each.getValue())
+            .collect(Collectors.joining(". "));
+  }
+
+  void clear() {
+    failures.clear();
+    summary = "";
+  }
+
+  /** Returns the failures with their addresses; empty if there are none. Thread-safe. */
+  String summary() {
+    return summary;
+  }
+}
