@@ -17,11 +17,9 @@ import io.leasehold.store.core.StoreState;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,8 +39,9 @@ final class SimulatedPort implements Backend {
   /** Sent in connection order, because the port notifies its clients in hash order. */
   private final TreeMap<Integer, List<Runnable>> output = new TreeMap<>();
 
-  private final Set<CompletableFuture<BatchReply>> forwarded = new LinkedHashSet<>();
+  private final TreeMap<Long, CompletableFuture<BatchReply>> forwarded = new TreeMap<>();
   private final TreeMap<Integer, Runnable> resets = new TreeMap<>();
+  private long proposals;
   private int connections;
 
   SimulatedPort(SimulatedStore store, SimulatedReplica replica) {
@@ -64,7 +63,7 @@ final class SimulatedPort implements Backend {
     public void leaderChanged(Optional<String> leader) {
       if (leader.isPresent()) {
         ProposeException abandoned = new ProposeException("the leader has changed", false, null);
-        List.copyOf(forwarded).forEach(attempt -> attempt.completeExceptionally(abandoned));
+        List.copyOf(forwarded.values()).forEach(attempt -> attempt.completeExceptionally(abandoned));
       }
     }
   }
@@ -116,8 +115,9 @@ final class SimulatedPort implements Backend {
   public CompletionStage<BatchReply> propose(Batch batch, int attempt, Duration maxDelay) {
     CompletableFuture<BatchReply> reply =
         store.proposeCombined(batch, attempt, maxDelay).toCompletableFuture().copy();
-    forwarded.add(reply);
-    return reply.whenComplete((value, failure) -> forwarded.remove(reply));
+    long number = proposals++;
+    forwarded.put(number, reply);
+    return reply.whenComplete((value, failure) -> forwarded.remove(number));
   }
 
   @Override

@@ -26,6 +26,8 @@ public final class RenewalSchedule {
   }
 
   /**
+   * Counts a held or requested lease.
+   *
    * @param validityNanos the time from a renewal to the lease's deadline
    */
   public void add(long intervalNanos, long validityNanos, long nowNanos) {
