@@ -121,6 +121,8 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.leasehold.harness.Main</mainClass>
                   <manifestEntries>
+                    <!-- For harness.run.JdkInternals. -->
+                    <Add-Opens>java.base/java.io java.base/java.lang java.base/jdk.internal.misc java.base/sun.nio.fs</Add-Opens>
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                     <Implementation-Version>${project.version}</Implementation-Version>
                     <Multi-Release>true</Multi-Release>

@@ -13,6 +13,6 @@ public final class Main {
   public static void main(String[] args) {
     Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT); // Programs parse our output.
     NodeLog.errorsOnly();
-    System.exit(LeaseholdCommand.commandLine().execute(args));
+    System.exit(LeaseholdCommand.executeAsMain(args));
   }
 }

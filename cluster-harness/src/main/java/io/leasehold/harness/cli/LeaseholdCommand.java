@@ -71,6 +71,13 @@ public final class LeaseholdCommand implements Callable<Integer> {
     return commandLine;
   }
 
+  /** Executes a command as the JVM's only task, and returns the exit code. */
+  public static int executeAsMain(String... args) {
+    CommandLine commandLine = commandLine();
+    requireNonNull(commandLine.getSubcommands().get("run")).<RunCommand>getCommand().ownJvm();
+    return commandLine.execute(args);
+  }
+
   /** Without a command there is nothing to do but to say which there are. */
   @Override
   public Integer call() {

@@ -24,8 +24,8 @@ import picocli.CommandLine.Spec;
     showEndOfOptionsDelimiterInUsageHelp = true,
     description = {
       "Run a command while holding a lease.",
-      "The command receives LEASEHOLD_FENCING_TOKEN. Its processes are stopped if the"
-          + " lease is lost, and before the lease is released."
+      "The command receives LEASEHOLD_FENCING_TOKEN and the signals sent to run. Its processes"
+          + " are stopped if the lease is lost, and before the lease is released."
     },
     footer = {
       "",
@@ -76,7 +76,7 @@ final class RunCommand implements Callable<Integer> {
       defaultValue = "10s",
       paramLabel = "DURATION",
       description =
-          "Time between SIGTERM and SIGKILL while the lease is held (default:"
+          "Time between a request to stop and SIGKILL while the lease is held (default:"
               + " ${DEFAULT-VALUE}). After a loss it is at most a tenth of the TTL.")
   private Duration killAfter;
 
@@ -113,8 +113,15 @@ final class RunCommand implements Callable<Integer> {
       description = "The program and its arguments. No shell is involved.")
   private List<String> command;
 
+  private boolean ownsJvm;
+
   @SuppressWarnings("NullAway.Init") // picocli fills the fields
   RunCommand() {}
+
+  /** Allows the command to take over the JVM's signals and stdout. */
+  void ownJvm() {
+    ownsJvm = true;
+  }
 
   @Override
   public Integer call() {
@@ -131,7 +138,10 @@ final class RunCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
-    return new GuardedCommand(command, killAfter, this::report).run(config, settings, maxWait);
+    GuardedCommand guarded = new GuardedCommand(command, killAfter, this::report);
+    return ownsJvm
+        ? guarded.runAsMain(config, settings, maxWait)
+        : guarded.run(config, settings, maxWait);
   }
 
   /**

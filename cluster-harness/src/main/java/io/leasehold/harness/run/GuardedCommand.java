@@ -32,6 +32,7 @@ public final class GuardedCommand {
   private static final int FAILURES_BEFORE_REPORT = 2;
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long WAIT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int POLLS_PER_TRACK = 25;
 
   /** Java reports the errno of a failed exec only in the message. */
@@ -40,10 +41,9 @@ public final class GuardedCommand {
   private final List<String> command;
   private final Duration killAfter;
   private final Consumer<String> messages;
-  private final CompletableFuture<Void> stopRequested = new CompletableFuture<>();
 
   /**
-   * @param killAfter the time between SIGTERM and SIGKILL while the lease is held
+   * @param killAfter the time between the first signal and SIGKILL while the lease is held
    * @param messages receives one line for each problem
    */
   public GuardedCommand(List<String> command, Duration killAfter, Consumer<String> messages) {
@@ -52,34 +52,43 @@ public final class GuardedCommand {
     this.messages = messages;
   }
 
-  /** Returns the exit code. A JVM shutdown stops the command and waits for the release. */
+  /**
+   * Returns the exit code. Leaves the JVM's signals alone; if the JVM exits first, the command is
+   * killed and the lease expires.
+   */
   public int run(RemoteLeasesConfig config, LeaseSettings settings, Duration maxWait) {
-    CompletableFuture<Void> closed = new CompletableFuture<>();
-    Runnable stop =
-        () -> {
-          stopRequested.complete(null);
-          closed.join();
-        };
-    Runtime.getRuntime().addShutdownHook(new Thread(stop, "run-shutdown"));
+    return run(config, settings, maxWait, Wrapper.inSharedJvm());
+  }
+
+  /**
+   * Like {@link #run}, but gives the JVM's signals, stdout and inherited descriptors to the
+   * command. The caller must then exit with the returned code.
+   */
+  public int runAsMain(RemoteLeasesConfig config, LeaseSettings settings, Duration maxWait) {
+    Wrapper wrapper = Wrapper.takeOverJvm();
+    int exitCode = run(config, settings, maxWait, wrapper);
+    return wrapper.signals().exitSignal().map(Signal::exitCode).orElse(exitCode);
+  }
+
+  private int run(
+      RemoteLeasesConfig config, LeaseSettings settings, Duration maxWait, Wrapper wrapper) {
     // The grace period precedes the usual margin, which stays reserved for clock drift. More
     // frequent renewals make up for the earlier deadline.
     try (RemoteLeases leases =
         RemoteLeases.connect(config.withMargin(config.margin() + Supervisor.LOSS_GRACE))) {
       Lease lease = leases.lease(settings.withRenewalInterval(settings.ttl().dividedBy(5)));
       ManualRelease.enable(lease);
-      return acquire(lease, maxWait) ? runHolding(lease) : NOT_ACQUIRED;
-    } finally {
-      closed.complete(null);
+      return acquire(lease, maxWait, wrapper.signals()) ? runHolding(lease, wrapper) : NOT_ACQUIRED;
     }
   }
 
   /** Retries failures while the wait lasts, so that an outage does not end a waiting process. */
-  private boolean acquire(Lease lease, Duration maxWait) {
+  private boolean acquire(Lease lease, Duration maxWait, Signals signals) {
     long startNanos = System.nanoTime();
     Duration left = maxWait;
-    for (int failures = 1; !stopRequested.isDone(); failures++) {
+    for (int failures = 1; !signals.isCancelled(); failures++) {
       try {
-        return acquireOnce(lease, left);
+        return acquireOnce(lease, left, signals);
       } catch (CompletionException e) {
         left = maxWait.minusNanos(System.nanoTime() - startNanos).minus(RETRY_DELAY);
         if (left.isNegative()) {
@@ -90,18 +99,18 @@ public final class GuardedCommand {
           report(lease, "was not acquired yet, retrying: " + causeOf(e));
         }
       }
-      stopRequested
-          .copy()
-          .completeOnTimeout(null, RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS)
-          .join();
+      await(
+          new CompletableFuture<>()
+              .completeOnTimeout(true, RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS),
+          signals);
     }
     return false;
   }
 
-  private boolean acquireOnce(Lease lease, Duration maxWait) {
+  private boolean acquireOnce(Lease lease, Duration maxWait, Signals signals) {
     CompletableFuture<Boolean> acquired = lease.acquire(maxWait).toCompletableFuture();
-    CompletableFuture.anyOf(acquired, stopRequested).join();
-    if (stopRequested.isDone()) {
+    await(acquired, signals);
+    if (signals.isCancelled()) {
       return false;
     }
     if (!acquired.join()) {
@@ -110,7 +119,17 @@ public final class GuardedCommand {
     return acquired.join();
   }
 
-  private int runHolding(Lease lease) {
+  /** Waits until the future completes or a signal cancels the run. */
+  private static void await(CompletableFuture<?> future, Signals signals) {
+    Thread waiter = Thread.currentThread();
+    var unused = future.whenComplete((result, failure) -> LockSupport.unpark(waiter));
+    while (!future.isDone() && !signals.isCancelled()) {
+      Wrapper.reapOrphans();
+      LockSupport.parkNanos(WAIT_POLL_NANOS);
+    }
+  }
+
+  private int runHolding(Lease lease, Wrapper wrapper) {
     CompletableFuture<LeaseLost> loss = new CompletableFuture<>();
     Subscription unused = lease.onLost(loss::complete);
     OptionalLong token = lease.fencingToken();
@@ -118,10 +137,15 @@ public final class GuardedCommand {
       report(lease, "was lost before the command started; try again, or raise --ttl");
       return NOT_ACQUIRED;
     }
-    ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+    ProcessBuilder builder =
+        new ProcessBuilder(command).inheritIO().redirectOutput(wrapper.stdout());
     builder.environment().put("LEASEHOLD_FENCING_TOKEN", Long.toString(token.getAsLong()));
-    try (ProcessTree tree = ProcessTree.start(builder, messages)) {
-      if (supervise(lease, tree, loss) == Supervisor.State.FINISHED) {
+    try (Signals.Relay relay = wrapper.signals().openRelay();
+        ProcessTree tree =
+            ProcessTree.start(builder, wrapper.prefix(), Supervisor.timeLeft(lease), messages)) {
+      relay.catchSuspension();
+      if (supervise(lease, tree, relay, loss) == Supervisor.State.FINISHED
+          && !tree.wasKilledByWatchdog()) {
         return tree.exitCode();
       }
       // Reported last, because a write to a full stderr pipe blocks.
@@ -141,16 +165,18 @@ public final class GuardedCommand {
   }
 
   private Supervisor.State supervise(
-      Lease lease, ProcessTree tree, CompletableFuture<LeaseLost> loss) {
+      Lease lease, ProcessTree tree, Signals.Relay relay, CompletableFuture<LeaseLost> loss) {
     Supervisor supervisor = new Supervisor(lease, tree, System::nanoTime, killAfter);
     CompletableFuture<Void> unused = loss.thenAccept(lost -> supervisor.lost(lost.reason()));
     for (long polls = 1; ; polls++) {
-      Supervisor.State state = supervisor.poll(stopRequested.isDone());
+      tree.poll(Supervisor.timeLeft(lease));
+      Supervisor.State state = supervisor.poll(relay.relayTo(tree));
       if (state != Supervisor.State.RUNNING) {
         return state;
       }
       if (polls % POLLS_PER_TRACK == 0) {
         tree.track();
+        Wrapper.reapOrphans();
       }
       LockSupport.parkNanos(POLL_NANOS);
     }

@@ -9,7 +9,10 @@ interface Job {
   /** Whether every process has exited. */
   boolean isGone();
 
-  /** Sends SIGTERM to every process. */
+  /** Whether a process that was asked to shut down is still running and may be cleaning up. */
+  boolean isShuttingDown();
+
+  /** Sends SIGTERM to every process, unless the job has already received one. */
   void terminate();
 
   /** Sends SIGKILL to every process. */

@@ -1,21 +1,21 @@
 package io.leasehold.harness.run;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A command's processes: its descendants, those that were seen as descendants earlier, and on Linux
- * all that inherited a marker variable, which finds orphans and daemons. A separate process group
- * would miss daemons and take the terminal away from the command. Not thread-safe.
+ * all that inherited a marker, which finds orphans and daemons. A separate process group would miss
+ * daemons and take the terminal away from the command. Not thread-safe.
  */
 final class ProcessTree implements Job, AutoCloseable {
 
@@ -28,6 +28,10 @@ final class ProcessTree implements Job, AutoCloseable {
   /** Parents come first, so that a script is signalled before it can start its next step. */
   private final Set<ProcessHandle> known = new LinkedHashSet<>();
 
+  private final Set<ProcessHandle> shuttingDown = new HashSet<>();
+  private boolean exited;
+  private boolean terminated;
+
   private ProcessTree(Process root, String marker, Watchdog watchdog) {
     this.root = root;
     this.marker = marker;
@@ -36,11 +40,28 @@ final class ProcessTree implements Job, AutoCloseable {
     watchdog.watch(known);
   }
 
-  static ProcessTree start(ProcessBuilder command, Consumer<String> warnings) throws IOException {
-    // The id is in the name, so that a nested run keeps the outer marker.
-    String marker = "_LEASEHOLD_RUN_" + UUID.randomUUID().toString().replace("-", "");
-    command.environment().put(marker, "1");
-    Watchdog watchdog = new Watchdog(marker, warnings);
+  /**
+   * @param prefix a command that executes the arguments appended to it
+   * @param timeLeft the time until the watchdog kills the processes, unless it is extended
+   */
+  static ProcessTree start(
+      ProcessBuilder command, List<String> prefix, Duration timeLeft, Consumer<String> warnings)
+      throws IOException {
+    String marker = Long.toString(UUID.randomUUID().getLeastSignificantBits() >>> 1);
+    // The marker is in the name, so that a nested run keeps the outer one.
+    command.environment().put("_LEASEHOLD_RUN_" + marker, "1");
+    Watchdog watchdog = new Watchdog(marker, timeLeft, warnings);
+    // A process that sets its title overwrites its environment, but keeps its resource limits.
+    // Linux no longer enforces the limit on file locks, so that one can carry the marker too.
+    List<String> marking = Tools.prefix("prlimit", "--locks=" + marker + ":", "--");
+    String program = command.command().get(0);
+    // Without a prefix, Java reports why a program cannot start. env would read = as an assignment.
+    if (Tools.isExecutable(program) && !(marking.isEmpty() && program.contains("="))) {
+      command.command(
+          Stream.of(prefix, Tools.UNBLOCK_QUIT, marking, command.command())
+              .flatMap(List::stream)
+              .toList());
+    }
     try {
       return new ProcessTree(command.start(), marker, watchdog);
     } catch (IOException e) {
@@ -51,10 +72,10 @@ final class ProcessTree implements Job, AutoCloseable {
 
   /** Records the current descendants, so that they are still known once their parents exit. */
   void track() {
-    known.removeIf(process -> !isRunning(process));
+    known.removeIf(process -> !ProcFs.isRunning(process));
     for (ProcessHandle process : List.copyOf(known)) {
       if (process.parent().filter(known::contains).isEmpty()) {
-        process.descendants().filter(ProcessTree::isRunning).forEach(known::add);
+        process.descendants().filter(ProcFs::isRunning).forEach(known::add);
       }
     }
     watchdog.watch(known);
@@ -66,7 +87,7 @@ final class ProcessTree implements Job, AutoCloseable {
         ProcessHandle.allProcesses()
             .filter(process -> !known.contains(process))
             .filter(process -> !process.info().startInstant().orElse(jvmStart).isBefore(jvmStart))
-            .filter(process -> procFile(process, "environ").contains(marker))
+            .filter(this::isMarked)
             .toList();
     if (known.addAll(marked)) {
       track();
@@ -74,30 +95,74 @@ final class ProcessTree implements Job, AutoCloseable {
     return known;
   }
 
-  /** Java reports a zombie as alive, and a container without an init process never reaps it. */
-  static boolean isRunning(ProcessHandle process) {
-    String status = procFile(process, "status");
-    return process.isAlive()
-        && !(status.contains("\nState:\tZ") && status.contains("\nThreads:\t1\n"));
+  /** Limits are also readable for other users' processes, which could never be stopped. */
+  private boolean isMarked(ProcessHandle process) {
+    return ProcFs.read(process, "environ").contains(marker)
+        || (ProcFs.read(process, "limits").contains(marker)
+            && List.of("0", ProcFs.realUser(process))
+                .contains(ProcFs.realUser(ProcessHandle.current())));
   }
 
-  private static String procFile(ProcessHandle process, String name) {
-    try {
-      return Files.readString(Path.of("/proc", Long.toString(process.pid()), name), ISO_8859_1);
-    } catch (IOException e) {
-      return ""; // the process has exited or is another user's, or this is not Linux
+  /** Checks whether the command has exited, and extends the watchdog's deadline. */
+  void poll(Duration timeLeft) {
+    exited = !root.isAlive();
+    watchdog.extend(timeLeft);
+  }
+
+  /** Changes only in {@link #poll}, so that a signal that caused the exit is relayed first. */
+  @Override
+  public boolean hasExited() {
+    return exited;
+  }
+
+  boolean isSuspended() {
+    return ProcFs.isStopped(root.toHandle());
+  }
+
+  boolean wasKilledByWatchdog() {
+    return watchdog.hasFired();
+  }
+
+  /**
+   * Delivers a signal to the command, unless it has received it as a member of this process group.
+   * SIGTERM goes to every process. So do other shutdown requests that the group did not receive,
+   * because a shell defers its traps until its foreground child exits.
+   */
+  void deliver(Signal signal, boolean sentToGroup) {
+    boolean toAll = signal.equals(Signal.TERM) || (signal.requestsShutdown() && !sentToGroup);
+    String group = ProcFs.group(ProcessHandle.current());
+    List<ProcessHandle> targets = new ArrayList<>();
+    for (ProcessHandle process : signal.requestsShutdown() ? findAll() : Set.of(root.toHandle())) {
+      boolean isRoot = process.equals(root.toHandle());
+      boolean received = sentToGroup && ProcFs.group(process).equals(group);
+      boolean isTarget = !received && (toAll || isRoot) && process.isAlive();
+      if (isTarget) {
+        targets.add(process);
+      }
+      // Background children ignore SIGINT. The command itself may do so only while it cleans up.
+      if (signal.requestsShutdown()
+          && (received || isTarget)
+          && (isRoot || !ProcFs.ignores(process, signal))) {
+        shuttingDown.add(process);
+      }
+    }
+    if (signal.equals(Signal.TERM)) {
+      terminated = true;
+      targets.forEach(ProcessHandle::destroy);
+    } else if (!Tools.kill(Integer.toString(signal.number()), targets)) {
+      shuttingDown.clear(); // SIGTERM needs no shell
     }
   }
 
   @Override
-  public boolean hasExited() {
-    return !root.isAlive();
+  public boolean isShuttingDown() {
+    return shuttingDown.stream().anyMatch(ProcFs::isRunning);
   }
 
   /** Scans twice, because a scan misses a process that forks and exits while it runs. */
   @Override
   public boolean isGone() {
-    if (!hasExited() || known.stream().anyMatch(ProcessTree::isRunning) || !findAll().isEmpty()) {
+    if (!hasExited() || known.stream().anyMatch(ProcFs::isRunning) || !findAll().isEmpty()) {
       return false;
     }
     return findAll().isEmpty();
@@ -105,7 +170,10 @@ final class ProcessTree implements Job, AutoCloseable {
 
   @Override
   public void terminate() {
-    findAll().forEach(ProcessHandle::destroy);
+    if (!terminated) {
+      terminated = true;
+      findAll().forEach(ProcessHandle::destroy);
+    }
   }
 
   @Override

@@ -29,17 +29,18 @@ final class Supervisor {
   private volatile boolean alreadyFree;
   private long lastHeldNanos;
   private boolean terminated;
-  private long terminatedNanos;
+  private boolean stopping;
+  private long stoppingNanos;
 
   /**
-   * @param killAfter the time between SIGTERM and SIGKILL while the lease is held
+   * @param killAfter the time between the first signal and SIGKILL while the lease is held
    */
   Supervisor(Lease lease, Job job, Ticker ticker, Duration killAfter) {
     this.lease = lease;
     this.job = job;
     this.ticker = ticker;
     this.killAfterNanos = TimeUnit.NANOSECONDS.convert(killAfter);
-    this.lossGraceNanos = (long) (lease.settings().ttl().toNanos() * LOSS_GRACE);
+    this.lossGraceNanos = lossGraceNanos(lease);
     this.lastHeldNanos = ticker.nanos() - lossGraceNanos; // no grace until the lease is seen held
   }
 
@@ -48,6 +49,19 @@ final class Supervisor {
     alreadyFree = reason != LeaseLost.Reason.UNREACHABLE && reason != LeaseLost.Reason.REVOKED;
   }
 
+  /** Returns how long the job may run without another renewal, or zero after a loss. */
+  static Duration timeLeft(Lease lease) {
+    Duration remaining = lease.remaining();
+    return remaining.isZero() ? remaining : remaining.plusNanos(lossGraceNanos(lease));
+  }
+
+  private static long lossGraceNanos(Lease lease) {
+    return (long) (lease.settings().ttl().toNanos() * LOSS_GRACE);
+  }
+
+  /**
+   * @param stopRequested whether the job has received a signal that asks it to shut down
+   */
   State poll(boolean stopRequested) {
     long nowNanos = ticker.nanos();
     boolean held = lease.checkAlive();
@@ -59,12 +73,15 @@ final class Supervisor {
     }
     // Counted from the last successful check, so that a pause of this process uses up the grace.
     boolean overdue = !held && (alreadyFree || nowNanos - lastHeldNanos >= lossGraceNanos);
-    if (overdue || (terminated && nowNanos - terminatedNanos >= killAfterNanos)) {
+    if (overdue || (stopping && nowNanos - stoppingNanos >= killAfterNanos)) {
       job.kill();
-    } else if (!terminated) {
+    } else if (!terminated && !(held && job.isShuttingDown())) {
       terminated = true;
-      terminatedNanos = nowNanos;
       job.terminate();
+    }
+    if (!stopping) {
+      stopping = true;
+      stoppingNanos = nowNanos;
     }
     if (!job.isGone()) {
       return State.RUNNING;

@@ -3,85 +3,149 @@ package io.leasehold.harness.run;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shell process that kills the command's processes if this JVM dies, even by SIGKILL. It reads
- * their ids from a pipe, which the kernel closes when the JVM exits. Not thread-safe.
+ * A shell process that kills the job if this JVM dies, or is paused past a deadline. It reads the
+ * time left and the job's processes from a pipe, which the kernel closes when the JVM exits. It has
+ * its own session, so SIGKILL and SIGSTOP to the process group miss it. Not thread-safe.
  */
 final class Watchdog implements AutoCloseable {
 
-  /** The second sweep finds a process that was in the middle of an exec during the first. */
+  /**
+   * Status 1 is the end of input, and 124 or 137 the timeout. Any other means that a signal hit the
+   * reader. The start time guards against reused process ids. The second sweep finds a process that
+   * was in the middle of an exec during the first.
+   */
   private static final String SCRIPT =
       """
-      trap '' HUP INT QUIT TERM
       sweep() {
         for round in 1 2 3 4 5 6 7 8 9 10; do
-          marked=$(grep -lsF "$1" /proc/[0-9]*/environ | cut -d/ -f3)
+          marked=$(grep -lsF "$1" /proc/[0-9]*/environ /proc/[0-9]*/limits | cut -d/ -f3)
           [ -n "$marked" ] || return
           kill -9 $marked
         done
       }
-      known=
-      while read -r line; do known=$line; done
-      [ -z "$known" ] || kill -9 $known
+      left=$2 known=
+      timeout -s KILL 99.9 true || timeout() { shift 3; "$@"; }
+      printf .
+      while :; do
+        line=$(timeout -s KILL "$left" /bin/sh -c 'read -r line && echo "$line"')
+        case $?:$line in
+          0:end) exit ;;
+          0:*) left=${line%%/*} known=${line#*/} ;;
+          1:* | 124:* | 137:*) break ;;
+        esac
+      done
+      printf !
+      for process in $known; do
+        stat=; read -r stat < /proc/${process%:*}/stat
+        case $stat in *"${process#*:}"*) kill -9 ${process%:*} ;; esac
+      done
       sweep "$1"; sleep 1; sweep "$1"
       """;
 
+  /** Smaller changes of the deadline are measuring noise. */
+  private static final long MIN_EXTENSION_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
   private final Consumer<String> warnings;
   private @Nullable Process shell;
+  private long deadlineNanos;
+  private String processes = "";
 
   /**
-   * @param marker text that only the environment of the command's processes contains
+   * Returns once the watchdog is immune to signals.
+   *
+   * @param marker text that only the environment or the limits of the job's processes contain
    */
-  Watchdog(String marker, Consumer<String> warnings) {
+  Watchdog(String marker, Duration timeLeft, Consumer<String> warnings) {
     this.warnings = warnings;
-    ProcessBuilder builder =
-        new ProcessBuilder("/bin/sh", "-c", SCRIPT, "leasehold-watchdog", marker)
-            .redirectOutput(Redirect.DISCARD)
-            .redirectError(Redirect.DISCARD);
-    builder.environment().merge("PATH", "/usr/bin:/bin", (own, system) -> system + ":" + own);
+    this.deadlineNanos = System.nanoTime() + timeLeft.toNanos();
     try {
-      shell = builder.start();
+      List<String> newSession = Tools.prefix("setsid");
+      shell = Tools.startScript(newSession, SCRIPT, List.of("leasehold-watchdog", marker, left()));
+      if (shell.getInputStream().read() < 0) {
+        throw new IOException("the shell exited");
+      }
     } catch (IOException e) {
       failed(e);
+    }
+  }
+
+  /** Moves the deadline to this time from now, unless it is already later. */
+  void extend(Duration timeLeft) {
+    long extendedNanos = System.nanoTime() + timeLeft.toNanos();
+    if (extendedNanos - deadlineNanos >= MIN_EXTENSION_NANOS) {
+      deadlineNanos = extendedNanos;
+      update();
     }
   }
 
   /** Replaces the list of processes to kill. */
-  void watch(Collection<ProcessHandle> processes) {
-    if (shell == null) {
-      return;
+  void watch(Collection<ProcessHandle> job) {
+    String previous = processes;
+    processes =
+        job.stream()
+            .map(process -> process.pid() + ":" + ProcFs.startTime(process))
+            .collect(Collectors.joining(" "));
+    if (!processes.equals(previous)) {
+      update();
     }
-    String line =
-        processes.stream()
-            .map(process -> Long.toString(process.pid()))
-            .collect(Collectors.joining(" ", "", "\n"));
+  }
+
+  /** Whether the deadline passed, so that the watchdog killed the job. */
+  boolean hasFired() {
     try {
-      shell.getOutputStream().write(line.getBytes(US_ASCII));
-      shell.getOutputStream().flush();
+      return shell != null && shell.getInputStream().available() > 0;
     } catch (IOException e) {
-      failed(e);
+      return false;
+    }
+  }
+
+  /** Returns seconds, but never zero, which would disable the timeout. */
+  private String left() {
+    double seconds = (deadlineNanos - System.nanoTime()) / 1e9;
+    return String.format(Locale.ROOT, "%.3f", Math.max(seconds, 0.001));
+  }
+
+  private void update() {
+    try {
+      send(left() + "/" + processes);
+    } catch (IOException e) {
+      if (!hasFired()) {
+        failed(e);
+      }
+    }
+  }
+
+  private void send(String line) throws IOException {
+    if (shell != null) {
+      shell.getOutputStream().write((line + "\n").getBytes(US_ASCII));
+      shell.getOutputStream().flush();
     }
   }
 
   private void failed(IOException e) {
-    close();
+    shell = null;
     warnings.accept(
-        "no watchdog (%s); the command will keep running if this process is killed"
+        "no watchdog (%s); the command will keep running if this process is killed or paused"
             .formatted(e.getMessage()));
   }
 
   /** Ends the watchdog without triggering it. */
   @Override
   public void close() {
-    if (shell != null) {
-      shell.destroyForcibly();
-      shell = null;
+    try {
+      send("end");
+    } catch (IOException e) {
+      // It has already exited.
     }
   }
 }

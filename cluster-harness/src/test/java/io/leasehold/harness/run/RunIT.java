@@ -1,7 +1,7 @@
 package io.leasehold.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
@@ -19,16 +19,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,25 +46,49 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs real commands against a real member. Tests of streams and signals use a separate JVM. */
 @EnabledOnOs(OS.LINUX)
+@TestMethodOrder(OrderAnnotation.class)
 final class RunIT {
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  /** Exits 0 on SIGTERM, which its daemon and its child without an environment ignore. */
+  private static final Path CURRENT_JDK = Path.of(System.getProperty("java.home"));
+
+  /** Undoes ignored signals that the build may have inherited, and creates a process group. */
+  private static final List<String> NEW_GROUP = List.of("env", "--default-signal", "setsid");
+
+  /**
+   * Exits 0 on SIGTERM, which its daemon and its child ignore. The daemon is orphaned immediately,
+   * and its title overwrites its environment.
+   */
   private static final String STUBBORN =
       """
       cd "$0"; exec < /dev/null > /dev/null 2>&1
       trap '' TERM
-      (setsid sleep 120 & echo $! >> pids)
-      $1 sleep 120 & echo $! >> pids
+      (setsid perl -e '$0 = "x" x 1e6; print "$$\\n"; close STDOUT; sleep 120' &) | cat > pids
+      env -i sleep 120 & echo $! >> pids
       trap ': > terminated; exit 0' TERM
       echo $$ >> pids
       mv pids started
       wait
       """;
 
+  /** Prints the name of each signal until the end of its input. SIGTSTP also suspends it. */
+  private static final String SIGNAL_PRINTER =
+      """
+      $| = 1;
+      $SIG{$_} = sub { print "$_[0]\\n"; kill STOP => $$ if $_[0] eq "TSTP" } for @ARGV;
+      print "ready\\n";
+      1 until select($input = "\\1", undef, undef, 0.01) > 0;
+      """;
+
   private static RaftLeases member;
   private static int port;
+
+  /** Starts before all tests, so that they run while its connection attempts time out. */
+  private static EarlyRun early;
+
+  private record EarlyRun(
+      int port, Path directory, StringWriter err, CompletableFuture<Integer> exitCode) {}
 
   @TempDir Path directory;
   private final String lease = UUID.randomUUID().toString();
@@ -66,6 +99,15 @@ final class RunIT {
   static void startMember(@TempDir Path data) {
     port = FreePorts.find(1).get(0);
     member = member(data, port);
+  }
+
+  @BeforeAll
+  static void startEarlyRun(@TempDir Path directory) {
+    int latePort = FreePorts.find(1).get(0);
+    StringWriter err = new StringWriter();
+    List<String> arguments = arguments(latePort, "early", "--wait=5m", "--ttl=2s", "--");
+    arguments.addAll(List.of("sh", "-c", STUBBORN, directory.toString()));
+    early = new EarlyRun(latePort, directory, err, execute(arguments, err));
   }
 
   @AfterAll
@@ -79,22 +121,28 @@ final class RunIT {
   }
 
   @Test
-  void commandGetsItsArgumentsStreamsAndToken() throws Exception {
+  void commandGetsItsArgumentsDescriptorsAndTokenAndRunIsSilent() throws Exception {
     String file = "@" + Files.writeString(directory.resolve("file"), "expanded");
     List<String> verbatim = List.of(file, "--", "--help", "", "a  b", "\"q\"", "${env:HOME};*");
     List<String> arguments =
         new ArrayList<>(List.of("--owner=me", "--value=host:80", "--", "sh", "-c"));
-    arguments.addAll(
-        List.of("cat; printf '%s\\n' \"$@\"; echo $LEASEHOLD_FENCING_TOKEN >&2; exit 7", "sh"));
+    String script =
+        """
+        cat; cat /dev/fd/63; printf '%s\\n' "$@" >&3; echo appended >&4
+        echo $LEASEHOLD_FENCING_TOKEN >&2; exit 7
+        """;
+    arguments.addAll(List.of(script, "sh"));
     arguments.addAll(verbatim);
-    Process run = spawn(arguments.toArray(String[]::new));
-    LeaseStatus held =
-        await().atMost(PATIENCE).until(this::status, Optional::isPresent).orElseThrow();
+    List<String> redirecting =
+        List.of("bash", "-c", "exec \"$@\" 3>&1 4>>log 63< <(echo piped)", "bash");
+    Process run = spawn(redirecting, newestJdk(), arguments.toArray(String[]::new));
+    LeaseStatus held = await().until(this::status, Optional::isPresent).orElseThrow();
 
     run.outputWriter().append("input\n").close();
 
     assertThat(run.waitFor()).isEqualTo(7);
-    assertThat(directory.resolve("out")).hasContent("input\n" + String.join("\n", verbatim));
+    assertThat(directory.resolve("out")).hasContent("input\npiped\n" + String.join("\n", verbatim));
+    assertThat(directory.resolve("log")).hasContent("appended");
     assertThat(directory.resolve("err")).hasContent(Long.toString(held.fencingToken()));
     assertThat(held.owner()).isEqualTo("me");
     assertThat(held.value()).isEqualTo("host:80");
@@ -106,7 +154,7 @@ final class RunIT {
   void commandThatCannotStartReleasesTheLease(String file, int code) throws Exception {
     Files.writeString(directory.resolve("text"), "not executable");
 
-    assertThat(run(port, directory.resolve(file).toString(), "--help").join()).isEqualTo(code);
+    assertThat(run(directory.resolve(file).toString(), "--help").join()).isEqualTo(code);
 
     assertThat(err.toString()).startsWith("leasehold run: cannot start").hasLineCount(1);
     assertThat(status()).isEmpty();
@@ -114,10 +162,10 @@ final class RunIT {
 
   @Test
   void revocationStopsEveryProcessBeforeTheHandOver() throws Exception {
-    CompletableFuture<Integer> run = run(port, stubborn("--ttl=5s", "env -i"));
-    List<ProcessHandle> tree = awaitTree();
+    CompletableFuture<Integer> run = run(stubborn("--ttl=5s"));
+    List<ProcessHandle> tree = awaitTree(directory);
     Path second = directory.resolve("second");
-    assertThat(run(port, "--wait=100ms", "--", "touch", second.toString()).join()).isEqualTo(75);
+    assertThat(run("--wait=100ms", "--", "touch", second.toString()).join()).isEqualTo(75);
     assertThat(second).doesNotExist();
     var survivors = survivorsAtHandOver(tree);
 
@@ -134,36 +182,23 @@ final class RunIT {
   }
 
   @Test
-  void unreachableClusterStopsTheCommand() throws Exception {
-    int otherPort = FreePorts.find(1).get(0);
-    CompletableFuture<Integer> run;
+  @Order(Integer.MAX_VALUE)
+  void waitOutlastsAnUnreachableClusterButTheCommandDoesNot() throws Exception {
+    await().until(() -> early.err().toString().contains("retrying"));
     List<ProcessHandle> tree;
-    try (RaftLeases other = member(directory.resolve("data"), otherPort)) {
-      run = run(otherPort, stubborn("--ttl=2s", "env -i"));
-      tree = awaitTree();
-      assertThat(other.inspector().find(lease).toCompletableFuture().join()).isPresent();
+    try (RaftLeases late = member(directory, early.port())) {
+      tree = awaitTree(early.directory());
+      assertThat(late.inspector().find("early").toCompletableFuture().join()).isPresent();
     }
 
-    assertThat(run.get(1, TimeUnit.MINUTES)).isEqualTo(76);
-    assertThat(tree).noneMatch(ProcessTree::isRunning);
-  }
-
-  @Test
-  void waitOutlastsAnUnreachableCluster() throws Exception {
-    int otherPort = FreePorts.find(1).get(0);
-    CompletableFuture<Integer> run = run(otherPort, "--wait=5m", "--", "sh", "-c", "exit 7");
-    await().atMost(PATIENCE).until(() -> err.toString().contains("retrying"));
-
-    try (RaftLeases other = member(directory.resolve("data"), otherPort)) {
-      assertThat(run.get(1, TimeUnit.MINUTES)).isEqualTo(7);
-      assertThat(other.inspector().find(lease).toCompletableFuture().join()).isEmpty();
-    }
+    assertThat(early.exitCode().get(1, TimeUnit.MINUTES)).isEqualTo(76);
+    assertThat(tree).noneMatch(ProcFs::isRunning);
   }
 
   @Test
   void leftoverProcessesAreStoppedBeforeTheRelease() throws Exception {
-    CompletableFuture<Integer> run = run(port, stubborn("--kill-after=200ms", "env"));
-    List<ProcessHandle> tree = awaitTree();
+    CompletableFuture<Integer> run = run(stubborn("--kill-after=200ms"));
+    List<ProcessHandle> tree = awaitTree(directory);
     var survivors = survivorsAtHandOver(tree);
 
     tree.get(2).destroy();
@@ -174,8 +209,8 @@ final class RunIT {
 
   @Test
   void sigtermStopsEveryProcessAndThenReleases() throws Exception {
-    Process run = spawn(stubborn("--kill-after=200ms --ttl=1h", "env -i"));
-    var survivors = survivorsAtHandOver(awaitTree());
+    Process run = spawn(stubborn("--kill-after=200ms --ttl=1h"));
+    var survivors = survivorsAtHandOver(awaitTree(directory));
 
     run.destroy();
 
@@ -185,14 +220,108 @@ final class RunIT {
   }
 
   @Test
-  void sigkillStopsEveryProcessAndLeavesTheLeaseToExpire() throws Exception {
-    Process run = spawn(stubborn("--ttl=1h", "env"));
-    List<ProcessHandle> tree = awaitTree();
+  void sigkillToTheGroupStopsEveryProcessAndLeavesTheLeaseToExpire() throws Exception {
+    Process run = spawn(stubborn("--ttl=1h"));
+    List<ProcessHandle> tree = awaitTree(directory);
 
-    run.destroyForcibly();
+    send(-run.pid(), "KILL");
 
-    await().atMost(PATIENCE).until(() -> tree.stream().noneMatch(ProcessTree::isRunning));
+    await().until(() -> tree.stream().noneMatch(ProcFs::isRunning));
     assertThat(status()).isPresent();
+  }
+
+  @Test
+  void pausedRunHasItsProcessesKilledBeforeTheHandOver() throws Exception {
+    Process run = spawn(stubborn("--ttl=3s"));
+    List<ProcessHandle> tree = awaitTree(directory);
+
+    send(run.pid(), "STOP");
+
+    assertThat(survivorsAtHandOver(tree).join()).isEmpty();
+    send(run.pid(), "CONT");
+    assertThat(run.waitFor()).isEqualTo(76);
+  }
+
+  @Test
+  void everySignalReachesTheCommandOnceAndCtrlCLetsItCleanUp() throws Exception {
+    String[] signals =
+        "QUIT USR1 USR2 ALRM ABRT SYS XCPU VTALRM PROF IO PWR URG WINCH TTIN TTOU RTMIN RTMAX"
+            .split(" ", -1);
+    List<String> arguments =
+        new ArrayList<>(List.of("--ttl=1h", "--kill-after=1h", "perl", "-e", SIGNAL_PRINTER));
+    arguments.addAll(List.of("INT", "TERM", "TSTP", "CONT"));
+    arguments.addAll(List.of(signals));
+    Process run = spawn(arguments.toArray(String[]::new));
+    List<String> expected = new ArrayList<>();
+    awaitOutput(expected, "ready");
+    send(run.pid(), "USR1"); // once this is relayed, run has all its handlers
+    awaitOutput(expected, "USR1");
+
+    for (long target : new long[] {run.pid(), -run.pid()}) {
+      send(target, signals);
+      awaitOutput(expected, signals);
+
+      send(target, "TSTP");
+      awaitOutput(expected, "TSTP");
+      await().until(() -> ProcFs.isStopped(run.toHandle()));
+      send(target, "CONT");
+      awaitOutput(expected, "CONT");
+    }
+    send(-run.pid(), "INT");
+    awaitOutput(expected, "INT");
+    send(run.pid(), "PROF"); // would follow a duplicate or a SIGTERM
+    awaitOutput(expected, "PROF");
+    assertThat(status()).isPresent();
+    run.getOutputStream().close();
+
+    assertThat(run.waitFor()).isEqualTo(130);
+    awaitOutput(expected);
+    assertThat(directory.resolve("err")).isEmptyFile();
+    assertThat(status()).isEmpty();
+  }
+
+  @Test
+  void childThatOutlivesItsSignalledShellIsStillShuttingDown() throws Exception {
+    String script =
+        """
+        perl -e '$| = 1; $SIG{HUP} = sub {}; print "ready\\n"; sleep 1 while 1'
+        echo unreachable
+        """;
+    ProcessBuilder shell =
+        new ProcessBuilder("sh", "-c", script).redirectOutput(directory.resolve("out").toFile());
+    try (ProcessTree tree = ProcessTree.start(shell, NEW_GROUP, PATIENCE, err::write)) {
+      awaitOutput(new ArrayList<>(), "ready");
+
+      tree.deliver(new Signal("HUP", 1), false);
+
+      await()
+          .until(
+              () -> {
+                tree.poll(PATIENCE);
+                return tree.hasExited();
+              });
+      assertThat(tree.isShuttingDown()).isTrue();
+    }
+  }
+
+  @Test
+  void processOneReapsOrphans() throws Exception {
+    List<String> container = List.of("unshare", "-Urp", "--kill-child", "--mount-proc");
+    Process probe = new ProcessBuilder(Tools.concat(container, List.of("true"))).start();
+    assumeTrue(probe.waitFor() == 0, "user namespaces are not available");
+    String script =
+        """
+        for pid in $(for i in $(seq 200); do (true & echo $!); done); do
+          while [ -e /proc/$pid ]; do :; done
+        done
+        exit $PPID
+        """;
+
+    Process run = spawn(container, CURRENT_JDK, "--ttl=1h", "sh", "-c", script);
+
+    assertThat(run.onExit()).succeedsWithin(PATIENCE);
+    assertThat(run.exitValue()).isEqualTo(1);
+    assertThat(directory.resolve("err")).isEmptyFile();
   }
 
   @ParameterizedTest
@@ -204,64 +333,117 @@ final class RunIT {
     "--wiat=1s,--wiat"
   })
   void badOptionIsAUsageError(String option, String named) {
-    assertThat(run(port, option, "--", "true").join()).isEqualTo(2);
+    assertThat(run(option, "--", "true").join()).isEqualTo(2);
     assertThat(err.toString()).contains(named).hasLineCount(1);
   }
 
-  private String[] stubborn(String options, String childLauncher) {
+  private static ConditionFactory await() {
+    return Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10));
+  }
+
+  private String[] stubborn(String options) {
     List<String> arguments = new ArrayList<>(List.of(options.split(" ", -1)));
-    arguments.addAll(List.of("--", "sh", "-c", STUBBORN, directory.toString(), childLauncher));
+    arguments.addAll(List.of("--", "sh", "-c", STUBBORN, directory.toString()));
     return arguments.toArray(String[]::new);
   }
 
-  private List<ProcessHandle> awaitTree() throws IOException {
+  private List<ProcessHandle> awaitTree(Path directory) throws IOException {
     Path pids = directory.resolve("started");
-    await().atMost(PATIENCE).until(() -> Files.exists(pids));
+    await().until(() -> Files.exists(pids));
     List<ProcessHandle> tree =
         Files.readAllLines(pids).stream()
             .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
             .toList();
     started.addAll(tree);
-    assertThat(tree).hasSize(3).allMatch(ProcessTree::isRunning);
+    assertThat(tree).hasSize(3).allMatch(ProcFs::isRunning);
     return tree;
   }
 
   private CompletableFuture<List<ProcessHandle>> survivorsAtHandOver(List<ProcessHandle> tree) {
     var granted = member.lease(LeaseSettings.of(lease, "next", PATIENCE)).acquire(PATIENCE);
-    await().atMost(PATIENCE).until(() -> status().orElseThrow().waiters() == 1);
+    await()
+        .until(
+            () -> status().filter(s -> s.waiters() == 1 || s.owner().equals("next")).isPresent());
     return granted
         .toCompletableFuture()
         .thenApply(
             acquired -> {
               assertThat(acquired).isTrue();
-              return tree.stream().filter(ProcessTree::isRunning).toList();
+              return tree.stream().filter(ProcFs::isRunning).toList();
             });
+  }
+
+  /** Adds the lines to those expected so far, and waits until stdout has exactly those. */
+  private void awaitOutput(List<String> expected, String... lines) {
+    expected.addAll(List.of(lines));
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(Files.readAllLines(directory.resolve("out")))
+                    .containsExactlyInAnyOrderElementsOf(expected));
+  }
+
+  /** A negative target is a process group. */
+  private static void send(long target, String... signals) throws Exception {
+    List<String> kill = List.of("sh", "-ec", "for s; do kill -s $s -- $0; done", "" + target);
+    assertThat(new ProcessBuilder(Tools.concat(kill, List.of(signals))).start().waitFor()).isZero();
+  }
+
+  /** Later JDKs print more warnings. */
+  private static Path newestJdk() {
+    return Stream.concat(Stream.of(CURRENT_JDK), ProcFs.list("/usr/lib/jvm").stream())
+        .max(Comparator.comparingInt(RunIT::featureVersion))
+        .orElseThrow();
+  }
+
+  private static int featureVersion(Path jdk) {
+    Matcher version =
+        Pattern.compile("JAVA_VERSION=\"(\\d+)").matcher(ProcFs.read(jdk.resolve("release")));
+    return version.find() ? Integer.parseInt(version.group(1)) : 0;
   }
 
   private Optional<LeaseStatus> status() {
     return member.inspector().find(lease).toCompletableFuture().join();
   }
 
-  private List<String> arguments(int clientPort, String... rest) {
+  private static List<String> arguments(int clientPort, String lease, String... rest) {
     List<String> all =
         new ArrayList<>(List.of("run", "--connect", "127.0.0.1:" + clientPort, "--lease", lease));
     all.addAll(List.of(rest));
     return all;
   }
 
-  private CompletableFuture<Integer> run(int clientPort, String... rest) {
-    String[] all = arguments(clientPort, rest).toArray(String[]::new);
+  private CompletableFuture<Integer> run(String... rest) {
+    return execute(arguments(port, lease, rest), err);
+  }
+
+  private static CompletableFuture<Integer> execute(List<String> arguments, StringWriter err) {
+    String[] all = arguments.toArray(String[]::new);
     return CompletableFuture.supplyAsync(
         () -> LeaseholdCommand.commandLine().setErr(new PrintWriter(err)).execute(all),
         task -> new Thread(task).start());
   }
 
   private Process spawn(String... rest) throws IOException {
-    List<String> command = new ArrayList<>(Program.command(NodePlan.SMALL_JVM, Main.class));
-    command.addAll(arguments(port, "--wait=1m")); // a cold JVM can miss the request timeout
+    return spawn(NEW_GROUP, CURRENT_JDK, rest);
+  }
+
+  /** Uses {@code java -jar}, as users do, because the manifest matters. */
+  private Process spawn(List<String> launcher, Path jdk, String... rest) throws IOException {
+    List<String> command = new ArrayList<>(launcher);
+    command.add(jdk.resolve("bin/java").toString());
+    command.addAll(NodePlan.SMALL_JVM);
+    if (jdk.equals(CURRENT_JDK)) {
+      Program.command(List.of(), Main.class).stream()
+          .filter(option -> option.startsWith("-X")) // the class data archive
+          .forEach(command::add);
+    }
+    command.addAll(List.of("-jar", System.getProperty("leasehold.class.path")));
+    command.addAll(arguments(port, lease, "--wait=1m")); // a cold JVM can miss the request timeout
     command.addAll(List.of(rest));
     ProcessBuilder builder =
         new ProcessBuilder(command)
+            .directory(directory.toFile())
             .redirectOutput(directory.resolve("out").toFile())
             .redirectError(directory.resolve("err").toFile());
     // The JVM announces these on stderr.
@@ -286,7 +468,7 @@ final class RunIT {
                     data.toString(),
                     "leasehold.client-port",
                     Integer.toString(clientPort))));
-    await().atMost(PATIENCE).until(() -> node.health().toCompletableFuture().join().serves());
+    await().until(() -> node.health().toCompletableFuture().join().serves());
     return node;
   }
 }

@@ -45,10 +45,26 @@ final class SupervisorTest {
 
   @Test
   void lossShortensAStopInProgress() {
+    job.shuttingDown = true;
     supervisor.poll(true);
     var unused = lease.release();
 
     assertKilledAfter(TTL.dividedBy(10), true);
+  }
+
+  @Test
+  void cleanupIsUndisturbedUntilKillAfter() {
+    job.shuttingDown = true;
+    supervisor.poll(true);
+    job.exited = true;
+
+    time.advance(KILL_AFTER.minusNanos(1));
+    supervisor.poll(true);
+    assertThat(job.signals).isEmpty();
+
+    time.advance(Duration.ofNanos(1));
+    supervisor.poll(true);
+    assertThat(job.signals).containsExactly("KILL");
   }
 
   @Test
@@ -93,6 +109,12 @@ final class SupervisorTest {
     final List<String> signals = new ArrayList<>();
     boolean exited;
     boolean gone;
+    boolean shuttingDown;
+
+    @Override
+    public boolean isShuttingDown() {
+      return shuttingDown;
+    }
 
     @Override
     public boolean hasExited() {
