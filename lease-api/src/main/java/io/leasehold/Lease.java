@@ -20,8 +20,9 @@ import java.util.function.Consumer;
  * locking", 2016, and the README of etcd's contrib/lock).
  *
  * <p>Stages complete and handlers run on the provider's callback executor, so dependent actions and
- * handlers may block. Waiting for a stage does not require a free callback thread. As with any Java
- * future, an action that is attached while the stage completes may run on the waiting thread.
+ * handlers may block. Loss handlers do not wait for them to finish. Waiting for a stage does not
+ * require a free callback thread. As with any Java future, an action that is attached while the
+ * stage completes may run on the waiting thread.
  */
 public interface Lease {
 

@@ -69,7 +69,7 @@ final class ClientProvider implements LeaseProvider {
 
   /** Makes a request that succeeds only with a quorum. */
   CompletionStage<?> readWithQuorum() {
-    return client.inspector().find(PROBED_LEASE);
+    return client.probe(PROBED_LEASE);
   }
 
   @Override

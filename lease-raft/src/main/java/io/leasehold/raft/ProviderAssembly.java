@@ -62,18 +62,30 @@ final class ProviderAssembly {
    */
   ClientRuntime startRuntime(
       Timer timer, @Nullable Executor callbacks, Consumer<Throwable> onFatalError) {
-    CallbackExecutor own = new CallbackExecutor(name, timer);
-    closeLast(own);
+    ClientRuntime.Pools pools = startPools(timer, callbacks);
     // Separate from the callback threads, which may all be blocked waiting for the strand.
     ExecutorService overflow =
         Executors.newCachedThreadPool(Threads.daemons("lease-strand-" + name));
     closeLast(overflow::shutdown);
-    return new ClientRuntime(
-        SystemClocks.ticker(),
-        timer,
-        callbacks == null ? own : new FallbackExecutor(callbacks, own),
-        overflow,
-        onFatalError);
+    return new ClientRuntime(SystemClocks.ticker(), timer, pools, overflow, onFatalError);
+  }
+
+  private ClientRuntime.Pools startPools(Timer timer, @Nullable Executor application) {
+    CallbackExecutor ownCallbacks = new CallbackExecutor(name, timer);
+    CallbackExecutor ownLosses = CallbackExecutor.forLosses(name, timer);
+    CallbackExecutor reads = CallbackExecutor.forReads(name, timer);
+    Executor callbacks = ownCallbacks;
+    Executor losses = ownLosses;
+    if (application != null) {
+      callbacks = FallbackExecutor.forCallbacks(application, ownCallbacks, timer);
+      FallbackExecutor guarded = FallbackExecutor.forLosses(application, ownLosses, timer);
+      closeLast(guarded::awaitStarts);
+      losses = guarded;
+    }
+    closeLast(ownLosses);
+    closeLast(reads);
+    closeLast(ownCallbacks);
+    return new ClientRuntime.Pools(callbacks, losses, reads);
   }
 
   ClientProvider startProvider(

@@ -343,9 +343,12 @@ public final class RaftLeases implements LeaseProvider {
 
     /**
      * Sets the executor for handlers and completions. It must not run tasks on the calling thread,
-     * and is not shut down with the provider. Tasks that it rejects run on the provider's own
-     * threads, with a logged warning. The stages of a {@link TimedLease} always complete on the
-     * provider's threads.
+     * or block in {@code execute}, and is not shut down with the provider. The stages of a {@link
+     * TimedLease} always complete on the provider's threads.
+     *
+     * <p>These tasks run on the provider's own threads instead, with a logged warning: those that
+     * the executor rejects, loss handlers that it has not started within 250 ms, and all waiting
+     * tasks once it has started none for about 5 s.
      */
     public Builder callbackExecutor(Executor executor) {
       this.callbacks = requireNonNull(executor, "executor");

@@ -27,8 +27,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Assembles a client on a {@link Transport}, creates its handles and shuts it down. Responses,
@@ -46,7 +48,7 @@ public final class LeaseClient {
   private final LossLog lossLog;
   private final LeaseRegistry registry;
   private final AdminClient admin;
-  private final LeaseInspector inspector;
+  private final RaftInspector inspector;
   private final TimedCalls timedCalls;
   private final Supplier<SessionId> newIds;
   private final Subscription events;
@@ -78,7 +80,7 @@ public final class LeaseClient {
             releaser,
             new AcquireCounters(meters),
             lossLog,
-            new LossNotifier(runtime.callbacks()),
+            new LossNotifier(runtime.losses()),
             new Timeouts(runtime, config.requestTimeout()));
     registry = new LeaseRegistry(context);
     inspector = new RaftInspector(context, transport);
@@ -107,6 +109,11 @@ public final class LeaseClient {
 
   public LeaseInspector inspector() {
     return inspector;
+  }
+
+  /** Reads a lease without the callback executor. Dependent stages must not block. */
+  public CompletionStage<?> probe(String name) {
+    return inspector.read(view -> view.find(name), Stream::findFirst);
   }
 
   public AdminClient admin() {

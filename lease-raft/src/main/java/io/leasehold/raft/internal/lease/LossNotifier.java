@@ -12,18 +12,18 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The loss handlers of a client's leases, called on the callback executor. Thread-safe. */
+/** The loss handlers of a client's leases. Thread-safe. */
 final class LossNotifier {
 
   private static final Logger LOG = LoggerFactory.getLogger(LossNotifier.class);
 
-  private final Executor callbacks;
+  private final Executor executor;
 
   /** Also keeps a lease with handlers reachable after the application drops its handles. */
   private final Map<Grant.Holder, List<Registration>> registrations = new ConcurrentHashMap<>();
 
-  LossNotifier(Executor callbacks) {
-    this.callbacks = callbacks;
+  LossNotifier(Executor executor) {
+    this.executor = executor;
   }
 
   Subscription register(Grant.Holder lease, Consumer<LeaseLost> handler) {
@@ -44,7 +44,7 @@ final class LossNotifier {
   void deliver(Grant.Holder lease, LeaseLost lost) {
     for (Registration registration : registrations.getOrDefault(lease, List.of())) {
       try {
-        callbacks.execute(() -> call(registration.handler, lost));
+        executor.execute(() -> call(registration.handler, lost));
       } catch (RejectedExecutionException e) {
         LOG.warn("The provider is closed; an onLost handler was not called for {}", lost, e);
       }

@@ -36,20 +36,20 @@ final class RaftInspector implements LeaseInspector {
 
   @Override
   public CompletionStage<List<LeaseStatus>> list() {
-    return read(Transport.View::all, Stream::toList);
+    return onCallbacks(read(Transport.View::all, Stream::toList));
   }
 
   @Override
   public CompletionStage<List<LeaseStatus>> listPrefix(String prefix, String after, int limit) {
     Arguments.check("prefix", LeaseLimits.faultInPrefix(prefix));
     LeaseInspector.checkPage(after, limit);
-    return read(view -> view.page(prefix, after, limit), Stream::toList);
+    return onCallbacks(read(view -> view.page(prefix, after, limit), Stream::toList));
   }
 
   @Override
   public CompletionStage<Optional<LeaseStatus>> find(String name) {
     checkName(name);
-    return read(view -> view.find(name), Stream::findFirst);
+    return onCallbacks(read(view -> view.find(name), Stream::findFirst));
   }
 
   @Override
@@ -104,21 +104,19 @@ final class RaftInspector implements LeaseInspector {
                 }));
   }
 
-  private <T> CompletionStage<T> read(
+  <T> CompletableFuture<T> read(
       Function<Transport.View, CompletionStage<LeaseStore.Moment>> query,
       Function<Stream<LeaseStatus>, T> collect) {
-    return onCallbacks(
-        client
-            .admin()
-            .read("a read of the leases")
-            .thenComposeAsync(
-                view ->
-                    query
-                        .apply(view)
-                        .thenApply(
-                            rows ->
-                                collect.apply(rows.leases().stream().map(RaftInspector::status))),
-                client.runtime().callbacks()));
+    return client
+        .admin()
+        .read("a read of the leases")
+        .thenComposeAsync(
+            view ->
+                query
+                    .apply(view)
+                    .thenApply(
+                        rows -> collect.apply(rows.leases().stream().map(RaftInspector::status))),
+            client.runtime().reads());
   }
 
   /** Completes on the callback executor, and fails only with a {@link LeaseException}. */

@@ -8,54 +8,89 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The default executor for handlers and completions. Application code may block, so daemon threads
- * are added on demand, up to {@value #THREADS_MAX}, and end when idle. Tasks queue when no thread
- * is available. Thread-safe.
+ * A pool for tasks that may block. Daemon threads are added on demand and end when idle.
+ * Thread-safe.
+ *
+ * <p>Tasks queue when {@value #THREADS} threads are busy, so that a burst shares threads. A fixed
+ * limit would deadlock once every thread waits for a queued task. The limit therefore rises as far
+ * as needed to start a minimum number of queued tasks per {@link #TICK}.
  */
 public final class CallbackExecutor implements Executor, AutoCloseable {
 
+  static final Duration TICK = Duration.ofMillis(50);
+
   private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
-  private static final int THREADS_MAX = 256;
+  private static final int THREADS = 256;
+
+  /** Enough to end a deadlock, without a thread for each task of a slow backlog. */
+  private static final int STARTS_PER_TICK = 16;
+
   private static final Duration IDLE = Duration.ofSeconds(10);
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
-  private static final Duration RETRY = Duration.ofMillis(50);
 
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean waking = new AtomicBoolean();
-  private final AtomicBoolean retrying = new AtomicBoolean();
+  private final AtomicBoolean ticking = new AtomicBoolean();
+  private final AtomicBoolean warned = new AtomicBoolean();
+  private final AtomicInteger workers = new AtomicInteger();
+  private final AtomicInteger startsInTick = new AtomicInteger();
   private final ThreadLocal<Boolean> isMine = ThreadLocal.withInitial(() -> false);
+  private final String name;
   private final Timer timer;
+  private final int usualLimit;
+  private final int startsPerTick;
+  private final AtomicInteger limit;
   private final ThreadPoolExecutor pool;
+  private volatile boolean closed;
 
-  /** Creates an executor whose threads are named after the node. The timer retries queued tasks. */
+  /** Creates the default executor for a node's observers and completions. */
   public CallbackExecutor(String node, Timer timer) {
-    this(
-        timer,
+    this("lease-callbacks-" + node, timer, STARTS_PER_TICK);
+  }
+
+  private CallbackExecutor(String name, Timer timer, int startsPerTick) {
+    this(name, timer, Threads.numberedDaemons(name), THREADS, startsPerTick);
+  }
+
+  CallbackExecutor(
+      String name, Timer timer, ThreadFactory threads, int usualLimit, int startsPerTick) {
+    this.name = name;
+    this.timer = timer;
+    this.usualLimit = usualLimit;
+    this.startsPerTick = startsPerTick;
+    this.limit = new AtomicInteger(usualLimit);
+    this.pool =
         new ThreadPoolExecutor(
             0,
-            THREADS_MAX,
+            Integer.MAX_VALUE,
             IDLE.toMillis(),
             TimeUnit.MILLISECONDS,
             new SynchronousQueue<>(),
-            Threads.numberedDaemons("lease-callbacks-" + node)));
+            threads);
   }
 
-  /** The pool must reject a task when it has no free thread. */
-  public CallbackExecutor(Timer timer, ThreadPoolExecutor pool) {
-    this.timer = timer;
-    this.pool = pool;
+  /** Returns a pool for loss handlers, which grows about as fast as threads can be started. */
+  public static CallbackExecutor forLosses(String node, Timer timer) {
+    return new CallbackExecutor("lease-losses-" + node, timer, THREADS);
+  }
+
+  /** Returns a pool for reads of the table, which may block on the disk. */
+  public static CallbackExecutor forReads(String node, Timer timer) {
+    return new CallbackExecutor("lease-reads-" + node, timer, 0);
   }
 
   @Override
   public void execute(Runnable task) {
-    if (pool.isShutdown()) {
+    if (closed) {
       throw new RejectedExecutionException("the callback executor is closed");
     }
     tasks.add(task);
@@ -72,7 +107,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     }
     boolean begun = false;
     try {
-      begun = begin();
+      begun = workers.get() < limit.get() && begin();
     } finally {
       if (!begun) {
         waking.set(false);
@@ -81,18 +116,21 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     if (!begun && pool.isShutdown()) {
       drain(); // closed concurrently; other submitters may rely on the worker that never started
     } else if (!begun) {
-      retryLater();
+      scheduleTick();
     }
   }
 
   /** Returns whether a worker started. */
   private boolean begin() {
+    workers.incrementAndGet();
     try {
       pool.execute(this::work);
       return true;
     } catch (RejectedExecutionException e) {
-      return false; // all workers are busy, and poll the queue when they finish
+      workers.decrementAndGet();
+      return false;
     } catch (OutOfMemoryError e) {
+      workers.decrementAndGet();
       LOG.warn(
           "Cannot start a callback thread; retrying. Check the process's thread and memory limits",
           e);
@@ -100,34 +138,74 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     }
   }
 
-  /** Covers a task that arrives just after the last worker found the queue empty. */
-  private void retryLater() {
-    if (!pool.isShutdown() && retrying.compareAndSet(false, true)) {
+  private void scheduleTick() {
+    if (!closed && ticking.compareAndSet(false, true)) {
+      startsInTick.set(0);
       try {
-        Timer.Cancellable unused = timer.schedule(RETRY, this::retry);
+        Timer.Cancellable unused =
+            timer.schedule(
+                TICK,
+                () -> {
+                  ticking.set(false);
+                  tick();
+                });
       } catch (Error e) {
-        retrying.set(false);
+        ticking.set(false);
         throw e;
       }
     }
   }
 
-  private void retry() {
-    retrying.set(false);
-    if (!tasks.isEmpty()) {
-      wakeOne();
+  /** Also covers a task that arrived just after the last worker found the queue empty. */
+  private void tick() {
+    if (tasks.isEmpty()) {
+      return;
     }
+    int busy = workers.get();
+    int missing = startsPerTick - startsInTick.getAndSet(0);
+    if (busy >= limit.get()) {
+      limit.set(Math.max(usualLimit, busy + Math.max(0, missing)));
+      if (startsPerTick > 0 && warned.compareAndSet(false, true)) {
+        LOG.warn(
+            "All {} threads of {} are busy; adding more while they block. Move blocking work out of"
+                + " handlers, observers and dependent stages",
+            busy,
+            name);
+      }
+    }
+    wakeOne();
   }
 
   private void work() {
     waking.set(false); // before polling, so that a later submitter wakes another worker
-    isMine.set(true);
-    for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-      if (!tasks.isEmpty()) {
-        wakeOne();
+    try {
+      isMine.set(true);
+      for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+        if (!tasks.isEmpty()) {
+          startsInTick.incrementAndGet();
+          wakeOne();
+        }
+        run(task);
       }
-      run(task);
+    } finally {
+      workerEnded();
     }
+  }
+
+  private void workerEnded() {
+    int busy = workers.decrementAndGet();
+    limit.accumulateAndGet(usualLimit + busy, Math::min);
+    if (busy == 0) {
+      warned.set(false);
+      if (closed) {
+        shutDown();
+      }
+    }
+  }
+
+  private void shutDown() {
+    pool.shutdown();
+    drain();
   }
 
   private void drain() {
@@ -145,19 +223,33 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     }
   }
 
-  /** Waits briefly for running callbacks, unless called from one. */
+  /** Rejects new tasks and waits briefly for the accepted ones, unless called from one. */
   @Override
   public void close() {
-    pool.shutdown();
-    if (isMine.get()) {
-      return;
+    closed = true;
+    if (!tasks.isEmpty()) {
+      Threads.daemon(name + "-close", this::tickUntilEmpty).start();
+    } else if (workers.get() == 0) {
+      shutDown();
     }
+    if (!isMine.get() && !awaitTermination(CLOSE_LIMIT)) {
+      LOG.info("Callbacks are still running at shutdown; not waiting for them");
+    }
+  }
+
+  /** Replaces the timer, which stops with the provider. */
+  private void tickUntilEmpty() {
+    while (!tasks.isEmpty() && !awaitTermination(TICK)) {
+      tick();
+    }
+  }
+
+  private boolean awaitTermination(Duration timeout) {
     try {
-      if (!pool.awaitTermination(CLOSE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-        LOG.info("Callbacks are still running at shutdown; not waiting for them");
-      }
+      return pool.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+      return false;
     }
   }
 }

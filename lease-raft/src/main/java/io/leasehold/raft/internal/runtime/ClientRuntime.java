@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The clock, timer, strand and callback executor of one client. Thread-safe.
+ * The clock, timer, strand and executors of one client. Thread-safe.
  *
  * <p>The strand runs the client's tasks one at a time on the submitting thread, which may be Ratis'
  * apply thread or a Netty event loop. Tasks must not block or call application code.
@@ -35,13 +35,31 @@ public final class ClientRuntime {
 
   private final Ticker ticker;
   private final Timer timer;
-  private final Executor callbacks;
+  private final Pools pools;
   private final Executor overflow;
   private final Strand strand;
   private final AtomicBoolean closing = new AtomicBoolean();
 
   /**
-   * @param callbacks runs application code
+   * The executors for tasks that may block. They are separate so that none waits for another.
+   *
+   * @param callbacks runs observers and dependent stages
+   * @param losses runs loss handlers
+   * @param reads runs reads of the table, and no application code
+   */
+  public record Pools(Executor callbacks, Executor losses, Executor reads) {}
+
+  /** Creates a runtime with one executor for all {@link Pools}. */
+  public ClientRuntime(
+      Ticker ticker,
+      Timer timer,
+      Executor callbacks,
+      Executor overflow,
+      Consumer<Throwable> onFatalError) {
+    this(ticker, timer, new Pools(callbacks, callbacks, callbacks), overflow, onFatalError);
+  }
+
+  /**
    * @param overflow continues a long run of strand tasks and serves {@link #offload}; must either
    *     run or reject each task
    * @param onFatalError receives an {@link Error} thrown by a strand task; must not allocate
@@ -49,12 +67,12 @@ public final class ClientRuntime {
   public ClientRuntime(
       Ticker ticker,
       Timer timer,
-      Executor callbacks,
+      Pools pools,
       Executor overflow,
       Consumer<Throwable> onFatalError) {
     this.ticker = ticker;
     this.timer = timer;
-    this.callbacks = callbacks;
+    this.pools = pools;
     this.overflow = overflow;
     this.strand =
         new Strand(
@@ -77,7 +95,15 @@ public final class ClientRuntime {
   }
 
   public Executor callbacks() {
-    return callbacks;
+    return pools.callbacks();
+  }
+
+  public Executor losses() {
+    return pools.losses();
+  }
+
+  public Executor reads() {
+    return pools.reads();
   }
 
   /** Runs a task on the strand. */
@@ -126,27 +152,25 @@ public final class ClientRuntime {
     }
   }
 
-  /** Relays a result to the callback executor, translating the cause of a failure. */
+  /** Relays a result to the application as a {@link Completion}, translating a failure's cause. */
   public <T> CompletionStage<T> relay(
       CompletionStage<T> source, UnaryOperator<Throwable> translate) {
-    CompletableFuture<T> result = new CompletableFuture<>();
+    Completion<T> result = new Completion<>(this::callback);
     var unused =
         source.whenComplete(
-            (value, failure) ->
-                callback(
-                    () -> {
-                      if (failure == null) {
-                        result.complete(value);
-                      } else {
-                        result.completeExceptionally(translate.apply(Futures.unwrap(failure)));
-                      }
-                    }));
+            (value, failure) -> {
+              if (failure == null) {
+                result.answer(value);
+              } else {
+                result.fail(translate.apply(Futures.unwrap(failure)));
+              }
+            });
     return result;
   }
 
   /** Runs application code on the callback executor, or on this thread once that is closed. */
   public void callback(Runnable task) {
-    execute(callbacks, task);
+    execute(pools.callbacks(), task);
   }
 
   /**

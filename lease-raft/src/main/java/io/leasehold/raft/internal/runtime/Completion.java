@@ -48,6 +48,19 @@ public final class Completion<T> extends CompletableFuture<T> {
     this.measure = measure;
   }
 
+  /** Creates a pending future whose outcome the client does not track. */
+  Completion(Executor callbacks) {
+    this(callbacks, () -> {}, () -> {}, new Unmeasured<>());
+  }
+
+  private static final class Unmeasured<T> implements Measure<T> {
+    @Override
+    public void answered(@Nullable T value, @Nullable Throwable failure) {}
+
+    @Override
+    public void endedByOwner() {}
+  }
+
   /** Receives a call's outcome on the completing thread. */
   public interface Measure<T> {
 

@@ -1,55 +1,158 @@
 package io.leasehold.raft.internal.runtime;
 
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs tasks on the application's executor, or on a fallback if that rejects them. An unreported
- * loss or a call that never completes would be worse than an unexpected thread. Thread-safe.
+ * Runs tasks on the application's executor, or on a fallback if that rejects them or is blocked. An
+ * unreported loss or a call that never completes would be worse than an unexpected thread.
+ * Thread-safe.
  */
 public final class FallbackExecutor implements Executor {
+
+  /** The longest that a loss handler waits for the application's executor. */
+  static final Duration LOSS_WAIT = Duration.ofMillis(250);
+
+  /** Other tasks move only after the executor has started none of them for this long. */
+  static final Duration STALL = Duration.ofSeconds(5);
+
+  /** Waits are counted in ticks, so that a pause of the whole process counts as only one. */
+  private static final int TICKS_PER_WAIT = 5;
 
   private static final Logger LOG = LoggerFactory.getLogger(FallbackExecutor.class);
 
   private final Executor primary;
   private final Executor fallback;
-  private final AtomicBoolean refusing = new AtomicBoolean();
+  private final Timer timer;
+  private final boolean forLosses;
+  private final Duration tick;
 
-  public FallbackExecutor(Executor primary, Executor fallback) {
+  /** The tasks in the primary executor's queue, and those that it started since the last tick. */
+  private final Queue<Once> submitted = new ConcurrentLinkedQueue<>();
+
+  private final AtomicBoolean ticking = new AtomicBoolean();
+  private final AtomicBoolean warned = new AtomicBoolean();
+  private final AtomicLong ticks = new AtomicLong();
+  private volatile long lastStartTick;
+
+  private FallbackExecutor(Executor primary, Executor fallback, Timer timer, boolean forLosses) {
     this.primary = primary;
     this.fallback = fallback;
+    this.timer = timer;
+    this.forLosses = forLosses;
+    this.tick = (forLosses ? LOSS_WAIT : STALL).dividedBy(TICKS_PER_WAIT);
+  }
+
+  /** Returns an executor whose tasks stay in a backlog for as long as it advances. */
+  public static FallbackExecutor forCallbacks(Executor primary, Executor fallback, Timer timer) {
+    return new FallbackExecutor(primary, fallback, timer, false);
+  }
+
+  /** Returns an executor whose tasks wait for at most {@link #LOSS_WAIT}. */
+  public static FallbackExecutor forLosses(Executor primary, Executor fallback, Timer timer) {
+    return new FallbackExecutor(primary, fallback, timer, true);
   }
 
   @Override
   public void execute(Runnable task) {
     Once once = new Once(task);
     try {
-      primary.execute(once);
-      refusing.set(false);
+      primary.execute(once::runOnPrimary);
     } catch (RuntimeException | Error e) {
-      logRejection(e);
+      warn("is rejecting tasks", e);
       fallback.execute(once);
+      return;
+    }
+    submitted.add(once);
+    scheduleTick();
+  }
+
+  private void scheduleTick() {
+    if (!submitted.isEmpty() && ticking.compareAndSet(false, true)) {
+      try {
+        Timer.Cancellable unused = timer.schedule(tick, this::onTimer);
+      } catch (Error e) {
+        ticking.set(false);
+        throw e;
+      }
     }
   }
 
-  private void logRejection(Throwable refusal) {
-    if (refusing.compareAndSet(false, true)) {
+  private void onTimer() {
+    try {
+      moveOverdue();
+    } finally {
+      ticking.set(false);
+      scheduleTick();
+    }
+  }
+
+  private void moveOverdue() {
+    long now = ticks.incrementAndGet();
+    submitted.removeIf(Once::hasBegun);
+    for (Once once : submitted) {
+      long since = forLosses ? once.submitTick : Math.max(once.submitTick, lastStartTick);
+      if (now - since < TICKS_PER_WAIT) {
+        return;
+      }
+      warn("is blocked", null);
+      submitted.remove(once);
+      try {
+        fallback.execute(once);
+      } catch (RejectedExecutionException e) {
+        LOG.debug("The provider is closed; leaving a task to the callback executor", e);
+      }
+    }
+  }
+
+  /** Blocks until every task has started or moved. Replaces the timer once that has stopped. */
+  public void awaitStarts() {
+    for (int i = 0; i < TICKS_PER_WAIT && !submitted.stream().allMatch(Once::hasBegun); i++) {
+      LockSupport.parkNanos(tick.toNanos());
+      moveOverdue();
+    }
+  }
+
+  private void warn(String problem, @Nullable Throwable cause) {
+    if (warned.compareAndSet(false, true)) {
       LOG.warn(
-          "The callback executor is rejecting tasks; running them on the node's own threads."
+          "The callback executor {}; running tasks on the node's own threads."
               + " Size it for one task per pending call and handler",
-          refusal);
+          problem,
+          cause);
     }
   }
 
-  /** Prevents a second run if an executor accepts a task and then throws. */
-  private static final class Once implements Runnable {
+  /** Runs a task once, although both executors may have accepted it. */
+  private final class Once implements Runnable {
+    final long submitTick = ticks.get();
     private final Runnable task;
     private final AtomicBoolean begun = new AtomicBoolean();
 
     Once(Runnable task) {
       this.task = task;
+    }
+
+    boolean hasBegun() {
+      return begun.get();
+    }
+
+    void runOnPrimary() {
+      lastStartTick = ticks.get();
+      if (!hasBegun()) {
+        warned.set(false);
+        run();
+      }
     }
 
     @Override

@@ -4,21 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.leasehold.time.Timer;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** No callback is forgotten, whatever those before it did and however few threads there are. */
 final class CallbackExecutorTest {
@@ -121,6 +128,53 @@ final class CallbackExecutorTest {
   }
 
   @Test
+  void fullPoolIsLoggedAndGrowsUntilItsCallbacksCanFinish() {
+    Logger logger = (Logger) LoggerFactory.getLogger(CallbackExecutor.class);
+    ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    logged.start();
+    logger.setLevel(Level.WARN);
+    logger.addAppender(logged);
+    Queue<Runnable> ticks = new ConcurrentLinkedQueue<>();
+    Timer timer =
+        (delay, tick) -> {
+          ticks.add(tick);
+          return () -> {};
+        };
+    CompletableFuture<Void> last = new CompletableFuture<>();
+    try (CallbackExecutor callbacks = new CallbackExecutor("full", timer, Thread::new, 2, 1)) {
+      for (int i = 0; i < 10; i++) {
+        callbacks.execute(last::join);
+      }
+      callbacks.execute(() -> last.complete(null));
+
+      awaitSoon()
+          .until(
+              () -> {
+                Optional.ofNullable(ticks.poll()).ifPresent(Runnable::run);
+                return last.isDone();
+              });
+    } finally {
+      logger.detachAppender(logged);
+      logger.setLevel(null);
+    }
+    assertThat(List.copyOf(logged.list))
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .filteredOn(message -> message.contains("threads of full are busy"))
+        .hasSize(1);
+  }
+
+  @Test
+  void callbackBehindABlockedOneRunsAfterTheTimerHasStopped() {
+    CompletableFuture<Void> second = new CompletableFuture<>();
+    try (CallbackExecutor callbacks = callbacks(Thread::new)) {
+      callbacks.execute(second::join);
+      callbacks.execute(() -> second.complete(null));
+    }
+
+    assertThat(second).succeedsWithin(Duration.ofSeconds(30));
+  }
+
+  @Test
   void closedOneRefuses() {
     CallbackExecutor callbacks = callbacks(Thread::new);
     callbacks.close();
@@ -172,9 +226,6 @@ final class CallbackExecutorTest {
   }
 
   private CallbackExecutor callbacks(int threadsMax, ThreadFactory threads) {
-    return new CallbackExecutor(
-        time,
-        new ThreadPoolExecutor(
-            0, threadsMax, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), threads));
+    return new CallbackExecutor("test", time, threads, threadsMax, 1);
   }
 }

@@ -2,15 +2,19 @@ package io.leasehold.raft.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
-/** A user's executor that refuses costs nobody a callback. */
+/** A user's executor that refuses or is blocked costs nobody a callback. */
 final class FallbackExecutorTest {
 
+  private final VirtualTime time = new VirtualTime();
+  private final List<Runnable> backlog = new ArrayList<>();
   private final List<String> ran = new ArrayList<>();
   private final Executor instead =
       task -> {
@@ -20,7 +24,7 @@ final class FallbackExecutorTest {
 
   @Test
   void taskThatIsTakenRunsThere() {
-    new FallbackExecutor(Runnable::run, instead).execute(() -> ran.add("task"));
+    FallbackExecutor.forCallbacks(Runnable::run, instead, time).execute(() -> ran.add("task"));
 
     assertThat(ran).containsExactly("task");
   }
@@ -32,7 +36,7 @@ final class FallbackExecutorTest {
           throw new RejectedExecutionException("full");
         };
 
-    new FallbackExecutor(full, instead).execute(() -> ran.add("task"));
+    FallbackExecutor.forCallbacks(full, instead, time).execute(() -> ran.add("task"));
 
     assertThat(ran).containsExactly("instead", "task");
   }
@@ -44,7 +48,7 @@ final class FallbackExecutorTest {
           throw new OutOfMemoryError("unable to create native thread");
         };
 
-    new FallbackExecutor(exhausted, instead).execute(() -> ran.add("task"));
+    FallbackExecutor.forCallbacks(exhausted, instead, time).execute(() -> ran.add("task"));
 
     assertThat(ran).containsExactly("instead", "task");
   }
@@ -57,14 +61,45 @@ final class FallbackExecutorTest {
           throw new IllegalStateException("after all");
         };
 
-    new FallbackExecutor(confused, Runnable::run).execute(() -> ran.add("task"));
+    FallbackExecutor.forCallbacks(confused, Runnable::run, time).execute(() -> ran.add("task"));
 
     assertThat(ran).containsExactly("task");
   }
 
   @Test
+  void lossHandlerLeavesABacklogThatAdvancesSlowly() {
+    Executor losses = FallbackExecutor.forLosses(backlog::add, instead, time);
+    losses.execute(() -> ran.add("first"));
+    losses.execute(() -> ran.add("second"));
+    time.advance(FallbackExecutor.LOSS_WAIT.minusNanos(1));
+    backlog.remove(0).run();
+
+    time.advance(Duration.ofNanos(1));
+    backlog.remove(0).run();
+
+    assertThat(ran).containsExactly("first", "instead", "second");
+  }
+
+  @Test
+  void otherTasksLeaveABacklogOnlyWhenItStalls() {
+    Executor callbacks = FallbackExecutor.forCallbacks(backlog::add, instead, time);
+    for (int i = 0; i < 5; i++) {
+      callbacks.execute(() -> ran.add("task"));
+    }
+    for (int i = 0; i < 4; i++) {
+      time.advance(FallbackExecutor.STALL.dividedBy(2));
+      backlog.remove(0).run();
+    }
+    assertThat(ran).containsOnly("task").hasSize(4);
+
+    time.advance(FallbackExecutor.STALL);
+
+    assertThat(ran).hasSize(6).endsWith("instead", "task");
+  }
+
+  @Test
   void taskThatThrowsHasRun() {
-    new FallbackExecutor(Runnable::run, instead)
+    FallbackExecutor.forCallbacks(Runnable::run, instead, time)
         .execute(
             () -> {
               ran.add("task");
