@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
  * <p>After a failure or timeout the batch is resent, to another member, until an attempt gets a
  * response. The sequence number stays the same, so the store applies it at most once. The batch
  * returns to its owner only if every attempt was definitely rejected. Confined to the strand.
+ *
+ * <p>The commands may be the cause of a rejection. While a renewal is due, every other attempt
+ * therefore omits them. The store applies only one of the two forms, and the response shows which.
  */
 final class BatchSender {
 
@@ -64,16 +67,23 @@ final class BatchSender {
 
     /** No attempt has reached the log or ever will. */
     void rejected(InFlightBatch sent);
+
+    /** Takes back commands that were not applied and never will be. */
+    void requeue(List<PendingCommand> calls);
+
+    boolean isRenewalDue();
   }
 
   /** A batch and the state of its attempts. */
   static final class InFlightBatch {
     final Batch batch;
-    final List<PendingCommand> calls;
+    List<PendingCommand> calls;
     final long firstSentNanos;
     private int attempts;
     private int outstanding;
     private boolean mayBeApplied;
+    private boolean lastRejected;
+    private boolean commandsOmitted;
 
     /** Whether deadlines may count from the first send. */
     private boolean renews = true;
@@ -152,9 +162,12 @@ final class BatchSender {
     sent.outstanding++;
     int attempt = attempts++;
     attemptAfter(schedule.attemptNanos(sent.attempts++), sent);
+    sent.commandsOmitted =
+        sent.lastRejected && !sent.commandsOmitted && !sent.calls.isEmpty() && owner.isRenewalDue();
+    Batch batch = sent.commandsOmitted ? new Batch(sent.batch.origin(), List.of()) : sent.batch;
     try {
       owner
-          .propose(sent.batch, attempt)
+          .propose(batch, attempt)
           .whenComplete((reply, error) -> runtime.run(() -> ended(sent, reply, error)));
     } catch (RuntimeException e) {
       ended(sent, null, e);
@@ -180,6 +193,10 @@ final class BatchSender {
       inFlight = null;
       failures = 0;
       attempts = 0;
+      if (reply.status() == BatchReply.Status.APPLIED && reply.replies().isEmpty()) {
+        owner.requeue(sent.calls);
+        sent.calls = List.of();
+      }
       owner.onReply(sent, reply);
     } else {
       failed(sent, error);
@@ -190,7 +207,8 @@ final class BatchSender {
     LOG.debug("An attempt to send batch {} failed", sent.batch.origin(), error);
     meters.attemptFailed(AttemptFailure.FAILED);
     sent.outstanding--;
-    sent.mayBeApplied |= !isCertainlyNotApplied(error);
+    sent.lastRejected = isCertainlyNotApplied(error);
+    sent.mayBeApplied |= !sent.lastRejected;
     failures++;
     if (sent.outstanding == 0 && !sent.mayBeApplied) {
       cancelNextAttempt();

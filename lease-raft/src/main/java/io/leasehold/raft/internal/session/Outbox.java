@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.session;
 
 import io.leasehold.store.core.Command;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,10 +16,13 @@ import java.util.function.Consumer;
 final class Outbox {
 
   /**
-   * Batches are limited to 2 MiB. The largest batch without values takes 1.6 MB, and a char takes
-   * up to three bytes.
+   * The most bytes of commands in a batch. It is far below the limits of the client port and the
+   * log, which leaves room for retries in flight and for the fields that a member adds.
    */
-  private static final int VALUE_CHARS_PER_BATCH = 128 << 10;
+  static final int BYTES_MAX = 256 << 10;
+
+  /** More than the numbers, tags and lengths of any encoded command. */
+  private static final int COMMAND_OVERHEAD_BYTES = 64;
 
   private final Deque<PendingCommand> first = new ArrayDeque<>();
   private final Deque<PendingCommand> last = new ArrayDeque<>();
@@ -47,20 +51,42 @@ final class Outbox {
     }
   }
 
-  /** Removes and returns the next commands, dropping withdrawn ones. */
+  /** Removes and returns the next commands, up to {@link #BYTES_MAX}. Drops withdrawn ones. */
   List<PendingCommand> next(int most) {
     List<PendingCommand> calls = new ArrayList<>(Math.min(most, size()));
-    int valueChars = 0;
-    while (calls.size() < most && valueChars < VALUE_CHARS_PER_BATCH && !isEmpty()) {
-      PendingCommand call = (first.isEmpty() ? last : first).remove();
+    int bytes = 0;
+    while (calls.size() < most && !isEmpty()) {
+      Deque<PendingCommand> queue = first.isEmpty() ? last : first;
+      PendingCommand call = queue.element();
       if (!call.isWithdrawn()) {
-        calls.add(call);
-        if (call.command() instanceof Command.Acquire acquire) {
-          valueChars += acquire.value().length();
+        bytes += COMMAND_OVERHEAD_BYTES + textBytes(call.command());
+        if (bytes > BYTES_MAX && !calls.isEmpty()) {
+          break;
         }
+        calls.add(call);
       }
+      queue.remove();
     }
     return calls;
+  }
+
+  private static int textBytes(Command command) {
+    if (command instanceof Command.Acquire acquire) {
+      return utf8Bytes(acquire.name()) + utf8Bytes(acquire.owner()) + utf8Bytes(acquire.value());
+    } else if (command instanceof Command.Release release) {
+      return utf8Bytes(release.name());
+    } else if (command instanceof Command.Confirm confirm) {
+      return utf8Bytes(confirm.name());
+    } else if (command instanceof Command.Leave leave) {
+      return utf8Bytes(leave.name());
+    } else if (command instanceof Command.Revoke revoke) {
+      return utf8Bytes(revoke.name()) + utf8Bytes(revoke.reason());
+    }
+    return 0; // a session's other queued commands have no text
+  }
+
+  private static int utf8Bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8).length;
   }
 
   /** Removes all commands in order, including those added meanwhile. */

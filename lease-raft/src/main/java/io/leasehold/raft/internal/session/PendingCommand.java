@@ -42,7 +42,7 @@ public final class PendingCommand {
     state = State.SENT;
   }
 
-  /** Every attempt was rejected before it reached the log. */
+  /** No attempt has applied the command, or ever will. */
   void rejected() {
     state = State.WAITING;
   }

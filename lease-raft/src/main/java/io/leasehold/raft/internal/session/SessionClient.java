@@ -61,6 +61,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   private long sequence;
   private long lastSentNanos;
   private boolean lastRejected;
+  private boolean commandsRejected;
   private long answeredIndex;
   private String stopReason = "";
 
@@ -288,6 +289,10 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
       sendBatch(newIds.get(), List.of(opening), List.of());
       return;
     }
+    if (commandsRejected && isRenewalDue()) { // they may be rejected again
+      sendBatch(open.id(), List.of(), List.of());
+      return;
+    }
     List<PendingCommand> calls =
         finalBatches == null
             ? outbox.next(settings.batchSize())
@@ -305,6 +310,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   private void sendBatch(SessionId id, List<Command> commands, List<PendingCommand> calls) {
     sequence++;
     lastRejected = false;
+    commandsRejected = false;
     meters.batchSent(calls.size());
     lastSentNanos = sender.send(Batch.of(id, sequence, commands), calls);
   }
@@ -325,10 +331,24 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
   public void rejected(BatchSender.InFlightBatch sent) {
     ended(sent, RenewalOutcome.REJECTED);
     lastRejected = true; // it renewed nothing, so the next batch must not wait for an interval
-    sent.calls.forEach(PendingCommand::rejected);
-    outbox.putBack(sent.calls);
-    meters.unsent(outbox.size());
+    commandsRejected = !sent.calls.isEmpty();
+    requeue(sent.calls);
     sendWhenReady();
+  }
+
+  @Override
+  public void requeue(List<PendingCommand> calls) {
+    calls.forEach(PendingCommand::rejected);
+    outbox.putBack(calls);
+    meters.unsent(outbox.size());
+  }
+
+  @Override
+  public boolean isRenewalDue() {
+    LiveSession open = session;
+    return open != null
+        && !isClosing()
+        && runtime.nowNanos() - open.renewedNanos() >= schedule.intervalNanos();
   }
 
   private void ended(BatchSender.InFlightBatch sent, RenewalOutcome outcome) {

@@ -96,19 +96,17 @@ final class OutboxTest {
   }
 
   @Test
-  void batchesOfTheLongestAcquiresStayWithinTheByteLimit() {
-    for (String value : List.of("€".repeat(65), "€".repeat(341), "v".repeat(1_024))) {
-      int count = Limits.DEFAULT.commandsPerBatch();
-      Command longest =
-          new Command.Acquire(
-              "n".repeat(512),
-              "o".repeat(256),
-              Long.MAX_VALUE,
-              Long.MAX_VALUE,
-              true,
-              true,
-              value,
-              "");
+  void batchesOfTheLongestCommandsStayWithinTheByteLimit() {
+    String name = "€".repeat(170);
+    long most = Long.MAX_VALUE;
+    int count = Limits.DEFAULT.commandsPerBatch();
+    for (Command longest :
+        List.of(
+            new Command.Acquire(name, "o".repeat(256), most, most, true, true, "€".repeat(341), ""),
+            new Command.Release(name, most),
+            new Command.Confirm(name, most),
+            new Command.Leave(name, most),
+            new Command.Revoke(name, -1, "€".repeat(1_000), true))) {
       for (int i = 0; i < count; i++) {
         add(call(longest));
       }
@@ -120,7 +118,7 @@ final class OutboxTest {
                 new BatchCodec(Limits.DEFAULT)
                     .encode(Batch.of(new SessionId(1, 1), 1, commands))
                     .length)
-            .isLessThan(BatchCodec.BYTES_MAX);
+            .isLessThan(Outbox.BYTES_MAX);
       }
       assertThat(sent).isEqualTo(count);
     }
