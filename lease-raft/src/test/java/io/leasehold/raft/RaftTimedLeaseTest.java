@@ -50,6 +50,16 @@ final class RaftTimedLeaseTest {
   }
 
   @Test
+  void sessionEndsWithItsUnreleasedLease() {
+    acquire(ofSeconds(10));
+
+    assertExpiresAfter(ofSeconds(10));
+    stage.store.expireDue();
+
+    assertThat(stage.store.table().sessions()).filteredOn(s -> s.node().equals("n1")).hasSize(1);
+  }
+
+  @Test
   void expiryIgnoresTheNodesRenewalsAndItsClose() {
     acquire(HOUR);
     stage.advance(Duration.ofMinutes(20));

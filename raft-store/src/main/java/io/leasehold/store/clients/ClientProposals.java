@@ -9,15 +9,18 @@ import io.leasehold.store.codec.proto.ClientProtos.Propose;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.StoreState;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -28,6 +31,9 @@ final class ClientProposals {
 
   /** An attempt may never complete if the leader is partitioned. */
   static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** Limits how long a batch, which is also a renewal, waits for other sessions to close. */
+  static final Duration CLOSE_WAIT = Duration.ofMillis(500);
 
   private static final long DELAY_NANOS_MAX = Duration.ofSeconds(1).toNanos();
   private static final BatchCodec BATCHES = new BatchCodec(Limits.DEFAULT);
@@ -40,6 +46,9 @@ final class ClientProposals {
 
   /** The restricted form of each batch in flight, which a retry reuses without a second charge. */
   private final Map<Batch, Batch> inFlight = new HashMap<>();
+
+  /** The batches in flight that close a session. Only a count shows how much they free. */
+  private final Set<CompletableFuture<?>> closes = new HashSet<>();
 
   private CompletableFuture<Void> count = CompletableFuture.completedFuture(null);
 
@@ -73,15 +82,37 @@ final class ClientProposals {
     Duration delay =
         Duration.ofNanos(Math.max(0, Math.min(request.getMaxDelayNanos(), DELAY_NANOS_MAX)));
     CompletableFuture<BatchReply> reply =
-        quota.fits(batch)
+        quota.fits(batch) || inFlight.containsKey(batch)
             ? admit(batch, attempt, delay)
-            : recount().thenCompose(counted -> admit(batch, attempt, delay));
+            : afterCloses()
+                .thenCompose(closed -> recount())
+                .thenCompose(counted -> admit(batch, attempt, delay));
     return reply
         .thenApply(applied -> REPLIES.encode(policy.explain(batch, applied, rejected)))
         .thenApply(bytes -> Response.newBuilder().setReply(UnsafeByteOperations.unsafeWrap(bytes)));
   }
 
+  private CompletableFuture<Void> afterCloses() {
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    Timer.Cancellable timeout = port.timer().schedule(CLOSE_WAIT, () -> closed.complete(null));
+    var unused =
+        CompletableFuture.allOf(closes.toArray(CompletableFuture<?>[]::new))
+            .whenComplete(
+                (done, failure) -> {
+                  timeout.cancel();
+                  closed.complete(null);
+                });
+    return closed;
+  }
+
+  /** Completes after a count that includes every batch completed so far. */
   private CompletableFuture<Void> recount() {
+    return count.isDone()
+        ? startOrJoinCount()
+        : count.exceptionally(failure -> null).thenCompose(outdated -> startOrJoinCount());
+  }
+
+  private CompletableFuture<Void> startOrJoinCount() {
     if (count.isDone()) {
       quota.counting();
       count =
@@ -90,7 +121,8 @@ final class ClientProposals {
                       .readAt(quota.index())
                       .thenApplyAsync(
                           reached -> port.backend().usage(policy.sessions()), port.counter()))
-              .thenAccept(quota::counted);
+              .whenComplete((usage, failure) -> quota.counted(usage))
+              .thenAccept(usage -> {});
     }
     return count;
   }
@@ -101,25 +133,40 @@ final class ClientProposals {
       return onLoop(port.backend().propose(charged, attempt, delay));
     }
     StoreState store = port.backend().state();
-    if (quota.exceedsSessions(batch, store)) {
-      rejected.accept(
-          "client %s has its limit of %s sessions, or the store has %s; use fewer timed leases, or raise the client port's maxSessionsPerClient"
-              .formatted(
-                  policy.node(),
-                  port.config().maxSessionsPerClient(),
-                  ClientQuota.STORE_SESSIONS_MAX));
+    boolean mayOpen = !quota.exceedsSessions(batch, store);
+    // The count may include the session of a retry, which must then get its stored reply.
+    if (!mayOpen && attempt == 0) {
+      reportSessionLimit();
       return CompletableFuture.completedFuture(
           new BatchReply(BatchReply.Status.REFUSED, quota.index(), List.of(), false, List.of(), 0));
     }
-    Batch restricted = policy.restrict(batch, quota.claimsLeft(store));
+    Batch restricted = policy.restrict(batch, quota.claimsLeft(batch, store), mayOpen);
     quota.proposed(restricted);
     inFlight.put(batch, restricted);
-    return onLoop(port.backend().propose(restricted, attempt, delay))
-        .whenComplete(
-            (reply, failure) -> {
-              inFlight.remove(batch);
-              quota.completed(restricted, reply);
-            });
+    CompletableFuture<BatchReply> result =
+        onLoop(port.backend().propose(restricted, attempt, delay))
+            .whenComplete(
+                (reply, failure) -> {
+                  inFlight.remove(batch);
+                  quota.completed(restricted, reply);
+                  if (!mayOpen && reply != null && reply.status() == BatchReply.Status.REFUSED) {
+                    reportSessionLimit();
+                  }
+                });
+    if (batch.commands().contains(new Command.CloseSession())) {
+      closes.add(result);
+      var unused = result.whenComplete((reply, failure) -> closes.remove(result));
+    }
+    return result;
+  }
+
+  private void reportSessionLimit() {
+    rejected.accept(
+        "client %s has its limit of %s sessions, or the store has %s; use fewer timed leases, or raise the client port's maxSessionsPerClient"
+            .formatted(
+                policy.node(),
+                port.config().maxSessionsPerClient(),
+                ClientQuota.STORE_SESSIONS_MAX));
   }
 
   /** Moves a result to the port's thread, or fails there after the timeout. */

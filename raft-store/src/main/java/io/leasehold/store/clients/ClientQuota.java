@@ -7,12 +7,18 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.StoreState;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Upper bounds for one client's sessions and claims. They start from a count in the table, so they
- * survive a reconnect, and then follow the client's batches. Expiry is not tracked; the table is
- * counted again before anything is rejected. Confined to the port's thread.
+ * survive a reconnect, and then follow the client's batches. Expiry and closed sessions are not
+ * tracked; the table is counted again before anything is rejected. Confined to the port's thread.
+ *
+ * <p>A release makes room before its outcome is known, so that a client at its limit can exchange
+ * leases in one batch. If it frees nothing, the client is over its limit and must make up the
+ * difference first. The advance is capped, which bounds the excess.
  */
 final class ClientQuota {
 
@@ -21,14 +27,57 @@ final class ClientQuota {
 
   static final int STORE_LEASES_MAX = Limits.DEFAULT.leases() / 5 * 4;
 
-  private final Bound sessions;
-  private final Bound claims;
+  /** The acquires with which a timed lease moves to another session. */
+  private static final int ACQUIRES_PER_MOVE = 2;
+
+  private final int sessionsMax;
+  private final int claimsMax;
+
+  /** The last count, plus the batches that have completed since; null before the first count. */
+  private @Nullable Use settled;
+
+  private Use inFlight = Use.NONE;
+  private int releasesInFlight;
+
+  /** The batches that completed during the running count, which it may miss; null without one. */
+  private @Nullable List<Completed> duringCount;
+
   private long index;
 
   ClientQuota(ClientPortConfig config) {
-    this.sessions = new Bound(Command.OpenSession.class, config.maxSessionsPerClient());
-    this.claims = new Bound(Command.Acquire.class, config.maxLeasesPerClient());
+    this.sessionsMax = config.maxSessionsPerClient();
+    this.claimsMax = config.maxLeasesPerClient();
   }
+
+  private record Use(int sessions, int claims) {
+    static final Use NONE = new Use(0, 0);
+
+    /** Returns the most that a batch can add. */
+    static Use of(Batch batch) {
+      int sessions = 0;
+      int claims = 0;
+      for (Command command : batch.commands()) {
+        sessions += command instanceof Command.OpenSession open && open.ttlNanos() > 0 ? 1 : 0;
+        claims += command instanceof Command.Acquire ? 1 : 0;
+      }
+      return new Use(sessions, claims);
+    }
+
+    Use plus(Use other) {
+      return new Use(sessions + other.sessions, claims + other.claims);
+    }
+
+    /** Claims that were acquired through another member are released without a charge here. */
+    Use notNegative() {
+      return new Use(sessions, Math.max(0, claims));
+    }
+
+    Use minus(Use other) {
+      return new Use(sessions - other.sessions, claims - other.claims);
+    }
+  }
+
+  private record Completed(long index, Use change) {}
 
   /** Returns the log index that the next count must include. */
   long index() {
@@ -36,94 +85,113 @@ final class ClientQuota {
   }
 
   boolean fits(Batch batch) {
-    return sessions.demand(batch) <= sessions.room() && claims.demand(batch) <= claims.room();
+    Use demand = Use.of(batch);
+    Use room = room(batch);
+    return demand.sessions() <= room.sessions() && demand.claims() <= room.claims();
   }
 
   boolean exceedsSessions(Batch batch, StoreState store) {
-    return sessions.demand(batch) > (store.sessions() < STORE_SESSIONS_MAX ? sessions.room() : 0);
+    return Use.of(batch).sessions()
+        > (store.sessions() < STORE_SESSIONS_MAX ? room(batch).sessions() : 0);
   }
 
-  int claimsLeft(StoreState store) {
-    return store.leases() < STORE_LEASES_MAX ? claims.room() : 0;
+  /** Returns how many of a batch's acquires may be proposed. */
+  int claimsLeft(Batch batch, StoreState store) {
+    return store.leases() < STORE_LEASES_MAX ? room(batch).claims() : 0;
+  }
+
+  private Use room(Batch batch) {
+    if (settled == null) {
+      return Use.NONE;
+    }
+    Use used = settled.plus(inFlight);
+    int advance =
+        Math.min(releasesInFlight + releases(batch), Math.max(claimsMax, ACQUIRES_PER_MOVE));
+    return new Use(
+        atLeastZero((long) sessionsMax - used.sessions()),
+        atLeastZero((long) claimsMax - used.claims() + advance));
+  }
+
+  private static int atLeastZero(long room) {
+    return (int) Math.max(0, Math.min(Integer.MAX_VALUE, room));
+  }
+
+  /** Returns how many claims a correct client expects a batch to end, or not to add. */
+  private static int releases(Batch batch) {
+    if (movesTimedLease(batch.commands())) {
+      return ACQUIRES_PER_MOVE;
+    }
+    int releases = 0;
+    for (Command command : batch.commands()) {
+      releases += command instanceof Command.Release || command instanceof Command.Leave ? 1 : 0;
+    }
+    return releases;
+  }
+
+  /** A move first probes the client's own grant, and then reclaims it. */
+  private static boolean movesTimedLease(List<Command> commands) {
+    return commands.size() == ACQUIRES_PER_MOVE
+        && commands.get(0) instanceof Command.Acquire probe
+        && commands.get(1) instanceof Command.Acquire reclaim
+        && reclaim.reclaim()
+        && reclaim.name().equals(probe.name())
+        && reclaim.owner().equals(probe.owner());
   }
 
   void proposed(Batch batch) {
-    sessions.charge(batch);
-    claims.charge(batch);
+    inFlight = inFlight.plus(Use.of(batch));
+    releasesInFlight += releases(batch);
   }
 
   /**
    * @param reply null if the attempt failed
    */
   void completed(Batch batch, @Nullable BatchReply reply) {
-    sessions.inFlight -= sessions.demand(batch);
-    claims.inFlight -= claims.demand(batch);
-    if (reply == null || reply.index() <= index) {
-      return; // a duplicate's reply must not be credited again
+    Use change = Use.of(batch);
+    inFlight = inFlight.minus(change);
+    releasesInFlight -= releases(batch);
+    if (reply != null && reply.index() > index) { // a duplicate's reply must not be credited again
+      index = reply.index();
+      change = change.minus(new Use(0, unusedClaims(reply)));
     }
-    index = reply.index();
+    if (settled != null) {
+      settled = settled.plus(change).notNegative();
+    }
+    if (duringCount != null && !change.equals(Use.NONE)) {
+      duringCount.add(new Completed(reply == null ? Long.MAX_VALUE : reply.index(), change));
+    }
+  }
+
+  private static int unusedClaims(BatchReply reply) {
+    int unused = 0;
     for (Reply each : reply.replies()) {
       if (each instanceof Reply.Released
           || each instanceof Reply.Left
           || each instanceof Reply.HeldByOther) {
-        claims.credit();
+        unused++;
       }
     }
+    return unused;
   }
 
   /** Starts a count. Only one may run at a time. */
   void counting() {
-    sessions.uncounted = sessions.inFlight;
-    claims.uncounted = claims.inFlight;
+    duringCount = new ArrayList<>();
   }
 
-  void counted(Backend.Usage usage) {
-    index = Math.max(index, usage.index());
-    sessions.reset(usage.sessions());
-    claims.reset(usage.claims());
-  }
-
-  private static final class Bound {
-    private final Class<? extends Command> creator;
-    private final int max;
-    private boolean known;
-    private int used;
-    private int inFlight;
-
-    /** The commands that the running count may miss. */
-    private int uncounted;
-
-    Bound(Class<? extends Command> creator, int max) {
-      this.creator = creator;
-      this.max = max;
+  /**
+   * @param usage null if the count failed
+   */
+  void counted(Backend.@Nullable Usage usage) {
+    if (usage != null && duringCount != null) {
+      index = Math.max(index, usage.index());
+      settled =
+          duringCount.stream()
+              .filter(batch -> batch.index() > usage.index())
+              .map(Completed::change)
+              .reduce(new Use(usage.sessions(), usage.claims()), Use::plus)
+              .notNegative();
     }
-
-    int demand(Batch batch) {
-      int demand = 0;
-      for (Command command : batch.commands()) {
-        demand += creator.isInstance(command) ? 1 : 0;
-      }
-      return demand;
-    }
-
-    int room() {
-      return known ? Math.max(0, max - used) : 0;
-    }
-
-    void charge(Batch batch) {
-      int demand = demand(batch);
-      used += demand;
-      inFlight += demand;
-      uncounted += demand;
-    }
-
-    void credit() {
-      used = Math.max(0, used - 1);
-    }
-
-    void reset(int counted) {
-      known = true;
-      used = counted + uncounted;
-    }
+    duringCount = null;
   }
 }

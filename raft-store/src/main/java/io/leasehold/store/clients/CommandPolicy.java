@@ -60,15 +60,19 @@ record CommandPolicy(
     return Optional.empty();
   }
 
-  /** Returns the batch to propose, with at most {@code claimsLeft} acquires. */
-  Batch restrict(Batch batch, int claimsLeft) {
+  /**
+   * Returns the batch to propose, with at most {@code claimsLeft} acquires.
+   *
+   * @param mayOpen if false, a new session gets a TTL of zero, which the state machine refuses
+   */
+  Batch restrict(Batch batch, int claimsLeft, boolean mayOpen) {
     List<Command> commands = new ArrayList<>(batch.commands().size());
     int acquires = 0;
     for (Command command : batch.commands()) {
       if (command instanceof Command.Acquire acquire) {
         commands.add(++acquires <= claimsLeft ? scoped(acquire) : SUBSTITUTE);
       } else if (command instanceof Command.OpenSession open) {
-        commands.add(new Command.OpenSession(node(), open.ttlNanos()));
+        commands.add(new Command.OpenSession(node(), mayOpen ? open.ttlNanos() : 0));
       } else {
         commands.add(command instanceof Command.Revoke && !mayRevoke ? SUBSTITUTE : command);
       }

@@ -58,7 +58,9 @@ final class RaftTimedLease implements TimedLease {
     Arguments.check("duration", LeaseLimits.faultInTtl(duration));
     return calls.call(
         name,
-        call -> enqueue(() -> inNewSession(call, session -> acquireIn(session, duration, call))));
+        call ->
+            enqueue(
+                () -> inNewSession(call, duration, session -> acquireIn(session, duration, call))));
   }
 
   @Override
@@ -86,8 +88,8 @@ final class RaftTimedLease implements TimedLease {
   }
 
   private CompletionStage<Boolean> inNewSession(
-      PendingCall call, Function<TimedSession, CompletionStage<Boolean>> operation) {
-    TimedSession session = calls.newSession();
+      PendingCall call, Duration ttl, Function<TimedSession, CompletionStage<Boolean>> operation) {
+    TimedSession session = calls.newSession(ttl);
     return session
         .open(call::isAwaited)
         .thenCompose(
@@ -134,7 +136,7 @@ final class RaftTimedLease implements TimedLease {
           .thenCompose(
               inForce ->
                   inForce
-                      ? inNewSession(call, session -> moveTo(session, held, ttl, call))
+                      ? inNewSession(call, ttl, session -> moveTo(session, held, ttl, call))
                       : completedFuture(false));
     }
     call.mayTakeEffect();

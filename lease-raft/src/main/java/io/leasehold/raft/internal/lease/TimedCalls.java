@@ -44,8 +44,11 @@ public final class TimedCalls {
     this.newIds = newIds;
   }
 
-  TimedSession newSession() {
-    return new TimedSession(runtime, transport, newIds.get());
+  /** A session counts against limits, so it lasts no longer than its lease or the call needs it. */
+  TimedSession newSession(Duration duration) {
+    Duration timeout = config.requestTimeout();
+    return new TimedSession(
+        runtime, transport, newIds.get(), duration.compareTo(timeout) > 0 ? duration : timeout);
   }
 
   /**

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TimedSession {
 
-  /** How long the store keeps the session without a lease. It is never removed while it has one. */
-  private static final Duration EMPTY_TTL = Duration.ofMinutes(1);
+  /** The longest that the store keeps a session without a lease. One with a lease always stays. */
+  private static final Duration TTL_MAX = Duration.ofMinutes(1);
 
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(500);
   private static final long BACKOFF_MILLIS = 10;
@@ -35,18 +35,22 @@ public final class TimedSession {
   private final ClientRuntime runtime;
   private final Transport transport;
   private final SessionId id;
+  private final Duration ttl;
   private long sequence;
 
-  public TimedSession(ClientRuntime runtime, Transport transport, SessionId id) {
+  /**
+   * @param needed how long the session must outlive its last batch
+   */
+  public TimedSession(ClientRuntime runtime, Transport transport, SessionId id, Duration needed) {
     this.runtime = runtime;
     this.transport = transport;
     this.id = id;
+    this.ttl = needed.compareTo(TTL_MAX) < 0 ? needed : TTL_MAX;
   }
 
   /** Opens the session, retrying while it is still wanted. */
   public CompletableFuture<Void> open(BooleanSupplier wanted) {
-    return new Request(
-            List.of(new Command.OpenSession(transport.node(), EMPTY_TTL.toNanos())), wanted)
+    return new Request(List.of(new Command.OpenSession(transport.node(), ttl.toNanos())), wanted)
         .start()
         .thenAccept(
             reply -> {
