@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -205,6 +206,14 @@ final class ExpiryIndex {
       requeue(row);
     }
     return suspects;
+  }
+
+  /** Returns a session if it may have an expiry by this lease time. */
+  Optional<Session> sessionDueBy(SessionId id, long leaseTimeNanos) {
+    Row row = rows.get(id);
+    return row != null && row.dueNanos() <= leaseTimeNanos
+        ? Optional.ofNullable(row.session)
+        : Optional.empty();
   }
 
   /** Restricts a view to the suspects' sessions, so that a scan skips all others. */

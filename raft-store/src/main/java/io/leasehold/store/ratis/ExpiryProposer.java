@@ -9,11 +9,15 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Expiry;
 import io.leasehold.store.core.ExpiryView;
 import io.leasehold.store.core.Session;
+import io.leasehold.store.core.SessionId;
 import io.leasehold.store.rocks.TableException;
 import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Proposes expiries on the leader; the state machine checks them again when it applies them. Sleeps
  * until the next time in the {@link ExpiryIndex}, so it neither scans nor writes while all sessions
- * renew.
+ * renew. Leases with waiters go first, so that a hand-over does not wait for a mass expiry.
  *
  * <p>Thread-safe. Changes arrive on the apply thread, and scans run on the timer. At most one batch
  * is in flight.
@@ -50,6 +54,7 @@ final class ExpiryProposer {
   private final Table table;
   private final Function<Batch, CompletableFuture<BatchReply>> propose;
   private final Timer timer;
+  private final AwaitedLeases awaited;
   private final Object lock = new Object();
 
   @GuardedBy("lock")
@@ -95,6 +100,7 @@ final class ExpiryProposer {
     this.table = table;
     this.propose = propose;
     this.timer = timer;
+    this.awaited = new AwaitedLeases(timer);
   }
 
   /** Provides consistent views of the table. */
@@ -102,6 +108,11 @@ final class ExpiryProposer {
 
     /** Runs a query; throws {@link TableException} if the table is unavailable. */
     List<Command> look(Function<ExpiryView, List<Command>> question);
+  }
+
+  /** The table has been opened or replaced by a snapshot. */
+  void tableOpened(AwaitedLeases.Pages leases) {
+    awaited.rebuild(leases);
   }
 
   /** Starts proposing. Called on the apply thread, between two entries. */
@@ -136,6 +147,7 @@ final class ExpiryProposer {
 
   /** An entry has been applied. Called on the apply thread. */
   void applied(List<Change> changes) {
+    awaited.applied(changes);
     synchronized (lock) {
       if (leading) {
         index.apply(changes);
@@ -239,10 +251,20 @@ final class ExpiryProposer {
       return List.of();
     }
     ExpiryView restricted;
+    Set<Command> due = new LinkedHashSet<>();
     synchronized (lock) {
       restricted = index.restrict(view, suspects);
+      // A quarter is left to the other expiries, which many hand-overs must not starve.
+      due.addAll(awaited.due(view.state(), id -> sessionDueBy(id, now), now, limit - limit / 4));
     }
-    return Expiry.due(restricted, now, limit);
+    due.addAll(Expiry.due(restricted, now, limit - due.size()));
+    return List.copyOf(due);
+  }
+
+  private Optional<Session> sessionDueBy(SessionId id, long leaseTimeNanos) {
+    synchronized (lock) {
+      return index.sessionDueBy(id, leaseTimeNanos);
+    }
   }
 
   private void observe(List<ExpiryIndex.Suspect> suspects, ExpiryView view) {

@@ -90,6 +90,9 @@ final class LeaseStateMachine extends BaseStateMachine {
     /** The local server is about to start from its data directory. */
     void begins(RaftServer server, RaftGroupId group) throws IOException;
 
+    /** The table has been opened, at the start or from a snapshot, and is about to be used. */
+    default void opened() {}
+
     /** An entry of this size is about to be applied or skipped. On the apply thread. */
     void read(int bytes);
 
@@ -180,6 +183,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     applied = opened.state();
     // Ratis replays from the snapshot; entries already in the table are skipped.
     setLastAppliedTermIndex(snapshots.latest().orElse(TermIndex.INITIAL_VALUE));
+    listener.opened();
   }
 
   /** The leader is about to replace the snapshots; the apply thread will reinitialize. */

@@ -77,6 +77,11 @@ final class ReplicaEvents implements LeaseStateMachine.Listener, Membership.List
   }
 
   @Override
+  public void opened() {
+    parts().tableOpened();
+  }
+
+  @Override
   public void read(int bytes) {
     parts().snapshotSchedule.applied(bytes);
   }

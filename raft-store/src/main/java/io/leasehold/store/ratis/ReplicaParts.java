@@ -214,6 +214,16 @@ final class ReplicaParts {
     }
   }
 
+  /** Reports a newly opened or replaced table to the components that index it. */
+  void tableOpened() {
+    expiry.tableOpened(
+        (after, limit) -> {
+          try (TableReader view = stateMachine.reader()) {
+            return view.page("", after, limit);
+          }
+        });
+  }
+
   /** Builds the Raft server, which the caller must start and close. */
   RaftServer newServer(Ticker ticker) throws IOException {
     NodeIdentity identity = folder.identity();

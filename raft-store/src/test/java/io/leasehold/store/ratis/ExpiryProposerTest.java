@@ -19,11 +19,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader's own entries: paced expiry and checkpoints of lease time. */
 final class ExpiryProposerTest {
 
   private static final SessionId SESSION = new SessionId(1, 1);
+  private static final SessionId WAITER = new SessionId(2, 2);
+  private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final Duration COMMIT = Duration.ofMillis(10);
 
   private final VirtualTime time = new VirtualTime();
@@ -97,6 +101,72 @@ final class ExpiryProposerTest {
     assertThat(sizes).startsWith(32, 64, 96, 128, 64, 96);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void waiterIsServedByTheFirstEntryOfAClosedSessionsCleanUp(boolean leaderChanges) {
+    acquire(1_500, Duration.ofHours(1));
+    if (leaderChanges) {
+      proposer.follow();
+    }
+    queueFor(List.of("lease-999"));
+
+    send(List.of(new Command.AbandonSession()));
+    if (leaderChanges) {
+      term++;
+      proposer.lead(table);
+    }
+    time.advance(COMMIT);
+
+    assertThat(holderOf("lease-999")).isEqualTo(WAITER);
+    run(2);
+    assertThat(table.state().leases()).isOne();
+  }
+
+  @Test
+  void waiterIsServedAtTheExpiryAheadOfManyOtherSessions() {
+    for (int session = 0; session < 600; session++) {
+      SessionId id = new SessionId(0, session);
+      send(id, List.of(new Command.OpenSession("n1", Duration.ofSeconds(30).toNanos())));
+      send(id, List.of(new Command.Acquire("other-" + session, "a", SECOND, 1, false, false)));
+    }
+    acquire(1_500, Duration.ofSeconds(1));
+    queueFor(List.of("lease-999"));
+
+    run(1);
+    time.advance(COMMIT);
+
+    assertThat(proposedAtMillis).containsExactly(2_000L);
+    assertThat(holderOf("lease-999")).isEqualTo(WAITER);
+  }
+
+  @Test
+  void manyHandOversDoNotStarveOtherExpiries() {
+    SessionId small = new SessionId(0, 1);
+    send(small, List.of(new Command.OpenSession("n1", Duration.ofSeconds(30).toNanos())));
+    send(small, List.of(new Command.Acquire("small", "a", SECOND, 1, false, false)));
+    acquire(500, Duration.ofSeconds(1));
+    queueFor(IntStream.range(0, 500).mapToObj(i -> "lease-" + i).toList());
+
+    run(1);
+    time.advance(COMMIT);
+
+    assertThat(table.lease("small")).isEmpty();
+  }
+
+  private void queueFor(List<String> names) {
+    long hour = Duration.ofHours(1).toNanos();
+    send(WAITER, List.of(new Command.OpenSession("n2", hour)));
+    send(
+        WAITER,
+        names.stream()
+            .<Command>map(name -> new Command.Acquire(name, "b", hour, 1, true, false))
+            .toList());
+  }
+
+  private SessionId holderOf(String name) {
+    return table.lease(name).orElseThrow().holder().session();
+  }
+
   private void run(int seconds) {
     proposer.tick();
     for (int i = 0; i < 5 * seconds; i++) {
@@ -114,7 +184,11 @@ final class ExpiryProposerTest {
   }
 
   private void send(List<Command> commands) {
-    apply(Batch.of(SESSION, table.appliedIndex() + 1, commands), clock.read());
+    send(SESSION, commands);
+  }
+
+  private void send(SessionId session, List<Command> commands) {
+    apply(Batch.of(session, table.appliedIndex() + 1, commands), clock.read());
   }
 
   private CompletableFuture<BatchReply> propose(Batch batch) {
