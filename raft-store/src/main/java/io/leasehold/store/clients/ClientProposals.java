@@ -16,11 +16,9 @@ import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -48,7 +46,7 @@ final class ClientProposals {
   private final Map<Batch, Batch> inFlight = new HashMap<>();
 
   /** The batches in flight that close a session. Only a count shows how much they free. */
-  private final Set<CompletableFuture<?>> closes = new HashSet<>();
+  private final Map<Batch, CompletableFuture<?>> closes = new HashMap<>();
 
   private CompletableFuture<Void> count = CompletableFuture.completedFuture(null);
 
@@ -96,7 +94,7 @@ final class ClientProposals {
     CompletableFuture<Void> closed = new CompletableFuture<>();
     Timer.Cancellable timeout = port.timer().schedule(CLOSE_WAIT, () -> closed.complete(null));
     var unused =
-        CompletableFuture.allOf(closes.toArray(CompletableFuture<?>[]::new))
+        CompletableFuture.allOf(closes.values().toArray(CompletableFuture<?>[]::new))
             .whenComplete(
                 (done, failure) -> {
                   timeout.cancel();
@@ -154,8 +152,8 @@ final class ClientProposals {
                   }
                 });
     if (batch.commands().contains(new Command.CloseSession())) {
-      closes.add(result);
-      var unused = result.whenComplete((reply, failure) -> closes.remove(result));
+      closes.put(batch, result);
+      var unused = result.whenComplete((reply, failure) -> closes.remove(batch, result));
     }
     return result;
   }

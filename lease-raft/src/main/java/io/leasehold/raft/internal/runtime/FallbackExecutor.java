@@ -100,7 +100,7 @@ public final class FallbackExecutor implements Executor {
   private void moveOverdue() {
     long now = ticks.incrementAndGet();
     submitted.removeIf(Once::hasBegun);
-    for (Once once : submitted) {
+    for (Once once = submitted.peek(); once != null; once = submitted.peek()) {
       long since = forLosses ? once.submitTick : Math.max(once.submitTick, lastStartTick);
       if (now - since < TICKS_PER_WAIT) {
         return;
