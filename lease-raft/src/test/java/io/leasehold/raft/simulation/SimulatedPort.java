@@ -63,7 +63,8 @@ final class SimulatedPort implements Backend {
     public void leaderChanged(Optional<String> leader) {
       if (leader.isPresent()) {
         ProposeException abandoned = new ProposeException("the leader has changed", false, null);
-        List.copyOf(forwarded.values()).forEach(attempt -> attempt.completeExceptionally(abandoned));
+        List.copyOf(forwarded.values())
+            .forEach(attempt -> attempt.completeExceptionally(abandoned));
       }
     }
   }
@@ -112,9 +113,9 @@ final class SimulatedPort implements Backend {
   }
 
   @Override
-  public CompletionStage<BatchReply> propose(Batch batch, int attempt, Duration maxDelay) {
+  public CompletionStage<BatchReply> propose(Batch batch, Duration maxDelay) {
     CompletableFuture<BatchReply> reply =
-        store.proposeCombined(batch, attempt, maxDelay).toCompletableFuture().copy();
+        store.proposeCombined(batch, 0, maxDelay).toCompletableFuture().copy();
     long number = proposals++;
     forwarded.put(number, reply);
     return reply.whenComplete((value, failure) -> forwarded.remove(number));

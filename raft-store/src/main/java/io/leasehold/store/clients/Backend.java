@@ -13,8 +13,11 @@ import java.util.concurrent.CompletionStage;
 /** The replica behind a client port. Thread-safe. */
 public interface Backend {
 
-  /** See {@link LeaseStore#proposeCombined}. */
-  CompletionStage<BatchReply> propose(Batch batch, int attempt, Duration maxDelay);
+  /**
+   * See {@link LeaseStore#proposeCombined}. Even a retry goes to the known leader: a client that is
+   * not served changes members, and retries too rarely to try them all through one.
+   */
+  CompletionStage<BatchReply> propose(Batch batch, Duration maxDelay);
 
   CompletionStage<LeaseStore.Reading> readAt(long index);
 

@@ -128,7 +128,7 @@ final class ClientProposals {
   private CompletableFuture<BatchReply> admit(Batch batch, int attempt, Duration delay) {
     Batch charged = inFlight.get(batch);
     if (charged != null) {
-      return onLoop(port.backend().propose(charged, attempt, delay));
+      return onLoop(port.backend().propose(charged, delay));
     }
     StoreState store = port.backend().state();
     boolean mayOpen = !quota.exceedsSessions(batch, store);
@@ -142,7 +142,7 @@ final class ClientProposals {
     quota.proposed(restricted);
     inFlight.put(batch, restricted);
     CompletableFuture<BatchReply> result =
-        onLoop(port.backend().propose(restricted, attempt, delay))
+        onLoop(port.backend().propose(restricted, delay))
             .whenComplete(
                 (reply, failure) -> {
                   inFlight.remove(batch);

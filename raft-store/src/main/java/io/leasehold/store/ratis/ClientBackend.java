@@ -23,8 +23,8 @@ import java.util.concurrent.CompletionStage;
 record ClientBackend(LeaseStore store, ReplicaParts parts) implements Backend {
 
   @Override
-  public CompletionStage<BatchReply> propose(Batch batch, int attempt, Duration maxDelay) {
-    return store.proposeCombined(batch, attempt, maxDelay);
+  public CompletionStage<BatchReply> propose(Batch batch, Duration maxDelay) {
+    return store.proposeCombined(batch, 0, maxDelay);
   }
 
   @Override

@@ -232,7 +232,12 @@ final class ClientQuotaTest {
   private final class DelayingBackend implements Backend {
 
     @Override
-    public CompletionStage<BatchReply> propose(Batch batch, int attempt, Duration maxDelay) {
+    public Optional<String> clusterId() {
+      return member.clusterId();
+    }
+
+    @Override
+    public CompletionStage<BatchReply> propose(Batch batch, Duration maxDelay) {
       return CompletableFuture.supplyAsync(
           () -> member.apply(batch), delayProposals ? delayedProposals::add : Runnable::run);
     }

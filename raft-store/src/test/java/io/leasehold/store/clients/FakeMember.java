@@ -81,7 +81,7 @@ final class FakeMember implements Backend, LeaseStore.Reading {
   }
 
   @Override
-  public CompletionStage<BatchReply> propose(Batch batch, int attempt, Duration maxDelay) {
+  public CompletionStage<BatchReply> propose(Batch batch, Duration maxDelay) {
     return partitioned
         ? new CompletableFuture<>()
         : CompletableFuture.completedFuture(apply(batch));

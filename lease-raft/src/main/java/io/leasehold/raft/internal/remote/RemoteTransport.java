@@ -63,7 +63,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   private volatile @Nullable String stopReason;
   private volatile @Nullable Throwable fatalError;
 
-  private record Attempt(CompletableFuture<BatchReply> result, long resendNanos) {}
+  private record Attempt(Batch batch, CompletableFuture<BatchReply> result, long resendNanos) {}
 
   /**
    * Starts to connect.
@@ -149,7 +149,9 @@ public final class RemoteTransport implements Transport, AutoCloseable {
     } else if (attempt > 0 && member.topology().getLeader().isEmpty()) {
       // The member announces the next leader. Until then, retries would only slow the election.
       reject(batch, "no leader is known", result);
-    } else if (earlier != null && runtime.nowNanos() - earlier.resendNanos() < 0) {
+    } else if (earlier != null
+        && earlier.batch().equals(batch)
+        && runtime.nowNanos() - earlier.resendNanos() < 0) {
       // The stream is reliable, and the member fails an attempt when the leader changes.
       var unused =
           earlier
@@ -163,19 +165,20 @@ public final class RemoteTransport implements Transport, AutoCloseable {
                     }
                   });
     } else {
-      sendTo(member, batch, result);
+      sendTo(member, batch, attempt, result);
     }
   }
 
-  private void sendTo(MemberStream member, Batch batch, CompletableFuture<BatchReply> result) {
-    Attempt sent = new Attempt(result, runtime.nowNanos() + budget.stepNanos());
+  private void sendTo(
+      MemberStream member, Batch batch, int attempt, CompletableFuture<BatchReply> result) {
+    Attempt sent = new Attempt(batch, result, runtime.nowNanos() + budget.stepNanos());
     unanswered.put(batch.origin(), sent);
     long delayNanos =
         batch.commands().isEmpty() ? Long.MAX_VALUE : rejoining ? member.spreadNanos() : 0;
-    // Always as a first attempt: a later one would make the member bypass the leader it knows.
     Propose.Builder propose =
         Propose.newBuilder()
             .setBatch(encode(batch))
+            .setAttempt(attempt)
             .setMaxDelayNanos(Math.min(delayNanos, budget.combineNanos()));
     long seenIndex = subscriptions.seenIndex();
     member.send(
