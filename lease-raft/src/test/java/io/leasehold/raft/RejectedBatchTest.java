@@ -77,6 +77,23 @@ final class RejectedBatchTest {
     assertThat(other.fencingToken()).hasValue(held.fencingToken().orElseThrow() + 1);
   }
 
+  @Test
+  void attemptsThatOnlyTimeOutKeepTheirCommands() {
+    stage.store.holdBack();
+    var unused = other().acquire();
+    stage.advance(STEP);
+    stage.store.next().fail();
+    serve(Stage.INTERVAL, proposal -> true);
+
+    for (long i = 0; i < Stage.INTERVAL.multipliedBy(4).dividedBy(STEP); i++) {
+      stage.advance(STEP);
+    }
+
+    assertThat(stage.store.arrived().stream().skip(1).map(proposal -> proposal.commands().size()))
+        .hasSizeGreaterThan(1)
+        .containsOnly(1);
+  }
+
   private Lease other() {
     return stage.holder.lease(LeaseSettings.of("other", "a", Stage.TTL));
   }

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * returns to its owner only if every attempt was definitely rejected. Confined to the strand.
  *
  * <p>The commands may be the cause of a rejection. While a renewal is due, every other attempt
- * therefore omits them. The store applies only one of the two forms, and the response shows which.
+ * after a rejection therefore omits them. The store applies only one of the two forms, and the
+ * response shows which.
  */
 final class BatchSender {
 
@@ -164,6 +165,7 @@ final class BatchSender {
     attemptAfter(schedule.attemptNanos(sent.attempts++), sent);
     sent.commandsOmitted =
         sent.lastRejected && !sent.commandsOmitted && !sent.calls.isEmpty() && owner.isRenewalDue();
+    sent.lastRejected = false; // a timeout is not a rejection
     Batch batch = sent.commandsOmitted ? new Batch(sent.batch.origin(), List.of()) : sent.batch;
     try {
       owner
