@@ -152,7 +152,8 @@ final class ClientQuota {
     releasesInFlight -= releases(batch);
     if (reply != null && reply.index() > index) { // a duplicate's reply must not be credited again
       index = reply.index();
-      change = change.minus(new Use(0, unusedClaims(reply)));
+      // A retry without commands may get the reply to acquires that were not charged here.
+      change = change.minus(new Use(0, batch.commands().isEmpty() ? 0 : unusedClaims(reply)));
     }
     if (settled != null) {
       settled = settled.plus(change).notNegative();

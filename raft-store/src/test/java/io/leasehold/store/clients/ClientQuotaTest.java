@@ -173,6 +173,19 @@ final class ClientQuotaTest {
     assertThat(member.table.sessions()).hasSize(3);
   }
 
+  @Test
+  void retryWithoutCommandsEarnsNoCreditForAnotherMembersAttempt() {
+    member.connect("b").open().hold("taken");
+    call(0, acquire("a"), acquire("b"), acquire("c"));
+    Batch elsewhere = batch(0, new Command.Acquire("taken", "owner", TTL_NANOS, 1, false, false));
+    member.apply(elsewhere);
+
+    assertThat(reply(send(new Batch(elsewhere.origin(), List.of()), 1)).replies())
+        .hasExactlyElementsOfTypes(Reply.HeldByOther.class);
+
+    assertRefused(call(0, acquire("more")).get(0), "limit of 3 leases");
+  }
+
   private void holdInSession(int session) {
     call(session, OPEN);
     assertThat(call(session, acquire("timed-" + session)))
