@@ -89,14 +89,16 @@ record CommandPolicy(
 
   /** Replaces the replies to substitutes with the actual reasons, and reports each. */
   BatchReply explain(Batch requested, BatchReply reply, Consumer<String> rejected) {
-    if (!reply.replies().contains(SUBSTITUTE_REPLY)
-        || reply.replies().size() != requested.commands().size()) {
+    if (!reply.replies().contains(SUBSTITUTE_REPLY)) {
       return reply;
     }
+    // A retry without commands gets the stored reply, but does not show what was refused.
+    boolean hasCommands = reply.replies().size() == requested.commands().size();
     List<Reply> replies = new ArrayList<>(reply.replies());
     for (int i = 0; i < replies.size(); i++) {
       if (replies.get(i).equals(SUBSTITUTE_REPLY)) {
-        String reason = reason(requested.commands().get(i));
+        String reason =
+            hasCommands ? reason(requested.commands().get(i)) : overLimit() + "; or " + noRight();
         replies.set(i, new Reply.Refused(reason));
         rejected.accept(reason);
       }
@@ -106,10 +108,16 @@ record CommandPolicy(
   }
 
   private String reason(Command command) {
-    return command instanceof Command.Revoke
-        ? "client %s has no right to revoke; add its identity, or * without TLS, to the client port's revokers"
-            .formatted(node())
-        : "client %s holds or waits for its limit of %s leases, or the store is nearly full; release some, or raise the client port's maxLeasesPerClient"
-            .formatted(node(), leasesMax);
+    return command instanceof Command.Revoke ? noRight() : overLimit();
+  }
+
+  private String noRight() {
+    return "client %s has no right to revoke; add its identity, or * without TLS, to the client port's revokers"
+        .formatted(node());
+  }
+
+  private String overLimit() {
+    return "client %s holds or waits for its limit of %s leases, or the store is nearly full; release some, or raise the client port's maxLeasesPerClient"
+        .formatted(node(), leasesMax);
   }
 }

@@ -186,6 +186,17 @@ final class ClientQuotaTest {
     assertRefused(call(0, acquire("more")).get(0), "limit of 3 leases");
   }
 
+  @Test
+  void retryWithoutCommandsLearnsWhyTheyWereRefused() {
+    call(0, acquire("a"), acquire("b"), acquire("c"));
+    Batch refused = batch(0, acquire("more"));
+    var unused = send(refused, 0);
+
+    BatchReply stored = reply(send(new Batch(refused.origin(), List.of()), 1));
+
+    assertRefused(stored.replies().get(0), "limit of 3 leases");
+  }
+
   private void holdInSession(int session) {
     call(session, OPEN);
     assertThat(call(session, acquire("timed-" + session)))
