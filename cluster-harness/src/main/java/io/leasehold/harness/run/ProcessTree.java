@@ -7,9 +7,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -73,12 +76,29 @@ final class ProcessTree implements Job, AutoCloseable {
   /** Records the current descendants, so that they are still known once their parents exit. */
   void track() {
     known.removeIf(process -> !ProcFs.isRunning(process));
-    for (ProcessHandle process : List.copyOf(known)) {
-      if (process.parent().filter(known::contains).isEmpty()) {
-        process.descendants().filter(ProcFs::isRunning).forEach(known::add);
-      }
-    }
+    List<ProcessHandle> roots =
+        known.stream()
+            .filter(process -> process.parent().filter(known::contains).isEmpty())
+            .toList();
+    descendants(roots).filter(ProcFs::isRunning).forEach(known::add);
     watchdog.watch(known);
+  }
+
+  /**
+   * Lists parents first. {@link ProcessHandle#descendants} scans all processes, so a call for each
+   * of many orphans would delay {@link #poll} past the watchdog's deadline.
+   */
+  private static Stream<ProcessHandle> descendants(List<ProcessHandle> roots) {
+    if (roots.size() <= 1) {
+      return roots.stream().flatMap(ProcessHandle::descendants);
+    }
+    Map<Optional<ProcessHandle>, List<ProcessHandle>> children =
+        ProcessHandle.allProcesses().collect(Collectors.groupingBy(ProcessHandle::parent));
+    List<ProcessHandle> found = new ArrayList<>(roots);
+    for (int i = 0; i < found.size(); i++) {
+      found.addAll(children.getOrDefault(Optional.of(found.get(i)), List.of()));
+    }
+    return found.stream().skip(roots.size());
   }
 
   private Set<ProcessHandle> findAll() {

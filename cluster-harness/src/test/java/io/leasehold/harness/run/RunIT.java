@@ -304,6 +304,28 @@ final class RunIT {
     }
   }
 
+  /** A slow scan lets the watchdog's deadline pass. Counts reads, because time is unreliable. */
+  @Test
+  void trackingDoesNotScanAllProcessesForEachOrphan() throws Exception {
+    String script = "for i in $(seq 200); do sleep 120 & done";
+    ProcessBuilder shell = new ProcessBuilder("sh", "-c", script);
+    try (ProcessTree tree = ProcessTree.start(shell, List.of(), PATIENCE, err::write)) {
+      await()
+          .until(
+              () -> {
+                tree.poll(PATIENCE);
+                return tree.hasExited();
+              });
+      assertThat(tree.isGone()).isFalse();
+      long processes = ProcessHandle.allProcesses().count();
+      long before = readsOfThisThread();
+
+      tree.track();
+
+      assertThat(readsOfThisThread() - before).isLessThan(50 * processes);
+    }
+  }
+
   @Test
   void processOneReapsOrphans() throws Exception {
     List<String> container = List.of("unshare", "-Urp", "--kill-child", "--mount-proc");
@@ -339,6 +361,12 @@ final class RunIT {
 
   private static ConditionFactory await() {
     return Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10));
+  }
+
+  private static long readsOfThisThread() {
+    String reads = ProcFs.field(ProcFs.read(Path.of("/proc/thread-self/io")), "syscr");
+    assumeTrue(!reads.isEmpty(), "I/O accounting is not available");
+    return Long.parseLong(reads);
   }
 
   private String[] stubborn(String options) {
