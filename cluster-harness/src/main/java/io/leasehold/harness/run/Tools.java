@@ -85,6 +85,8 @@ final class Tools {
   private static ProcessBuilder builder(List<String> command) {
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(Redirect.DISCARD);
     builder.environment().put("PATH", TOOL_PATH);
+    // Where /bin/sh is bash, these would change how the scripts run.
+    builder.environment().keySet().removeAll(List.of("SHELLOPTS", "BASHOPTS", "TMOUT"));
     return builder;
   }
 

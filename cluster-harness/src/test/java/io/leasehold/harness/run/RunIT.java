@@ -231,6 +231,20 @@ final class RunIT {
   }
 
   @Test
+  void watchdogIgnoresExportedShellOptionsWhereShIsBash() throws Exception {
+    String script = "mount --bind /bin/bash /bin/sh && exec env SHELLOPTS=errexit \"$@\"";
+    List<String> launcher = List.of("unshare", "-Urm", "sh", "-c", script, "sh");
+    Process probe = new ProcessBuilder(Tools.concat(launcher, List.of("true"))).start();
+    assumeTrue(probe.waitFor() == 0, "user namespaces are not available");
+    Process run = spawn(launcher, CURRENT_JDK, stubborn("--ttl=1h"));
+    List<ProcessHandle> tree = awaitTree(directory);
+
+    run.destroyForcibly();
+
+    await().until(() -> tree.stream().noneMatch(ProcFs::isRunning));
+  }
+
+  @Test
   void pausedRunHasItsProcessesKilledBeforeTheHandOver() throws Exception {
     Process run = spawn(stubborn("--ttl=3s"));
     List<ProcessHandle> tree = awaitTree(directory);
