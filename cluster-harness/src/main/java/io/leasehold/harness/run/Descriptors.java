@@ -16,6 +16,10 @@ final class Descriptors {
 
   private static final Pattern WITHOUT_OFFSET = Pattern.compile("pipe:.*|/dev/(null|tty|pts/\\d+)");
 
+  /** Exported variables that bash would overwrite or remove. */
+  private static final List<String> RESET_BY_BASH =
+      List.of("SHELLOPTS", "BASHOPTS", "IFS", "OPTIND", "OPTERR", "PS1", "PS2", "PS4");
+
   private static final int O_ACCMODE = 3;
   private static final int O_RDONLY = 0;
   private static final int O_WRONLY = 1;
@@ -33,10 +37,18 @@ final class Descriptors {
         ProcFs.list("/proc/" + ProcessHandle.current().pid() + "/fd").stream()
             .map(Descriptors::redirection)
             .collect(Collectors.joining());
+    if (redirections.isEmpty()) {
+      return List.of();
+    }
     // Other shells cannot name descriptors above 9. The options skip all startup files.
-    return redirections.isEmpty()
-        ? List.of()
-        : Tools.prefix("bash", "--norc", "-pc", "exec -- \"$@\"" + redirections, "leasehold run");
+    List<String> bash =
+        Tools.prefix("bash", "--norc", "-pc", "exec -- \"$@\"" + redirections, "leasehold run");
+    String[] restored =
+        RESET_BY_BASH.stream()
+            .filter(System.getenv()::containsKey)
+            .map(name -> name + "=" + System.getenv(name))
+            .toArray(String[]::new);
+    return restored.length == 0 ? bash : Tools.concat(bash, Tools.prefix("env", restored));
   }
 
   private static String redirection(Path link) {

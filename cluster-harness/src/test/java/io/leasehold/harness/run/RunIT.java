@@ -149,6 +149,18 @@ final class RunIT {
     assertThat(status()).isEmpty();
   }
 
+  @Test
+  void inheritingADescriptorKeepsTheShellVariables() throws Exception {
+    String script = "exec env SHELLOPTS=errexit IFS=: 'PS1=$(id) ' \"$@\" 3>&1";
+
+    Process run = spawn(List.of("sh", "-c", script, "sh"), CURRENT_JDK, "env");
+
+    assertThat(run.waitFor()).isZero();
+    assertThat(Files.readAllLines(directory.resolve("out")))
+        .filteredOn(line -> line.matches("(SHELLOPTS|IFS|PS1)=.*"))
+        .containsExactlyInAnyOrder("SHELLOPTS=errexit", "IFS=:", "PS1=$(id) ");
+  }
+
   @ParameterizedTest
   @CsvSource({"missing,127", "text,126", ".,126"})
   void commandThatCannotStartReleasesTheLease(String file, int code) throws Exception {
