@@ -26,7 +26,9 @@ final class Clients implements AutoCloseable {
   private final List<Lease> held = new ArrayList<>();
 
   Clients(String seeds, @Nullable Path secrets) {
-    RemoteLeasesConfig plain = RemoteLeasesConfig.of(MemberMain.CLUSTER, seeds);
+    // The first TLS handshakes of four new JVMs on two cores exceed the default timeout.
+    RemoteLeasesConfig plain =
+        RemoteLeasesConfig.of(MemberMain.CLUSTER, seeds).withRequestTimeout(TTL.multipliedBy(3));
     this.config =
         secrets == null
             ? plain

@@ -105,6 +105,9 @@ public final class ManyClients implements Callable<Integer> {
         Duration took = restartEach(members);
         lost += printLosses(clients);
         System.out.printf(Locale.ROOT, " %d |%n", took.toSeconds());
+        if (lost > 0) {
+          break; // lost leases are not acquired again, so later rows would have too few
+        }
       }
     }
     return lost;

@@ -103,6 +103,10 @@ final class MemberAddresses {
     }
   }
 
+  boolean knowsMembers() {
+    return !advertised.isEmpty();
+  }
+
   boolean isAdvertised(String member) {
     return advertised.containsKey(member);
   }

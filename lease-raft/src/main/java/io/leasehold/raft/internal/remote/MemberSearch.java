@@ -18,6 +18,12 @@ final class MemberSearch implements Candidate.Observer {
    */
   private static final int[] WIDTHS = {2, 4, 8, 8};
 
+  /** The age at which an attempt may be repeated if no deadline is near. */
+  private static final long REPEAT_NANOS = FailoverBudget.HORIZON_NANOS / 2;
+
+  /** Longer, because a new JVM's first handshakes are slow. */
+  private static final long FIRST_REPEAT_NANOS = 4_000_000_000L;
+
   final RecentFailures failures = new RecentFailures();
 
   private final Candidate.Dialer dialer;
@@ -177,12 +183,11 @@ final class MemberSearch implements Candidate.Observer {
   /** Only an address that may lead to different members gets a second attempt beside the first. */
   private boolean isInUse(Address address, boolean urgent) {
     boolean shared = addresses.memberAt(address).isEmpty();
+    long repeatNanos = addresses.knowsMembers() ? REPEAT_NANOS : FIRST_REPEAT_NANOS;
     return open.stream()
         .map(candidate -> candidate.stream)
         .filter(stream -> stream.address().equals(address))
-        .anyMatch(
-            stream ->
-                !shared || (!urgent && stream.quietNanos() < FailoverBudget.HORIZON_NANOS / 2));
+        .anyMatch(stream -> !shared || (!urgent && stream.quietNanos() < repeatNanos));
   }
 
   @Override
