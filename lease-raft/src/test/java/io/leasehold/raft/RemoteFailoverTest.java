@@ -147,6 +147,25 @@ final class RemoteFailoverTest {
   }
 
   @Test
+  void manyClientsBackOffWhileTheirHandshakesTimeOut() {
+    members.reconnectSpreadMillis = 4_000;
+    int clients = fleet(TTL).size();
+    members.setAll(Fault.SILENT);
+    members.set("n2", Fault.DOWN);
+    time.advance(Duration.ofMinutes(2));
+    members.streams.clear();
+
+    time.advance(Duration.ofMinutes(2));
+    assertThat(members.streams)
+        .filteredOn(stream -> !stream.member.equals("n2"))
+        .hasSizeBetween(clients, 6 * clients);
+
+    members.setAll(Fault.NONE);
+    time.advance(Duration.ofSeconds(35));
+    assertThat(members.streams).filteredOn(stream -> stream.open).hasSize(clients);
+  }
+
+  @Test
   void aSlowQueryIsNoReasonToMove() {
     RemoteLeases client = members.connect("n2:1");
     held(client, Duration.ofSeconds(1));

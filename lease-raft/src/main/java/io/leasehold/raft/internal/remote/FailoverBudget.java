@@ -59,7 +59,7 @@ final class FailoverBudget {
     moves = batchWaits ? Math.min(moves + 1, 3) : 0;
   }
 
-  /** Whether this is an outage that has outlasted a deadline, so that haste would only add load. */
+  /** Whether this is a long outage with no deadline left to meet, so haste would only add load. */
   boolean isSpent() {
     if (!batchWaits) {
       return false;
@@ -68,7 +68,8 @@ final class FailoverBudget {
     missed |= now - lastReadNanos >= lastLeftNanos;
     lastReadNanos = now;
     lastLeftNanos = nanosLeft.getAsLong();
-    return lastLeftNanos <= 0 || (missed && now - waitStartNanos > 2 * HORIZON_NANOS);
+    boolean nothingToSave = missed || lastLeftNanos == Long.MAX_VALUE;
+    return lastLeftNanos <= 0 || (nothingToSave && now - waitStartNanos > 2 * HORIZON_NANOS);
   }
 
   boolean isDeadlineNear() {

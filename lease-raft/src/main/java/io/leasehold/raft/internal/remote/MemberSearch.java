@@ -39,6 +39,7 @@ final class MemberSearch implements Candidate.Observer {
   private Phase phase = Phase.IDLE;
   private int backoffs;
   private int widened;
+  private int timeouts;
   private boolean firstRound = true;
 
   private enum Phase {
@@ -109,7 +110,13 @@ final class MemberSearch implements Candidate.Observer {
   void reset() {
     backoffs = 0;
     widened = 0;
+    timeouts = 0;
     firstRound = true;
+  }
+
+  /** Returns how many attempts have timed out since the client was last served. */
+  int timeouts() {
+    return timeouts;
   }
 
   void stop() {
@@ -204,9 +211,11 @@ final class MemberSearch implements Candidate.Observer {
   public void failed(Candidate candidate, String reason, boolean timedOut) {
     open.remove(candidate);
     failures.add(candidate.stream.address(), reason);
-    if (!timedOut) {
-      rejected.add(candidate.stream.address());
+    if (timedOut) {
+      timeouts++;
+      return; // the next round is scheduled
     }
+    rejected.add(candidate.stream.address());
     if (!connectNext(false) && open.isEmpty()) {
       startWithin(backoffNanos());
     }

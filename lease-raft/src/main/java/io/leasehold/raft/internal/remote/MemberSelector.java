@@ -300,9 +300,9 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     if (!isUnserved()) {
       return FailoverBudget.HORIZON_NANOS / 6;
     }
-    // In an outage, the handshakes of all clients must not add to the members' trouble.
-    return Math.max(
-        FailoverBudget.HORIZON_NANOS / 2, isResponsive() ? 2 * latest.spreadNanos() : 0);
+    // In an outage, the handshakes of many clients must not keep the members overloaded.
+    int spreads = Math.min(8, (isResponsive() ? 2 : 0) + search.timeouts());
+    return Math.max(FailoverBudget.HORIZON_NANOS / 2, spreads * latest.spreadNanos());
   }
 
   @Override
