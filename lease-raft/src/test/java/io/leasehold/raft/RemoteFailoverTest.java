@@ -81,7 +81,7 @@ final class RemoteFailoverTest {
   }
 
   @Test
-  void idleClientsReconnectAtRandomTimesBeforeTheirRenewalAndActiveOnesPromptly() {
+  void idleClientsReconnectAtRandomTimesUpToTheirRenewalAndActiveOnesPromptly() {
     members.reconnectSpreadMillis = 8_000;
     int idle = fleet(TTL).size();
     Lease active = held(members.connect("n2:1"), TTL);
@@ -91,7 +91,9 @@ final class RemoteFailoverTest {
 
     assertThat(release).isCompleted();
     assertThat(members.streams).filteredOn(stream -> stream.open).hasSizeLessThan(idle / 2);
-    time.advance(Duration.ofMillis(1_400));
+    time.advance(Duration.ofMillis(2_000));
+    assertThat(members.streams).filteredOn(stream -> stream.open).hasSizeBetween(5, idle - 5);
+    time.advance(Duration.ofMillis(1_100));
     assertThat(members.streams).filteredOn(stream -> stream.open).hasSize(idle + 1);
   }
 

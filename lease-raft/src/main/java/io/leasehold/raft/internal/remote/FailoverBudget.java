@@ -106,10 +106,14 @@ final class FailoverBudget {
     return leftNanos() / 48;
   }
 
-  /** Returns a random pause in which the clients of a failed member reconnect. */
+  /**
+   * Returns a random pause before a client of a failed member reconnects. Renewals end it early, so
+   * the first part is left to the clients with the nearest deadlines, and to the election.
+   */
   long spreadNanos(long memberSpreadNanos) {
-    long limit = Math.max(retryPause().toNanos() / 2, memberSpreadNanos);
-    return random.nextLong(Math.min(stepNanos(), limit));
+    long wanted = Math.max(retryPause().toNanos() / 2, memberSpreadNanos);
+    long limit = Math.min(leftNanos(1) / 2, wanted);
+    return random.nextLong(limit / 4, limit);
   }
 
   /** Returns a random time from half of the given one up to it. */
