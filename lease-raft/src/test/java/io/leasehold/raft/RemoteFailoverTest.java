@@ -91,7 +91,7 @@ final class RemoteFailoverTest {
 
     assertThat(release).isCompleted();
     assertThat(members.streams).filteredOn(stream -> stream.open).hasSizeLessThan(idle / 2);
-    time.advance(Duration.ofMillis(2_000));
+    time.advance(Duration.ofSeconds(2));
     assertThat(members.streams).filteredOn(stream -> stream.open).hasSizeBetween(5, idle - 5);
     time.advance(Duration.ofMillis(1_100));
     assertThat(members.streams).filteredOn(stream -> stream.open).hasSize(idle + 1);

@@ -101,7 +101,7 @@ final class Fleet {
     fail(withLeader ? leader : followers.remove(random.nextInt(followers.size())), fault);
     for (int i = 1; i < scenario.members() / 2; i++) {
       String member = followers.remove(random.nextInt(followers.size()));
-      Fault other = random.nextBoolean() ? fault : Fault.values()[random.nextInt(5)];
+      Fault other = random.nextBoolean() ? fault : List.of(Fault.values()).get(random.nextInt(5));
       long delayNanos = random.nextBoolean() ? 0 : random.nextLong(scenario.ttl().toNanos() / 3);
       world.after(delayNanos, () -> fail(member, other));
     }

@@ -44,10 +44,11 @@ final class FleetSimulationTest {
             seed % 2 == 0 ? 3 : 5,
             clients,
             Duration.ofSeconds(random.nextBoolean() ? 5 : random.nextInt(5, 31)),
-            Seed.values()[(int) (seed / 8 % 4)],
+            List.of(Seed.values()).get((int) (seed / 8 % 4)),
             seed / 2 % 2 == 0,
             random.nextBoolean());
-    return lossesIn(scenario, Fault.values()[(int) (seed / 32 % 5)], seed / 4 % 2 == 0);
+    return lossesIn(
+        scenario, List.of(Fault.values()).get((int) (seed / 32 % 5)), seed / 4 % 2 == 0);
   }
 
   @Test
