@@ -34,6 +34,7 @@
     <module>raft-store</module>
     <module>lease-raft</module>
     <module>lease-raft/client</module>
+    <module>cluster-harness/server</module>
     <module>cluster-harness</module>
     <module>bench</module>
   </modules>
@@ -157,6 +158,17 @@
         <groupId>io.leasehold</groupId>
         <artifactId>lease-raft</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.leasehold</groupId>
+        <artifactId>leasehold-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.leasehold</groupId>
+        <artifactId>leasehold-server</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.leasehold</groupId>

@@ -5,6 +5,7 @@ import io.leasehold.harness.check.CheckCommand;
 import io.leasehold.harness.check.HistoryChecker;
 import io.leasehold.harness.check.Judgement;
 import io.leasehold.harness.check.history.UnreadableHistoryException;
+import io.leasehold.harness.cli.ExtraCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -14,7 +15,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
       "2:The run could not be completed."
     })
 @SuppressWarnings("NullAway.Init") // picocli fills the annotated fields before it calls.
-public final class ChaosCommand implements Callable<Integer> {
+public final class ChaosCommand implements ExtraCommand {
 
   /** Some seconds of work, so that members which are away come back by a snapshot. */
   private static final long SNAPSHOT_LOG_BYTES = 256 << 10;

@@ -1,10 +1,10 @@
 package io.leasehold.harness.check;
 
 import io.leasehold.harness.check.history.UnreadableHistoryException;
+import io.leasehold.harness.cli.ExtraCommand;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
       "2:The history cannot be read."
     })
 @SuppressWarnings("NullAway.Init") // picocli fills the annotated fields before it calls.
-public final class CheckCommand implements Callable<Integer> {
+public final class CheckCommand implements ExtraCommand {
 
   /** Every promise held. */
   public static final int HELD = 0;

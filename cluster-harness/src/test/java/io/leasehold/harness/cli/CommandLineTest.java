@@ -91,7 +91,7 @@ final class CommandLineTest {
         .isEqualTo("leasehold leases: unknown option --htp (see leasehold leases --help)\n");
     assertThat(Run.of("lease").err())
         .startsWith(
-            "leasehold: unknown command lease; expected one of demo, up, node, status, leases, watch,");
+            "leasehold: unknown command lease; expected one of node, status, leases, watch,");
     assertThat(Run.of("leases", "x").err()).contains("--http");
     assertThat(Run.of("leases", "--http=1", "x").err()).contains("'x'");
   }

@@ -1,7 +1,6 @@
-package io.leasehold.harness.cli;
+package io.leasehold.harness.demo;
 
-import io.leasehold.harness.demo.Demo;
-import java.util.concurrent.Callable;
+import io.leasehold.harness.cli.ExtraCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -17,14 +16,14 @@ import picocli.CommandLine.Spec;
           + " leader, checking each result. Takes about half a minute and exits 0 only"
           + " if all checks pass."
     })
-final class DemoCommand implements Callable<Integer> {
+public final class DemoCommand implements ExtraCommand {
 
   @Spec private CommandSpec spec;
 
   @Mixin private Narration narration;
 
   @SuppressWarnings("NullAway.Init") // picocli fills the fields
-  DemoCommand() {}
+  public DemoCommand() {}
 
   @Override
   public Integer call() {

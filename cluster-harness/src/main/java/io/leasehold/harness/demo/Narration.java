@@ -1,8 +1,5 @@
-package io.leasehold.harness.cli;
+package io.leasehold.harness.demo;
 
-import io.leasehold.harness.demo.JsonNarrator;
-import io.leasehold.harness.demo.Narrator;
-import io.leasehold.harness.demo.TextNarrator;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import picocli.CommandLine.Help.Ansi;

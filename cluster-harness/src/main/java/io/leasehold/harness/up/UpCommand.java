@@ -1,14 +1,13 @@
-package io.leasehold.harness.cli;
+package io.leasehold.harness.up;
 
 import io.leasehold.harness.HostPort;
+import io.leasehold.harness.cli.ExtraCommand;
 import io.leasehold.harness.http.HttpStartException;
-import io.leasehold.harness.up.Up;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -25,7 +24,7 @@ import picocli.CommandLine.Spec;
       "Each node is a local process. The page shows leases and events, and has"
           + " buttons to acquire and release leases and to kill, pause and partition nodes."
     })
-final class UpCommand implements Callable<Integer> {
+public final class UpCommand implements ExtraCommand {
 
   private static final int NODES_MAX = 9;
   private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "localhost", "::1");
@@ -59,7 +58,7 @@ final class UpCommand implements Callable<Integer> {
   private @Nullable Path reports;
 
   @SuppressWarnings("NullAway.Init") // picocli fills the fields
-  UpCommand() {}
+  public UpCommand() {}
 
   @Override
   public Integer call() {

@@ -2,11 +2,10 @@ package io.leasehold.harness.cli;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.harness.chaos.ChaosCommand;
-import io.leasehold.harness.check.CheckCommand;
 import io.leasehold.harness.client.NodeCallException;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,8 +28,6 @@ import picocli.CommandLine.Spec;
       "Exit codes: 0 success, 1 failure, 2 usage error."
     },
     subcommands = {
-      DemoCommand.class,
-      UpCommand.class,
       NodeCommand.class,
       StatusCommand.class,
       LeasesCommand.class,
@@ -42,9 +39,6 @@ import picocli.CommandLine.Spec;
       SnapshotCommand.class,
       RecoverCommand.class,
       CompareCommand.class,
-      DrillCommand.class,
-      ChaosCommand.class,
-      CheckCommand.class,
       HelpCommand.class
     })
 public final class LeaseholdCommand implements Callable<Integer> {
@@ -60,6 +54,7 @@ public final class LeaseholdCommand implements Callable<Integer> {
   /** The whole command line; failures end in one line on its error writer. */
   public static CommandLine commandLine() {
     CommandLine commandLine = new CommandLine(new LeaseholdCommand());
+    ServiceLoader.load(ExtraCommand.class).forEach(commandLine::addSubcommand);
     commandLine.getSubcommands().values().forEach(CommandText::register);
     CommandText.register(commandLine);
     commandLine.setExpandAtFiles(false);

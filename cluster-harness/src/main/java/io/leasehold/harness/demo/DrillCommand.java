@@ -1,7 +1,6 @@
-package io.leasehold.harness.cli;
+package io.leasehold.harness.demo;
 
-import io.leasehold.harness.demo.Drill;
-import java.util.concurrent.Callable;
+import io.leasehold.harness.cli.ExtraCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,7 +21,7 @@ import picocli.CommandLine.Spec;
           + " lose a majority and recover from the survivor. Each takes less than two"
           + " minutes and exits 0 only if all checks pass."
     })
-final class DrillCommand implements Callable<Integer> {
+public final class DrillCommand implements ExtraCommand {
 
   @Spec private CommandSpec spec;
 
@@ -34,7 +33,7 @@ final class DrillCommand implements Callable<Integer> {
   @Mixin private Narration narration;
 
   @SuppressWarnings("NullAway.Init") // picocli fills the fields
-  DrillCommand() {}
+  public DrillCommand() {}
 
   @Override
   public Integer call() {
