@@ -41,7 +41,13 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
    * @throws StoreStartException if the node cannot start; the message gives the cause and remedy
    */
   public static StoreNode start(StoreConfig config) {
-    return new StoreNode(Replica.start(prepare(config), System::nanoTime, Clock.systemUTC()));
+    return start(config, StoreOptions.DEFAULT);
+  }
+
+  /** Like {@link #start(StoreConfig)}, with the settings that {@code MemberConfig} adds. */
+  public static StoreNode start(StoreConfig config, StoreOptions options) {
+    return new StoreNode(
+        Replica.start(prepare(config), options, System::nanoTime, Clock.systemUTC()));
   }
 
   /** Checks the process, and returns the configuration with the directory that has the store. */

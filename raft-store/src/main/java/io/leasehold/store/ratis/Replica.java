@@ -9,6 +9,7 @@ import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreFigures;
+import io.leasehold.store.StoreOptions;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
@@ -63,6 +64,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   private Replica(
       StoreConfig config,
+      StoreOptions options,
       DataDirectory folder,
       Ticker ticker,
       Clock wallClock,
@@ -73,7 +75,16 @@ public final class Replica implements LeaseStore, AutoCloseable {
     ReplicaEvents events = new ReplicaEvents(this::parts, this::stop);
     this.parts =
         new ReplicaParts(
-            config, folder, ticker, wallClock, supervisor, events, events, closed::get, opened);
+            config,
+            options,
+            folder,
+            ticker,
+            wallClock,
+            supervisor,
+            events,
+            events,
+            closed::get,
+            opened);
     this.monitor = new ReplicaMonitor(parts, events, closed::get);
     this.backups = new ReplicaBackup(parts, wallClock);
     this.combiner =
@@ -109,7 +120,8 @@ public final class Replica implements LeaseStore, AutoCloseable {
    * @param wallClock determines the first fencing token of a new cluster
    * @throws StoreStartException with the cause and the remedy
    */
-  public static Replica start(StoreConfig config, Ticker ticker, Clock wallClock) {
+  public static Replica start(
+      StoreConfig config, StoreOptions options, Ticker ticker, Clock wallClock) {
     Deque<Runnable> opened = new ArrayDeque<>();
     try {
       Subscription ratisGlobals = RatisGlobals.open();
@@ -123,7 +135,8 @@ public final class Replica implements LeaseStore, AutoCloseable {
       opened.push(folder::close);
       StartFailures.requireRoom(config);
       StartFailures.requireFreePort(config);
-      Replica replica = new Replica(config, folder, ticker, wallClock, ratisGlobals, opened);
+      Replica replica =
+          new Replica(config, options, folder, ticker, wallClock, ratisGlobals, opened);
       opened.clear();
       opened.push(replica::close);
       return ServerStart.asDaemon(config.nodeId(), () -> replica.start(ticker));

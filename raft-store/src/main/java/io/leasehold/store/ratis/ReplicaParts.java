@@ -3,6 +3,7 @@ package io.leasehold.store.ratis;
 import io.leasehold.Subscription;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreOptions;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.ExpiryView;
@@ -62,6 +63,7 @@ final class ReplicaParts {
   private static final Duration SNAPSHOT_INTERVAL = Duration.ofHours(1);
 
   final StoreConfig config;
+  final StoreOptions options;
   final DataDirectory folder;
   final Supervisor supervisor;
   final EventLoops eventLoops = new EventLoops();
@@ -97,6 +99,7 @@ final class ReplicaParts {
    */
   ReplicaParts(
       StoreConfig config,
+      StoreOptions options,
       DataDirectory folder,
       Ticker ticker,
       Clock wallClock,
@@ -106,6 +109,7 @@ final class ReplicaParts {
       BooleanSupplier closed,
       Deque<Runnable> opened) {
     this.config = config;
+    this.options = options;
     this.folder = folder;
     this.supervisor = supervisor;
     this.timer = new NodeTimer("leasehold-" + config.nodeId(), supervisor::abort);

@@ -1,0 +1,64 @@
+package io.leasehold.raft;
+
+import io.leasehold.InvalidLeaseArgumentException;
+import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.LeaseUnavailableException;
+import io.leasehold.store.BackupReport;
+import io.leasehold.store.Member;
+import io.leasehold.store.TableDigest;
+import java.nio.file.Path;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Administers a cluster, from a member or from a remote client. Thread-safe.
+ *
+ * <p>A remote client needs an identity in the members' {@code client-admins}. The member that
+ * handles a change logs it with its caller.
+ *
+ * <p>A stage fails with {@link LeaseUnavailableException} if the request had no effect, which
+ * includes a missing right; with {@link LeaseIndeterminateException} if it may still take effect;
+ * and with {@link InvalidLeaseArgumentException} if an argument is invalid, such as an unknown id.
+ */
+public interface ClusterAdmin {
+
+  /**
+   * Returns the status of every member. Needs no quorum: a member that does not respond within
+   * three seconds is reported as unreachable.
+   */
+  CompletionStage<ClusterStatus> status();
+
+  /** Adds a member, or replaces one that lost its data; see {@link RaftLeases#addMember}. */
+  CompletionStage<Void> addMember(Member member);
+
+  /** Permanently removes a member; see {@link RaftLeases#removeMember}. */
+  CompletionStage<Void> removeMember(String id);
+
+  /** Transfers leadership, and completes with whether that member is now the leader. */
+  CompletionStage<Boolean> transferLeadership(String to);
+
+  /** Takes a snapshot on a member, and completes with its last log index. */
+  CompletionStage<Long> snapshot(String member);
+
+  /** Computes a digest of a member's table; see {@link RaftLeases#digestAt}. */
+  CompletionStage<TableDigest> digestAt(String member, long index);
+
+  /**
+   * Saves a backup to a file on the caller's machine; see {@link RaftLeases#backup}.
+   *
+   * @param file must not exist; it appears only once it is complete and synced
+   */
+  default CompletionStage<BackupReport> backup(Path file) {
+    return backup(file, (written, total) -> {});
+  }
+
+  /** Like {@link #backup(Path)}, and reports the progress of the transfer. */
+  CompletionStage<BackupReport> backup(Path file, Progress progress);
+
+  /** Receives the progress of a transfer, on any thread. */
+  @FunctionalInterface
+  interface Progress {
+
+    /** Reports the bytes written so far, and the size of the whole file. */
+    void update(long written, long total);
+  }
+}
