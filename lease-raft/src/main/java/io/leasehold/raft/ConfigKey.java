@@ -14,6 +14,8 @@ enum ConfigKey {
   BIND_PORT,
   INSECURE_NETWORK,
   LISTENER,
+  BOOTSTRAP,
+  AUTO_REPLACE_AFTER,
   ALLOW_UNSUPPORTED_RATIS,
   MARGIN,
   REQUEST_TIMEOUT,
@@ -38,6 +40,7 @@ enum ConfigKey {
   CLIENT_ADVERTISED_ADDRESS,
   CLIENT_IDENTITY,
   CLIENT_REVOKERS,
+  CLIENT_ADMINS,
   CLIENT_MAX_CONNECTIONS,
   CLIENT_MAX_SESSIONS,
   CLIENT_MAX_LEASES,
@@ -61,6 +64,11 @@ enum ConfigKey {
 
   boolean isClientPort() {
     return name().startsWith("CLIENT_");
+  }
+
+  /** Whether {@link RaftLeasesConfig} cannot hold this setting of a member. */
+  boolean needsMemberConfig() {
+    return this == BOOTSTRAP || this == AUTO_REPLACE_AFTER || this == CLIENT_ADMINS;
   }
 
   boolean appliesToRemoteClient() {

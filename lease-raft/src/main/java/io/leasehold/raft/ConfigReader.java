@@ -1,9 +1,12 @@
 package io.leasehold.raft;
 
 import static io.leasehold.raft.ConfigKey.ALLOW_UNSUPPORTED_RATIS;
+import static io.leasehold.raft.ConfigKey.AUTO_REPLACE_AFTER;
 import static io.leasehold.raft.ConfigKey.BIND_HOST;
 import static io.leasehold.raft.ConfigKey.BIND_PORT;
+import static io.leasehold.raft.ConfigKey.BOOTSTRAP;
 import static io.leasehold.raft.ConfigKey.CALLS_MAX;
+import static io.leasehold.raft.ConfigKey.CLIENT_ADMINS;
 import static io.leasehold.raft.ConfigKey.CLIENT_ADVERTISED_ADDRESS;
 import static io.leasehold.raft.ConfigKey.CLIENT_BIND_HOST;
 import static io.leasehold.raft.ConfigKey.CLIENT_IDENTITY;
@@ -38,9 +41,7 @@ import static io.leasehold.raft.ConfigKey.TLS_TRUSTED;
 import static io.leasehold.raft.ConfigKey.TLS_TRUSTED_PASSWORD;
 import static io.leasehold.raft.ConfigKey.TLS_TRUSTED_PASSWORD_FILE;
 
-import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
-import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.TlsPassword;
@@ -71,25 +72,25 @@ final class ConfigReader {
     this.values = values;
   }
 
-  RaftLeasesConfig read() {
+  RaftLeasesConfig readRecord() {
+    reject(ConfigKey::needsMemberConfig, "RaftLeasesConfig", "MemberConfig");
+    return readMember().asRecord();
+  }
+
+  MemberConfig readMember() {
     reject(key -> key == CONNECT || key == DISCOVERY, "a node", "RemoteLeasesConfig");
     checkKeys(CLUSTER, ID, MEMBERS, DIR);
-    RaftLeasesConfig config = defaults();
-    config = config.withStore(store(config.store()));
-    config = set(config, MARGIN, number(Double::valueOf), RaftLeasesConfig::withMargin);
-    config =
-        set(config, REQUEST_TIMEOUT, DurationText::parse, RaftLeasesConfig::withRequestTimeout);
-    config = set(config, SESSION_TTL, DurationText::parse, RaftLeasesConfig::withSessionTtl);
-    config = set(config, CLOSE_TIMEOUT, DurationText::parse, RaftLeasesConfig::withCloseTimeout);
-    config = set(config, CALLS_MAX, number(Integer::valueOf), RaftLeasesConfig::withCallsMax);
-    config = hasAny(ConfigKey::isTls) ? config.withTls(tls()) : config;
-    return values.has(CLIENT_PORT)
-        ? config.withStore(config.store().withClientPort(clientPort()))
-        : config;
+    MemberConfig config = clientPort(replica(defaults()));
+    config = set(config, MARGIN, number(Double::valueOf), MemberConfig::withMargin);
+    config = set(config, REQUEST_TIMEOUT, DurationText::parse, MemberConfig::withRequestTimeout);
+    config = set(config, SESSION_TTL, DurationText::parse, MemberConfig::withSessionTtl);
+    config = set(config, CLOSE_TIMEOUT, DurationText::parse, MemberConfig::withCloseTimeout);
+    config = set(config, CALLS_MAX, number(Integer::valueOf), MemberConfig::withCallsMax);
+    return hasAny(ConfigKey::isTls) ? config.withTls(tls()) : config;
   }
 
   RemoteLeasesConfig readRemote() {
-    reject(key -> !key.appliesToRemoteClient(), "a remote client", "RaftLeasesConfig");
+    reject(key -> !key.appliesToRemoteClient(), "a remote client", "MemberConfig");
     checkKeys(CLUSTER, CONNECT);
     String cluster = values.get(CLUSTER, text -> text).orElseThrow();
     String seeds = values.get(CONNECT, text -> text).orElseThrow();
@@ -133,18 +134,22 @@ final class ConfigReader {
     }
   }
 
-  private ClientPortConfig clientPort() {
+  private MemberConfig clientPort(MemberConfig member) {
     Function<String, Integer> integer = number(Integer::valueOf);
-    ClientPortConfig port =
-        values.get(CLIENT_PORT, integer.andThen(ClientPortConfig::of)).orElseThrow();
-    port = set(port, CLIENT_BIND_HOST, text -> text, ClientPortConfig::withBindHost);
-    port =
-        set(port, CLIENT_ADVERTISED_ADDRESS, text -> text, ClientPortConfig::withAdvertisedAddress);
-    port = set(port, CLIENT_IDENTITY, TlsIdentity::parse, ClientPortConfig::withIdentity);
-    port = set(port, CLIENT_REVOKERS, ConfigReader::names, ClientPortConfig::withRevokers);
-    port = set(port, CLIENT_MAX_CONNECTIONS, integer, ClientPortConfig::withMaxConnections);
-    port = set(port, CLIENT_MAX_SESSIONS, integer, ClientPortConfig::withMaxSessionsPerClient);
-    return set(port, CLIENT_MAX_LEASES, integer, ClientPortConfig::withMaxLeasesPerClient);
+    MemberConfig config = set(member, CLIENT_PORT, integer, MemberConfig::withClientPort);
+    config = set(config, CLIENT_BIND_HOST, text -> text, MemberConfig::withClientBindHost);
+    config =
+        set(
+            config,
+            CLIENT_ADVERTISED_ADDRESS,
+            text -> text,
+            MemberConfig::withClientAdvertisedAddress);
+    config = set(config, CLIENT_IDENTITY, TlsIdentity::parse, MemberConfig::withClientIdentity);
+    config = set(config, CLIENT_REVOKERS, ConfigReader::names, MemberConfig::withClientRevokers);
+    config = set(config, CLIENT_ADMINS, ConfigReader::names, MemberConfig::withClientAdmins);
+    config = set(config, CLIENT_MAX_CONNECTIONS, integer, MemberConfig::withClientMaxConnections);
+    config = set(config, CLIENT_MAX_SESSIONS, integer, MemberConfig::withClientMaxSessions);
+    return set(config, CLIENT_MAX_LEASES, integer, MemberConfig::withClientMaxLeases);
   }
 
   private static Set<String> names(String list) {
@@ -154,33 +159,37 @@ final class ConfigReader {
         .collect(Collectors.toSet());
   }
 
-  private RaftLeasesConfig defaults() {
+  private MemberConfig defaults() {
     String cluster = values.get(CLUSTER, text -> text).orElseThrow();
     String id = values.get(ID, text -> text).orElseThrow();
     List<Member> members = values.get(MEMBERS, Member::parseAll).orElseThrow();
     Path dir = values.get(DIR, Path::of).orElseThrow();
     return values.naming(
-        List.of(CLUSTER, ID, MEMBERS), () -> RaftLeasesConfig.of(cluster, id, members, dir));
+        List.of(CLUSTER, ID, MEMBERS), () -> MemberConfig.of(cluster, id, members, dir));
   }
 
-  private StoreConfig store(StoreConfig defaults) {
+  private MemberConfig replica(MemberConfig defaults) {
     Duration min =
         values.get(ELECTION_TIMEOUT_MIN, DurationText::parse).orElse(defaults.electionTimeoutMin());
     Duration max =
         values.get(ELECTION_TIMEOUT_MAX, DurationText::parse).orElse(defaults.electionTimeoutMax());
-    StoreConfig store =
+    MemberConfig config =
         values.naming(
             List.of(ELECTION_TIMEOUT_MIN, ELECTION_TIMEOUT_MAX),
             () -> defaults.withElectionTimeout(min, max));
-    store = set(store, BIND_HOST, text -> text, StoreConfig::withBindHost);
-    store = set(store, BIND_PORT, number(Integer::valueOf), StoreConfig::withBindPort);
-    store = set(store, READ_TIMEOUT, DurationText::parse, StoreConfig::withReadTimeout);
-    store = set(store, STORE_CLOSE_TIMEOUT, DurationText::parse, StoreConfig::withCloseTimeout);
-    store =
-        set(store, SNAPSHOT_LOG_BYTES, number(Long::valueOf), StoreConfig::withSnapshotLogBytes);
-    store = isOn(INSECURE_NETWORK) ? store.withInsecureNetwork() : store;
-    store = isOn(LISTENER) ? store.asListener() : store;
-    return store.withAllowUnsupportedRatis(isOn(ALLOW_UNSUPPORTED_RATIS));
+    config = set(config, BIND_HOST, text -> text, MemberConfig::withBindHost);
+    config = set(config, BIND_PORT, number(Integer::valueOf), MemberConfig::withBindPort);
+    config = set(config, READ_TIMEOUT, DurationText::parse, MemberConfig::withReadTimeout);
+    config =
+        set(config, STORE_CLOSE_TIMEOUT, DurationText::parse, MemberConfig::withStoreCloseTimeout);
+    config =
+        set(config, SNAPSHOT_LOG_BYTES, number(Long::valueOf), MemberConfig::withSnapshotLogBytes);
+    config = isOn(INSECURE_NETWORK) ? config.withInsecureNetwork() : config;
+    config = set(config, BOOTSTRAP, ConfigReader::flag, MemberConfig::withBootstrap);
+    config =
+        set(config, AUTO_REPLACE_AFTER, DurationText::parse, MemberConfig::withAutoReplaceAfter);
+    config = isOn(LISTENER) ? config.asListener() : config;
+    return config.withAllowUnsupportedRatis(isOn(ALLOW_UNSUPPORTED_RATIS));
   }
 
   private TlsFiles tls() {

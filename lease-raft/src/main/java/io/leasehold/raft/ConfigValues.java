@@ -41,7 +41,7 @@ final class ConfigValues {
 
   /** One element of another list: {@code connect[0]} or {@code CONNECT_0}. */
   private static final Pattern ELEMENT =
-      Pattern.compile("(?i)(connect|client[._-]?revokers)(?:\\[\\d+]|_\\d+_?)");
+      Pattern.compile("(?i)(connect|client[._-]?(?:revokers|admins))(?:\\[\\d+]|_\\d+_?)");
 
   private final Function<ConfigKey, String> spelling;
   private final Map<ConfigKey, String> values = new EnumMap<>(ConfigKey.class);

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * one session. Thread-safe.
  *
  * <pre>{@code
- * RaftLeases leases = RaftLeases.start(RaftLeasesConfig.of("shop", "n1", members, directory));
+ * RaftLeases leases = RaftLeases.start(MemberConfig.of("shop", "n1", members, directory));
  * Lease lease = leases.lease(LeaseSettings.of("invoices", "n1", Duration.ofSeconds(10)));
  * }</pre>
  */
@@ -98,6 +98,11 @@ public final class RaftLeases implements LeaseProvider {
    * @throws io.leasehold.store.StoreStartException if the port is in use, or the data directory is
    *     in use, full, unreadable, unwritable or another node's; the message gives the remedy
    */
+  public static RaftLeases start(MemberConfig config) {
+    return builder(config).start();
+  }
+
+  /** Like {@link #start(MemberConfig)}. */
   public static RaftLeases start(RaftLeasesConfig config) {
     return builder(config).start();
   }
@@ -107,7 +112,7 @@ public final class RaftLeases implements LeaseProvider {
    * a free loopback port, closed on JVM shutdown. It excludes holders within this process only.
    *
    * @param dataDirectory created if missing; the next start continues from its contents
-   * @throws io.leasehold.store.StoreStartException as {@link #start} does
+   * @throws io.leasehold.store.StoreStartException as {@link #start(MemberConfig)} does
    */
   public static RaftLeases startSingleNode(Path dataDirectory) {
     requireServerLibraries();
@@ -122,9 +127,14 @@ public final class RaftLeases implements LeaseProvider {
    * @param config the new member, with a new cluster name and an empty data directory
    * @throws io.leasehold.store.StoreStartException if the backup cannot be restored
    */
-  public static BackupContents restore(Path backup, RaftLeasesConfig config) {
+  public static BackupContents restore(Path backup, MemberConfig config) {
     requireServerLibraries();
     return StoreNode.restore(backup, config.store());
+  }
+
+  /** Like {@link #restore(Path, MemberConfig)}. */
+  public static BackupContents restore(Path backup, RaftLeasesConfig config) {
+    return restore(backup, MemberConfig.from(config));
   }
 
   /**
@@ -132,9 +142,14 @@ public final class RaftLeases implements LeaseProvider {
    * permanent loss of a majority. See {@link StoreNode#recover}, and follow {@link
    * RecoveryReport#advice} before starting the new members.
    */
-  public static RecoveryReport recover(Path survivor, RaftLeasesConfig config) {
+  public static RecoveryReport recover(Path survivor, MemberConfig config) {
     requireServerLibraries();
     return StoreNode.recover(survivor, config.store());
+  }
+
+  /** Like {@link #recover(Path, MemberConfig)}. */
+  public static RecoveryReport recover(Path survivor, RaftLeasesConfig config) {
+    return recover(survivor, MemberConfig.from(config));
   }
 
   private static void requireServerLibraries() {
@@ -151,8 +166,13 @@ public final class RaftLeases implements LeaseProvider {
   }
 
   /** Returns a builder for setting metrics, a callback executor or a shutdown hook. */
-  public static Builder builder(RaftLeasesConfig config) {
+  public static Builder builder(MemberConfig config) {
     return new Builder(config);
+  }
+
+  /** Like {@link #builder(MemberConfig)}. */
+  public static Builder builder(RaftLeasesConfig config) {
+    return builder(MemberConfig.from(requireNonNull(config, "config")));
   }
 
   @Override
@@ -216,7 +236,7 @@ public final class RaftLeases implements LeaseProvider {
    * Adds a new member, or replaces one that lost its data directory. Call this on an existing
    * member. The new node must be running, with an empty data directory and the members in its
    * configuration. It catches up and then counts toward the quorum, unless it was started
-   * {@linkplain io.leasehold.store.StoreConfig#asListener as a listener}.
+   * {@linkplain MemberConfig#asListener as a listener}.
    *
    * <p>Leases stay available throughout. Adding an existing member has no effect. Membership
    * changes run one at a time; this call waits up to ten seconds for an earlier one.
@@ -271,9 +291,9 @@ public final class RaftLeases implements LeaseProvider {
   }
 
   /**
-   * Writes a backup for {@link #restore}. It contains every acknowledged change if a majority
-   * responds in time, and otherwise this node's table and log; {@link #backupWithReport} tells
-   * which.
+   * Writes a backup for {@link #restore(Path, MemberConfig)}. It contains every acknowledged change
+   * if a majority responds in time, and otherwise this node's table and log; {@link
+   * #backupWithReport} tells which.
    *
    * @param file must not exist; it is complete and synced when the stage completes
    * @return completes with the index of the last log entry in the backup; fails with {@link
@@ -331,13 +351,13 @@ public final class RaftLeases implements LeaseProvider {
   /** Configures and starts a provider. Not thread-safe. */
   public static final class Builder {
 
-    private final RaftLeasesConfig config;
+    private final MemberConfig config;
     private @Nullable Executor callbacks;
     private @Nullable MeterRegistry meters;
     private boolean metersByLease;
     private boolean shutdownHook;
 
-    private Builder(RaftLeasesConfig config) {
+    private Builder(MemberConfig config) {
       this.config = requireNonNull(config, "config");
     }
 
@@ -380,10 +400,10 @@ public final class RaftLeases implements LeaseProvider {
       return this;
     }
 
-    /** Starts the node; see {@link RaftLeases#start}. */
+    /** Starts the node; see {@link RaftLeases#start(MemberConfig)}. */
     public RaftLeases start() {
       requireServerLibraries();
-      StoreNode store = StoreNode.start(config.store());
+      StoreNode store = StoreNode.start(config.store(), config.options());
       return ProviderAssembly.run(store.node(), assembly -> startClient(store, assembly));
     }
 
@@ -412,8 +432,7 @@ public final class RaftLeases implements LeaseProvider {
         return ClientMetrics.NONE;
       }
       NodeMeters measured =
-          NodeMeters.open(
-              meters, config.store().cluster(), store, SystemClocks.ticker(), metersByLease);
+          NodeMeters.open(meters, config.cluster(), store, SystemClocks.ticker(), metersByLease);
       assembly.closeFirst(measured); // Closed before the store that they read.
       return measured.holder();
     }

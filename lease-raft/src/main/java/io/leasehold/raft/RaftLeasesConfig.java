@@ -13,7 +13,8 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of one node; see docs/configuration.md. Immutable.
+ * The configuration of one node. Immutable. Prefer {@link MemberConfig}, which also has the
+ * settings that were added after this record was released.
  *
  * @param store the embedded replica: cluster name, node id, members, data directory, Raft timeouts
  * @param margin the fraction of each TTL that a holder gives up early, from 0.01 to 0.9. A margin m
@@ -71,10 +72,11 @@ public record RaftLeasesConfig(
    * {@code leasehold.cluster}, {@code .id}, {@code .members} and {@code .dir} are required. Keys
    * without the prefix are ignored, and a blank value counts as unset.
    *
-   * @throws IllegalArgumentException naming the unknown, missing or invalid keys
+   * @throws IllegalArgumentException naming the unknown, missing or invalid keys, and those that
+   *     only {@link MemberConfig} has
    */
   public static RaftLeasesConfig fromProperties(Map<String, String> properties) {
-    return new ConfigReader(new ConfigValues(properties, ConfigKey::property)).read();
+    return new ConfigReader(new ConfigValues(properties, ConfigKey::property)).readRecord();
   }
 
   /** Like {@link #fromProperties(Map)}, including the defaults and values that are not strings. */
@@ -95,7 +97,7 @@ public record RaftLeasesConfig(
 
   /** Like {@link #fromEnvironment()}, with the given variables. */
   public static RaftLeasesConfig fromEnvironment(Map<String, String> variables) {
-    return new ConfigReader(new ConfigValues(variables, ConfigKey::variable)).read();
+    return new ConfigReader(new ConfigValues(variables, ConfigKey::variable)).readRecord();
   }
 
   /** Returns a copy with the given replica configuration. */

@@ -163,7 +163,7 @@ public final class RemoteLeasesConfig {
     return new RemoteLeasesConfig(cluster, seeds, discovery, name, tls, true, settings);
   }
 
-  /** See {@link RaftLeasesConfig#margin()}, which has the same default. */
+  /** See {@link MemberConfig#margin()}, which has the same default. */
   public double margin() {
     return settings.margin();
   }
@@ -173,7 +173,7 @@ public final class RemoteLeasesConfig {
     return withSettings(margin, requestTimeout(), sessionTtl(), closeTimeout(), callsMax());
   }
 
-  /** See {@link RaftLeasesConfig#requestTimeout()}, which has the same default. */
+  /** See {@link MemberConfig#requestTimeout()}, which has the same default. */
   public Duration requestTimeout() {
     return settings.requestTimeout();
   }
@@ -183,7 +183,7 @@ public final class RemoteLeasesConfig {
     return withSettings(margin(), requestTimeout, sessionTtl(), closeTimeout(), callsMax());
   }
 
-  /** See {@link RaftLeasesConfig#sessionTtl()}, which has the same default. */
+  /** See {@link MemberConfig#sessionTtl()}, which has the same default. */
   public Duration sessionTtl() {
     return settings.sessionTtl();
   }
@@ -193,7 +193,7 @@ public final class RemoteLeasesConfig {
     return withSettings(margin(), requestTimeout(), sessionTtl, closeTimeout(), callsMax());
   }
 
-  /** See {@link RaftLeasesConfig#closeTimeout()}, which has the same default. */
+  /** See {@link MemberConfig#closeTimeout()}, which has the same default. */
   public Duration closeTimeout() {
     return settings.closeTimeout();
   }
@@ -203,7 +203,7 @@ public final class RemoteLeasesConfig {
     return withSettings(margin(), requestTimeout(), sessionTtl(), closeTimeout, callsMax());
   }
 
-  /** See {@link RaftLeasesConfig#callsMax()}, which has the same default. */
+  /** See {@link MemberConfig#callsMax()}, which has the same default. */
   public int callsMax() {
     return settings.callsMax();
   }

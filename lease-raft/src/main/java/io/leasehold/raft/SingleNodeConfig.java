@@ -19,9 +19,9 @@ final class SingleNodeConfig {
 
   private SingleNodeConfig() {}
 
-  static RaftLeasesConfig of(Path dataDirectory) {
+  static MemberConfig of(Path dataDirectory) {
     Member self = new Member("n1", HOST, freePort());
-    return RaftLeasesConfig.of("dev", self.id(), List.of(self), dataDirectory)
+    return MemberConfig.of("dev", self.id(), List.of(self), dataDirectory)
         .withRequestTimeout(REQUEST_TIMEOUT);
   }
 

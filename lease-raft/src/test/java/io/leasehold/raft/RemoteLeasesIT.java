@@ -167,7 +167,7 @@ final class RemoteLeasesIT {
   }
 
   private static RaftLeasesConfig singleNode(Path directory, int clientPort) {
-    RaftLeasesConfig single = SingleNodeConfig.of(directory);
+    RaftLeasesConfig single = SingleNodeConfig.of(directory).asRecord();
     return single.withStore(single.store().withClientPort(ClientPortConfig.of(clientPort)));
   }
 

@@ -1,0 +1,476 @@
+package io.leasehold.raft;
+
+import static io.leasehold.raft.RaftLeasesConfig.require;
+
+import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.store.ClientPortConfig;
+import io.leasehold.store.Member;
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreOptions;
+import io.leasehold.store.TlsFiles;
+import io.leasehold.store.TlsIdentity;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Properties;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The configuration of one member; docs/configuration.md has the defaults and limits. Immutable.
+ * The {@code with} methods work in any order. An invalid value causes an {@link
+ * IllegalArgumentException} that names it.
+ */
+public final class MemberConfig {
+
+  /** Holds the client port's settings until there is a port. Its port number is never used. */
+  private static final ClientPortConfig NO_CLIENT_PORT = ClientPortConfig.of(1);
+
+  private final RaftLeasesConfig base;
+  private final ClientPortConfig clients;
+  private final StoreOptions options;
+
+  private MemberConfig(RaftLeasesConfig base, ClientPortConfig clients, StoreOptions options) {
+    this.base = base;
+    this.clients = clients;
+    this.options = options;
+  }
+
+  /**
+   * Returns a configuration with the defaults.
+   *
+   * @param cluster the permanent cluster name, the same on all members
+   * @param id this member's id in {@code members}
+   * @param members all members, including this one; must be the same on all of them at bootstrap
+   * @param dir this member's data directory, on a persistent disk
+   */
+  public static MemberConfig of(String cluster, String id, List<Member> members, Path dir) {
+    return from(RaftLeasesConfig.of(cluster, id, members, dir));
+  }
+
+  /** Returns the same settings as the record's, and the defaults of those that it lacks. */
+  public static MemberConfig from(RaftLeasesConfig config) {
+    return new MemberConfig(
+        config, config.store().clientPort().orElse(NO_CLIENT_PORT), StoreOptions.DEFAULT);
+  }
+
+  /**
+   * Builds a configuration from the {@code leasehold.*} keys that Spring Boot applications use.
+   * {@code leasehold.cluster}, {@code .id}, {@code .members} and {@code .dir} are required. Keys
+   * without the prefix are ignored, and a blank value counts as unset.
+   *
+   * @throws IllegalArgumentException naming the unknown, missing or invalid keys
+   */
+  public static MemberConfig fromProperties(Map<String, String> properties) {
+    return new ConfigReader(new ConfigValues(properties, ConfigKey::property)).readMember();
+  }
+
+  /** Like {@link #fromProperties(Map)}, including the defaults and values that are not strings. */
+  public static MemberConfig fromProperties(Properties properties) {
+    return fromProperties(ConfigValues.asText(properties));
+  }
+
+  /**
+   * Like {@link #fromProperties(Map)}, with environment variables: {@code LEASEHOLD_BIND_PORT}
+   * stands for {@code leasehold.bind-port}. Kubernetes' service variables are ignored.
+   */
+  public static MemberConfig fromEnvironment() {
+    return fromEnvironment(System.getenv());
+  }
+
+  /** Like {@link #fromEnvironment()}, with the given variables. */
+  public static MemberConfig fromEnvironment(Map<String, String> variables) {
+    return new ConfigReader(new ConfigValues(variables, ConfigKey::variable)).readMember();
+  }
+
+  /** Returns the cluster name. */
+  public String cluster() {
+    return base.store().cluster();
+  }
+
+  /** Returns this member's id. */
+  public String id() {
+    return base.store().nodeId();
+  }
+
+  /** Returns the configured members. After the bootstrap, Raft manages the membership. */
+  public List<Member> members() {
+    return base.store().members();
+  }
+
+  /** Returns the data directory. */
+  public Path dir() {
+    return base.store().folder();
+  }
+
+  /** Returns the fraction of each TTL that a holder gives up early, to allow for clock drift. */
+  public double margin() {
+    return base.margin();
+  }
+
+  /** Returns a copy with the given {@link #margin()}. */
+  public MemberConfig withMargin(double margin) {
+    return with(base.withMargin(margin));
+  }
+
+  /** Returns the timeout of an acquire, a release or a read. */
+  public Duration requestTimeout() {
+    return base.requestTimeout();
+  }
+
+  /** Returns a copy with the given {@link #requestTimeout()}. */
+  public MemberConfig withRequestTimeout(Duration timeout) {
+    return with(base.withRequestTimeout(timeout));
+  }
+
+  /** Returns how long the store keeps an unrenewed session without leases. */
+  public Duration sessionTtl() {
+    return base.sessionTtl();
+  }
+
+  /** Returns a copy with the given {@link #sessionTtl()}. */
+  public MemberConfig withSessionTtl(Duration ttl) {
+    return with(base.withSessionTtl(ttl));
+  }
+
+  /** Returns how long closing waits for the store to confirm the releases. */
+  public Duration closeTimeout() {
+    return base.closeTimeout();
+  }
+
+  /** Returns a copy with the given {@link #closeTimeout()}. */
+  public MemberConfig withCloseTimeout(Duration timeout) {
+    return with(base.withCloseTimeout(timeout));
+  }
+
+  /** Returns the number of unsent commands at which further acquires are rejected. */
+  public int callsMax() {
+    return base.callsMax();
+  }
+
+  /** Returns a copy with the given {@link #callsMax()}. */
+  public MemberConfig withCallsMax(int max) {
+    return with(base.withCallsMax(max));
+  }
+
+  /** Returns the listen address; by default this member's host. */
+  public String bindHost() {
+    return base.store().bindHost();
+  }
+
+  /** Returns a copy with the given {@link #bindHost()}. */
+  public MemberConfig withBindHost(String host) {
+    return with(base.store().withBindHost(host));
+  }
+
+  /** Returns the listen port. Peers always connect to the port in the member list. */
+  public int bindPort() {
+    return base.store().bindPort();
+  }
+
+  /** Returns a copy with the given {@link #bindPort()}. */
+  public MemberConfig withBindPort(int port) {
+    return with(base.store().withBindPort(port));
+  }
+
+  /** Returns the shortest time that a follower waits for a silent leader. */
+  public Duration electionTimeoutMin() {
+    return base.store().electionTimeoutMin();
+  }
+
+  /** Returns the longest time that a follower waits for a silent leader. */
+  public Duration electionTimeoutMax() {
+    return base.store().electionTimeoutMax();
+  }
+
+  /** Returns a copy whose election timeouts are chosen at random from the given range. */
+  public MemberConfig withElectionTimeout(Duration min, Duration max) {
+    return with(base.store().withElectionTimeout(min, max));
+  }
+
+  /** Returns how long a read waits for this replica to catch up. */
+  public Duration readTimeout() {
+    return base.store().readTimeout();
+  }
+
+  /** Returns a copy with the given {@link #readTimeout()}. */
+  public MemberConfig withReadTimeout(Duration timeout) {
+    return with(base.store().withReadTimeout(timeout));
+  }
+
+  /** Returns the log growth that triggers a snapshot. */
+  public long snapshotLogBytes() {
+    return base.store().snapshotLogBytes();
+  }
+
+  /** Returns a copy with the given {@link #snapshotLogBytes()}. */
+  public MemberConfig withSnapshotLogBytes(long bytes) {
+    return with(base.store().withSnapshotLogBytes(bytes));
+  }
+
+  /** Returns how long a closing leader waits for the leadership transfer. */
+  public Duration storeCloseTimeout() {
+    return base.store().closeTimeout();
+  }
+
+  /** Returns a copy with the given {@link #storeCloseTimeout()}. */
+  public MemberConfig withStoreCloseTimeout(Duration timeout) {
+    return with(base.store().withCloseTimeout(timeout));
+  }
+
+  /** Returns whether this is a non-voting member. */
+  public boolean listener() {
+    return base.store().listener();
+  }
+
+  /** Returns a copy for a non-voting member. The choice is fixed for a data directory. */
+  public MemberConfig asListener() {
+    return with(base.store().asListener());
+  }
+
+  /**
+   * Returns whether the member starts with a Ratis version for which mutual exclusion is
+   * unverified.
+   */
+  public boolean allowUnsupportedRatis() {
+    return base.store().allowUnsupportedRatis();
+  }
+
+  /** Returns a copy with the given {@link #allowUnsupportedRatis()}. */
+  public MemberConfig withAllowUnsupportedRatis(boolean allow) {
+    return with(base.store().withAllowUnsupportedRatis(allow));
+  }
+
+  /** Returns whether this member may take part in forming a new cluster; true by default. */
+  public boolean bootstrap() {
+    return options.bootstrap();
+  }
+
+  /**
+   * Returns a copy with the given {@link #bootstrap()}. Turn it off once the cluster exists, so
+   * that members that all lost their data do not start again with an empty table.
+   */
+  public MemberConfig withBootstrap(boolean allow) {
+    return with(options.withBootstrap(allow));
+  }
+
+  /** Returns the delay of automatic replacement; empty if it is off, which is the default. */
+  public Optional<Duration> autoReplaceAfter() {
+    return options.autoReplaceAfter();
+  }
+
+  /**
+   * Returns a copy that, as the leader, replaces a member that has responded with an empty data
+   * directory for this long. Give all members the same delay.
+   */
+  public MemberConfig withAutoReplaceAfter(Duration delay) {
+    require("autoReplaceAfter", delay);
+    return with(options.withAutoReplaceAfter(delay));
+  }
+
+  /** Returns the TLS files; empty for plaintext. */
+  public Optional<TlsFiles> tls() {
+    return base.store().tls();
+  }
+
+  /** Returns a copy that uses mutual TLS with members and clients. All members must do so. */
+  public MemberConfig withTls(TlsFiles files) {
+    return with(base.withTls(files));
+  }
+
+  /** Returns whether plaintext is allowed beyond loopback. */
+  public boolean insecureNetwork() {
+    return base.store().insecureNetwork();
+  }
+
+  /**
+   * Returns a copy that allows plaintext on any address. Use it only on an isolated network: any
+   * process that reaches a member's port can revoke leases and break up the cluster.
+   */
+  public MemberConfig withInsecureNetwork() {
+    return with(base.withInsecureNetwork());
+  }
+
+  /** Returns the port for remote clients and administration; empty if it is closed. */
+  public OptionalInt clientPort() {
+    return base.store().clientPort().isPresent()
+        ? OptionalInt.of(clients.port())
+        : OptionalInt.empty();
+  }
+
+  /** Returns a copy that opens the client port, which the other client settings need. */
+  public MemberConfig withClientPort(int port) {
+    ClientPortConfig open =
+        new ClientPortConfig(
+            port,
+            clientBindHost(),
+            clientAdvertisedAddress(),
+            clientIdentity(),
+            clientRevokers(),
+            clientMaxConnections(),
+            clientMaxSessions(),
+            clientMaxLeases());
+    return new MemberConfig(base.withStore(base.store().withClientPort(open)), open, options);
+  }
+
+  /** Returns the client port's listen address; empty if it is {@link #bindHost()}. */
+  public Optional<String> clientBindHost() {
+    return clients.bindHost();
+  }
+
+  /** Returns a copy with the given {@link #clientBindHost()}. */
+  public MemberConfig withClientBindHost(String host) {
+    require("clientBindHost", host);
+    return with(clients.withBindHost(host));
+  }
+
+  /**
+   * Returns the {@code host:port} that clients discover; empty if it is this member's host and
+   * client port.
+   */
+  public Optional<String> clientAdvertisedAddress() {
+    return clients.advertisedAddress();
+  }
+
+  /** Returns a copy with the given {@link #clientAdvertisedAddress()}. */
+  public MemberConfig withClientAdvertisedAddress(String address) {
+    require("clientAdvertisedAddress", address);
+    return with(clients.withAdvertisedAddress(address));
+  }
+
+  /** Returns the mapping from certificate names to client identities, if there is one. */
+  public Optional<TlsIdentity> clientIdentity() {
+    return clients.identity();
+  }
+
+  /** Returns a copy with the given {@link #clientIdentity()}. */
+  public MemberConfig withClientIdentity(TlsIdentity mapping) {
+    require("clientIdentity", mapping);
+    return with(clients.withIdentity(mapping));
+  }
+
+  /**
+   * Returns the client identities that may revoke leases; none by default. {@code *} permits all
+   * clients, and is the only way to permit plaintext clients.
+   */
+  public Set<String> clientRevokers() {
+    return clients.revokers();
+  }
+
+  /** Returns a copy with the given {@link #clientRevokers()}. */
+  public MemberConfig withClientRevokers(Set<String> identities) {
+    require("clientRevokers", identities);
+    return with(clients.withRevokers(identities));
+  }
+
+  /**
+   * Returns the client identities that may use {@link ClusterAdmin} and revoke leases; none by
+   * default. {@code *} permits all clients, and is the only way to permit plaintext clients.
+   */
+  public Set<String> clientAdmins() {
+    return options.clientAdmins();
+  }
+
+  /** Returns a copy with the given {@link #clientAdmins()}. */
+  public MemberConfig withClientAdmins(Set<String> identities) {
+    require("clientAdmins", identities);
+    return with(options.withClientAdmins(identities));
+  }
+
+  /** Returns the limit on clients connected to this member. */
+  public int clientMaxConnections() {
+    return clients.maxConnections();
+  }
+
+  /** Returns a copy with the given {@link #clientMaxConnections()}. */
+  public MemberConfig withClientMaxConnections(int max) {
+    return with(clients.withMaxConnections(max));
+  }
+
+  /** Returns the limit on sessions per client, which needs one plus one per timed lease. */
+  public int clientMaxSessions() {
+    return clients.maxSessionsPerClient();
+  }
+
+  /** Returns a copy with the given {@link #clientMaxSessions()}. */
+  public MemberConfig withClientMaxSessions(int max) {
+    return with(clients.withMaxSessionsPerClient(max));
+  }
+
+  /** Returns the limit on leases that one client holds or waits for. */
+  public int clientMaxLeases() {
+    return clients.maxLeasesPerClient();
+  }
+
+  /** Returns a copy with the given {@link #clientMaxLeases()}. */
+  public MemberConfig withClientMaxLeases(int max) {
+    return with(clients.withMaxLeasesPerClient(max));
+  }
+
+  private MemberConfig with(RaftLeasesConfig newBase) {
+    return new MemberConfig(newBase, clients, options);
+  }
+
+  private MemberConfig with(StoreConfig store) {
+    return with(base.withStore(store));
+  }
+
+  private MemberConfig with(ClientPortConfig newClients) {
+    RaftLeasesConfig newBase =
+        clientPort().isPresent() ? base.withStore(base.store().withClientPort(newClients)) : base;
+    return new MemberConfig(newBase, newClients, options);
+  }
+
+  private MemberConfig with(StoreOptions newOptions) {
+    return new MemberConfig(base, clients, newOptions);
+  }
+
+  /** Returns the settings that the record can hold. */
+  RaftLeasesConfig asRecord() {
+    return base;
+  }
+
+  /**
+   * Returns the replica's settings, once no more are added.
+   *
+   * @throws IllegalArgumentException if the client port has settings but no number
+   */
+  StoreConfig store() {
+    if (clientPort().isEmpty() && !(clients.equals(NO_CLIENT_PORT) && clientAdmins().isEmpty())) {
+      throw new IllegalArgumentException(
+          "the client port has settings, such as admins, revokers or limits, but is closed; set its number with withClientPort");
+    }
+    return base.store();
+  }
+
+  StoreOptions options() {
+    return options;
+  }
+
+  ClientSettings clientSettings() {
+    return base.clientSettings();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof MemberConfig that
+        && base.equals(that.base)
+        && clients.equals(that.clients)
+        && options.equals(that.options);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(base, clients, options);
+  }
+
+  /** Lists the settings, without passwords. */
+  @Override
+  public String toString() {
+    return "MemberConfig[%s, %s]".formatted(base, options);
+  }
+}
