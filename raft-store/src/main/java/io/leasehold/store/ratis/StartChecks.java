@@ -10,9 +10,13 @@ import io.leasehold.store.workaround.HostResolverProvider;
 import io.leasehold.store.workaround.RatisVersion;
 import java.util.Optional;
 import org.apache.ratis.util.ReflectionUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Checks and prepares the host process before a node opens its data. */
+/** Checks the settings and prepares the host process before a node opens its data. */
 public final class StartChecks {
+
+  private static final Logger LOG = LoggerFactory.getLogger(StartChecks.class);
 
   private StartChecks() {}
 
@@ -22,6 +26,7 @@ public final class StartChecks {
    * @throws StoreStartException if a node cannot run in this process
    */
   public static void run(StoreConfig config) {
+    ConfigWarnings.of(config).forEach(LOG::warn);
     try {
       StartFailures.requireFileDescriptors(config);
       RatisVersion.check(ReflectionUtils.class.getClassLoader(), config.allowUnsupportedRatis());
