@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 
 /** The settings that properties and environment variables can give. */
 enum ConfigKey {
+  ROLE,
   CLUSTER,
   ID,
   MEMBERS,
@@ -35,6 +36,10 @@ enum ConfigKey {
   TLS_TRUSTED_PASSWORD,
   TLS_TRUSTED_PASSWORD_FILE,
   TLS_IDENTITY,
+  TLS_CLIENT_KEY,
+  TLS_CLIENT_CERTIFICATES,
+  TLS_CLIENT_PASSWORD,
+  TLS_CLIENT_PASSWORD_FILE,
   CLIENT_PORT,
   CLIENT_BIND_HOST,
   CLIENT_ADVERTISED_ADDRESS,
@@ -62,13 +67,22 @@ enum ConfigKey {
     return name().startsWith("TLS_");
   }
 
+  /** Whether this describes the key that replaces a member's in the client role. */
+  boolean isClientKey() {
+    return name().startsWith("TLS_CLIENT_");
+  }
+
   boolean isClientPort() {
     return name().startsWith("CLIENT_");
   }
 
   /** Whether {@link RaftLeasesConfig} cannot hold this setting of a member. */
   boolean needsMemberConfig() {
-    return this == BOOTSTRAP || this == AUTO_REPLACE_AFTER || this == CLIENT_ADMINS;
+    return this == ROLE
+        || isClientKey()
+        || this == BOOTSTRAP
+        || this == AUTO_REPLACE_AFTER
+        || this == CLIENT_ADMINS;
   }
 
   boolean appliesToRemoteClient() {

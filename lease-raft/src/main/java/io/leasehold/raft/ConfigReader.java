@@ -29,10 +29,15 @@ import static io.leasehold.raft.ConfigKey.MARGIN;
 import static io.leasehold.raft.ConfigKey.MEMBERS;
 import static io.leasehold.raft.ConfigKey.READ_TIMEOUT;
 import static io.leasehold.raft.ConfigKey.REQUEST_TIMEOUT;
+import static io.leasehold.raft.ConfigKey.ROLE;
 import static io.leasehold.raft.ConfigKey.SESSION_TTL;
 import static io.leasehold.raft.ConfigKey.SNAPSHOT_LOG_BYTES;
 import static io.leasehold.raft.ConfigKey.STORE_CLOSE_TIMEOUT;
 import static io.leasehold.raft.ConfigKey.TLS_CERTIFICATES;
+import static io.leasehold.raft.ConfigKey.TLS_CLIENT_CERTIFICATES;
+import static io.leasehold.raft.ConfigKey.TLS_CLIENT_KEY;
+import static io.leasehold.raft.ConfigKey.TLS_CLIENT_PASSWORD;
+import static io.leasehold.raft.ConfigKey.TLS_CLIENT_PASSWORD_FILE;
 import static io.leasehold.raft.ConfigKey.TLS_IDENTITY;
 import static io.leasehold.raft.ConfigKey.TLS_KEY;
 import static io.leasehold.raft.ConfigKey.TLS_PASSWORD;
@@ -77,25 +82,55 @@ final class ConfigReader {
     return readMember().asRecord();
   }
 
+  /** Returns the choice that the role makes; empty if no role is set. */
+  Optional<RoleChoice> readRole() {
+    return values.get(ROLE, Role::parse).map(this::choice);
+  }
+
+  private RoleChoice choice(Role role) {
+    if (role != Role.AUTO) {
+      return RoleChoice.fixed(role);
+    }
+    values.checkKeys(List.of(CLUSTER, ID, MEMBERS));
+    return new RoleChoice(role, values.get(ID, text -> text).orElseThrow(), members());
+  }
+
   MemberConfig readMember() {
-    reject(key -> key == CONNECT || key == DISCOVERY, "a node", "RemoteLeasesConfig");
-    checkKeys(CLUSTER, ID, MEMBERS, DIR);
+    if (!values.has(ROLE)) {
+      reject(key -> key == CONNECT || key == DISCOVERY, "a node", "RemoteLeasesConfig");
+    }
+    rejectRole(Role.CLIENT, "MemberConfig");
+    List<ConfigKey> required = new ArrayList<>(List.of(CLUSTER, ID, MEMBERS, DIR));
+    if (hasAny(ConfigKey::isClientPort) || hasRole(Role.AUTO)) {
+      required.add(CLIENT_PORT);
+    }
+    checkKeys(required, TLS_KEY);
     MemberConfig config = clientPort(replica(defaults()));
     config = set(config, MARGIN, number(Double::valueOf), MemberConfig::withMargin);
     config = set(config, REQUEST_TIMEOUT, DurationText::parse, MemberConfig::withRequestTimeout);
     config = set(config, SESSION_TTL, DurationText::parse, MemberConfig::withSessionTtl);
     config = set(config, CLOSE_TIMEOUT, DurationText::parse, MemberConfig::withCloseTimeout);
     config = set(config, CALLS_MAX, number(Integer::valueOf), MemberConfig::withCallsMax);
-    return hasAny(ConfigKey::isTls) ? config.withTls(tls()) : config;
+    return hasAny(ConfigKey::isTls) ? config.withTls(ownTls()) : config;
   }
 
   RemoteLeasesConfig readRemote() {
-    reject(key -> !key.appliesToRemoteClient(), "a remote client", "MemberConfig");
-    checkKeys(CLUSTER, CONNECT);
+    if (!values.has(ROLE)) {
+      reject(key -> !key.appliesToRemoteClient(), "a remote client", "MemberConfig");
+    }
+    rejectRole(Role.MEMBER, "RemoteLeasesConfig");
+    boolean seedsFromMembers = values.has(MEMBERS) && !values.has(CONNECT);
+    ConfigKey seedKey = seedsFromMembers ? CLIENT_PORT : CONNECT;
+    boolean hasClientKey = hasAny(ConfigKey::isClientKey);
+    checkKeys(List.of(CLUSTER, seedKey), hasClientKey ? TLS_CLIENT_KEY : TLS_KEY);
     String cluster = values.get(CLUSTER, text -> text).orElseThrow();
-    String seeds = values.get(CONNECT, text -> text).orElseThrow();
+    String seeds =
+        seedsFromMembers
+            ? RoleChoice.seeds(
+                members(), values.get(CLIENT_PORT, number(Integer::valueOf)).orElseThrow())
+            : values.get(CONNECT, text -> text).orElseThrow();
     RemoteLeasesConfig config =
-        values.naming(List.of(CLUSTER, CONNECT), () -> RemoteLeasesConfig.of(cluster, seeds));
+        values.naming(List.of(CLUSTER, seedKey), () -> RemoteLeasesConfig.of(cluster, seeds));
     config = set(config, ID, text -> text, RemoteLeasesConfig::withName);
     config = set(config, MARGIN, number(Double::valueOf), RemoteLeasesConfig::withMargin);
     config =
@@ -106,22 +141,40 @@ final class ConfigReader {
     config =
         values.get(DISCOVERY, ConfigReader::flag).orElse(true) ? config : config.withoutDiscovery();
     config = isOn(INSECURE_NETWORK) ? config.withInsecureNetwork() : config;
-    return hasAny(ConfigKey::isTls) ? config.withTls(tls()) : config;
+    return hasAny(ConfigKey::isTls)
+        ? config.withTls(hasClientKey ? clientTls() : ownTls())
+        : config;
   }
 
   private boolean hasAny(Predicate<ConfigKey> group) {
     return Stream.of(ConfigKey.values()).filter(group).anyMatch(values::has);
   }
 
-  private void checkKeys(ConfigKey... always) {
-    List<ConfigKey> required = new ArrayList<>(List.of(always));
+  private void checkKeys(List<ConfigKey> always, ConfigKey tlsKey) {
+    List<ConfigKey> required = new ArrayList<>(always);
     if (hasAny(ConfigKey::isTls)) {
-      required.addAll(List.of(TLS_KEY, TLS_TRUSTED));
+      required.addAll(List.of(tlsKey, TLS_TRUSTED));
     }
-    if (hasAny(ConfigKey::isClientPort)) {
-      required.add(CLIENT_PORT);
+    if (hasAny(ConfigKey::isClientKey)) {
+      required.add(ROLE);
     }
     values.checkKeys(required);
+  }
+
+  private boolean hasRole(Role role) {
+    return values.get(ROLE, Role::parse).equals(Optional.of(role));
+  }
+
+  private void rejectRole(Role role, String reader) {
+    if (hasRole(role)) {
+      throw new IllegalArgumentException(
+          "%s is %s, which contradicts %s; change the role, or use Leasehold.start"
+              .formatted(values.name(ROLE), role, reader));
+    }
+  }
+
+  private List<Member> members() {
+    return values.get(MEMBERS, Member::parseAll).orElseThrow();
   }
 
   private void reject(Predicate<ConfigKey> group, String role, String alternative) {
@@ -162,7 +215,7 @@ final class ConfigReader {
   private MemberConfig defaults() {
     String cluster = values.get(CLUSTER, text -> text).orElseThrow();
     String id = values.get(ID, text -> text).orElseThrow();
-    List<Member> members = values.get(MEMBERS, Member::parseAll).orElseThrow();
+    List<Member> members = members();
     Path dir = values.get(DIR, Path::of).orElseThrow();
     return values.naming(
         List.of(CLUSTER, ID, MEMBERS), () -> MemberConfig.of(cluster, id, members, dir));
@@ -192,13 +245,24 @@ final class ConfigReader {
     return config.withAllowUnsupportedRatis(isOn(ALLOW_UNSUPPORTED_RATIS));
   }
 
-  private TlsFiles tls() {
-    Path key = values.get(TLS_KEY, Path::of).orElseThrow();
+  private TlsFiles ownTls() {
+    return tls(TLS_KEY, TLS_CERTIFICATES, password(TLS_PASSWORD, TLS_PASSWORD_FILE));
+  }
+
+  private TlsFiles clientTls() {
+    return tls(
+        TLS_CLIENT_KEY,
+        TLS_CLIENT_CERTIFICATES,
+        password(TLS_CLIENT_PASSWORD, TLS_CLIENT_PASSWORD_FILE));
+  }
+
+  private TlsFiles tls(ConfigKey key, ConfigKey certificates, Optional<TlsPassword> password) {
+    Path keyFile = values.get(key, Path::of).orElseThrow();
     return new TlsFiles(
-        key,
-        values.get(TLS_CERTIFICATES, Path::of).orElse(key),
+        keyFile,
+        values.get(certificates, Path::of).orElse(keyFile),
         values.get(TLS_TRUSTED, Path::of).orElseThrow(),
-        password(TLS_PASSWORD, TLS_PASSWORD_FILE),
+        password,
         password(TLS_TRUSTED_PASSWORD, TLS_TRUSTED_PASSWORD_FILE),
         values.get(TLS_IDENTITY, TlsIdentity::parse));
   }

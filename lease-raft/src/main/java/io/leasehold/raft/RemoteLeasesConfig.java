@@ -67,7 +67,9 @@ public final class RemoteLeasesConfig {
   /**
    * Builds a configuration from the {@code leasehold.*} keys that Spring Boot applications use.
    * {@code leasehold.cluster} and {@code .connect}, the seeds, are required; {@code .id} is the
-   * client's name. Keys without the prefix are ignored, and a blank value counts as unset.
+   * client's name. Keys without the prefix are ignored, and a blank value counts as unset. If
+   * {@code leasehold.role} is {@code client} or {@code auto}, a member's settings are ignored, and
+   * the seeds default to the members' hosts with {@code .client-port}.
    *
    * @throws IllegalArgumentException naming the keys that are unknown, missing, invalid or for
    *     nodes only

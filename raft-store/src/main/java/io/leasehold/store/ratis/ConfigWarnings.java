@@ -45,7 +45,8 @@ final class ConfigWarnings {
     Map<String, Member> byAddress = new HashMap<>();
     Map<String, Member> byId = new HashMap<>();
     for (Member member : members) {
-      Member sameAddress = byAddress.putIfAbsent(canonical(member.host()) + " " + member.port(), member);
+      Member sameAddress =
+          byAddress.putIfAbsent(canonical(member.host()) + " " + member.port(), member);
       if (sameAddress != null) {
         warnings.add(
             "Members %s and %s have one address in two spellings, so only one of them can be reached; give each member its own host or port"

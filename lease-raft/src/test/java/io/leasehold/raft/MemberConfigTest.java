@@ -1,0 +1,197 @@
+package io.leasehold.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.leasehold.store.Member;
+import io.leasehold.store.StoreOptions;
+import io.leasehold.store.TlsFiles;
+import io.leasehold.store.TlsIdentity;
+import io.leasehold.store.TlsPassword;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class MemberConfigTest {
+
+  private record Setting(
+      UnaryOperator<MemberConfig> set, Function<MemberConfig, ?> get, Object value) {}
+
+  private static final MemberConfig DEFAULTS =
+      MemberConfig.of("shop", "n1", Member.parseAll("n1=a:1"), Path.of("data"));
+  private static final TlsFiles TLS =
+      new TlsFiles(Path.of("k"), Path.of("c"), Path.of("t"))
+          .withPassword(TlsPassword.of("hunter2"));
+
+  private static final List<Setting> SETTINGS =
+      List.of(
+          plain(MemberConfig::withMargin, MemberConfig::margin, 0.3),
+          plain(MemberConfig::withRequestTimeout, MemberConfig::requestTimeout, seconds(11)),
+          plain(MemberConfig::withSessionTtl, MemberConfig::sessionTtl, seconds(12)),
+          plain(MemberConfig::withCloseTimeout, MemberConfig::closeTimeout, seconds(13)),
+          plain(MemberConfig::withStoreCloseTimeout, MemberConfig::storeCloseTimeout, seconds(14)),
+          plain(MemberConfig::withReadTimeout, MemberConfig::readTimeout, seconds(15)),
+          plain(MemberConfig::withCallsMax, MemberConfig::callsMax, 16),
+          plain(MemberConfig::withBindHost, MemberConfig::bindHost, "b"),
+          plain(MemberConfig::withBindPort, MemberConfig::bindPort, 17),
+          plain(MemberConfig::withSnapshotLogBytes, MemberConfig::snapshotLogBytes, 8192L),
+          plain(MemberConfig::withAllowUnsupportedRatis, MemberConfig::allowUnsupportedRatis, true),
+          plain(MemberConfig::withBootstrap, MemberConfig::bootstrap, false),
+          plain(MemberConfig::withClientRevokers, MemberConfig::clientRevokers, Set.of("r")),
+          plain(MemberConfig::withClientAdmins, MemberConfig::clientAdmins, Set.of("a")),
+          plain(MemberConfig::withClientMaxConnections, MemberConfig::clientMaxConnections, 18),
+          plain(MemberConfig::withClientMaxSessions, MemberConfig::clientMaxSessions, 19),
+          plain(MemberConfig::withClientMaxLeases, MemberConfig::clientMaxLeases, 20),
+          optional(MemberConfig::withAutoReplaceAfter, MemberConfig::autoReplaceAfter, seconds(21)),
+          optional(MemberConfig::withTls, MemberConfig::tls, TLS),
+          optional(MemberConfig::withClientBindHost, MemberConfig::clientBindHost, "c"),
+          optional(
+              MemberConfig::withClientAdvertisedAddress,
+              MemberConfig::clientAdvertisedAddress,
+              "d:1"),
+          optional(
+              MemberConfig::withClientIdentity,
+              MemberConfig::clientIdentity,
+              TlsIdentity.parse("dns:{id}.example")),
+          new Setting(
+              config -> config.withClientPort(22), MemberConfig::clientPort, OptionalInt.of(22)),
+          new Setting(MemberConfig::asListener, MemberConfig::listener, true),
+          new Setting(MemberConfig::withInsecureNetwork, MemberConfig::insecureNetwork, true),
+          new Setting(
+              config -> config.withElectionTimeout(seconds(2), seconds(3)),
+              config -> List.of(config.electionTimeoutMin(), config.electionTimeoutMax()),
+              List.of(seconds(2), seconds(3))));
+
+  @Test
+  void withersWorkInAnyOrder() {
+    MemberConfig expected = applyAll(SETTINGS);
+    List<Setting> order = new ArrayList<>(SETTINGS);
+
+    for (Setting setting : SETTINGS) {
+      assertThat(setting.get().apply(DEFAULTS)).isNotEqualTo(setting.value());
+      assertThat(setting.get().apply(expected)).isEqualTo(setting.value());
+      Collections.rotate(order, 1);
+      assertThat(applyAll(order)).isEqualTo(expected).hasSameHashCodeAs(expected);
+    }
+    assertThat(expected.toString()).contains("clientAdmins=[a]").doesNotContain("hunter2");
+  }
+
+  @Test
+  void recordConvertsWithoutLoss() {
+    MemberConfig all = applyAll(SETTINGS);
+
+    assertThat(
+            MemberConfig.from(all.asRecord())
+                .withBootstrap(false)
+                .withClientAdmins(Set.of("a"))
+                .withAutoReplaceAfter(seconds(21)))
+        .isEqualTo(all);
+  }
+
+  @Test
+  void newVariablesReachTheStoreOptions() {
+    MemberConfig config =
+        MemberConfig.fromEnvironment(
+            Map.of(
+                "LEASEHOLD_CLUSTER", "shop",
+                "LEASEHOLD_ID", "n1",
+                "LEASEHOLD_MEMBERS", "n1=a:1",
+                "LEASEHOLD_DIR", "data",
+                "LEASEHOLD_CLIENT_PORT", "2",
+                "LEASEHOLD_CLIENT_ADMINS_0", "ops",
+                "LEASEHOLD_CLIENT_ADMINS_1", "backup",
+                "LEASEHOLD_AUTO_REPLACE_AFTER", "1m",
+                "LEASEHOLD_BOOTSTRAP", "off"));
+
+    assertThat(config.options())
+        .isEqualTo(new StoreOptions(Set.of("ops", "backup"), Optional.of(seconds(60)), false));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "client-admins,ops",
+    "auto-replace-after,1m",
+    "bootstrap,false",
+    "role,member",
+    "tls.client-key,k"
+  })
+  void recordRejectsAKeyThatItCannotHold(String key, String value) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> RaftLeasesConfig.fromProperties(properties(key, value)))
+        .withMessageContainingAll("leasehold." + key, "use MemberConfig");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"client-admins,a b", "auto-replace-after,10ms", "bootstrap,flase"})
+  void invalidValueNamesItsKey(String key, String value) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> MemberConfig.fromProperties(properties(key, value)))
+        .withMessageStartingWith("invalid leasehold." + key);
+  }
+
+  @Test
+  void clientSettingsWithoutAPortFailTheStart() {
+    for (MemberConfig config :
+        List.of(DEFAULTS.withClientAdmins(Set.of("ops")), DEFAULTS.withClientMaxLeases(1))) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> RaftLeases.start(config))
+          .withMessageContaining("withClientPort");
+    }
+  }
+
+  private static Map<String, String> properties(String key, String value) {
+    Map<String, String> properties = new HashMap<>();
+    Map.of(
+            "cluster",
+            "shop",
+            "id",
+            "n1",
+            "members",
+            "n1=a:1",
+            "dir",
+            "data",
+            "client-port",
+            "2",
+            key,
+            value)
+        .forEach((name, text) -> properties.put("leasehold." + name, text));
+    return properties;
+  }
+
+  private static MemberConfig applyAll(List<Setting> settings) {
+    MemberConfig config = DEFAULTS;
+    for (Setting setting : settings) {
+      config = setting.set().apply(config);
+    }
+    return config;
+  }
+
+  private static <V> Setting plain(
+      BiFunction<MemberConfig, V, MemberConfig> wither, Function<MemberConfig, V> getter, V value) {
+    return new Setting(config -> wither.apply(config, value), getter, value);
+  }
+
+  private static <V> Setting optional(
+      BiFunction<MemberConfig, V, MemberConfig> wither,
+      Function<MemberConfig, Optional<V>> getter,
+      V value) {
+    return new Setting(config -> wither.apply(config, value), getter, Optional.of(value));
+  }
+
+  private static Duration seconds(int count) {
+    return Duration.ofSeconds(count);
+  }
+}
