@@ -4,10 +4,10 @@ import io.leasehold.text.Quoted;
 import io.leasehold.time.DurationText;
 import java.time.Duration;
 
-/** Durations as people write them here: {@code 250ms}, {@code 3s}, {@code 1m}, {@code 2h}. */
+/** Parses and formats the durations of the command line and the HTTP API, such as {@code 250ms}. */
 public final class DurationNotation {
 
-  /** The longest duration that is understood: a year has no use here, and nothing overflows. */
+  /** The longest accepted duration, which keeps deadline arithmetic from overflowing. */
   public static final Duration MAX = Duration.ofDays(366);
 
   private DurationNotation() {}
@@ -29,7 +29,7 @@ public final class DurationNotation {
     return duration;
   }
 
-  /** Writes a duration in the largest unit that says it exactly, to the millisecond. */
+  /** Formats a duration in the largest unit that represents its milliseconds exactly. */
   public static String of(Duration duration) {
     long millis = duration.toMillis();
     if (millis == 0 || millis % 1000 != 0) {

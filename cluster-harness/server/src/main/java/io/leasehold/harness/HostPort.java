@@ -11,14 +11,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where something listens.
+ * A network address.
  *
- * @param host a name or an address, IPv6 without brackets
- * @param port 0 to 65535; 0 asks for a free one where something is about to listen
+ * @param host a name or an IP address; IPv6 without brackets
+ * @param port 0 to 65535; a server given 0 picks a free port
  */
 public record HostPort(String host, int port) {
 
-  /** What a port without a host means: nobody outside this machine is let in by accident. */
+  /** The default host, so that a port is never exposed by accident. */
   public static final String LOOPBACK = "127.0.0.1";
 
   private static final Pattern FORM =
@@ -36,8 +36,8 @@ public record HostPort(String host, int port) {
   }
 
   /**
-   * Reads {@code host:port}, {@code [ipv6]:port}, or a port alone, which means loopback. A leading
-   * {@code http://} and a closing slash are let pass.
+   * Parses {@code host:port}, {@code [ipv6]:port}, or a port alone, which means loopback. Ignores a
+   * leading {@code http://} and a trailing slash.
    */
   public static HostPort parse(String text) {
     String address = Padding.strip(text).replaceFirst("(?i)^http://", "");

@@ -4,7 +4,7 @@ import io.leasehold.harness.cli.LeaseholdCommand;
 import io.leasehold.harness.node.NodeLog;
 import java.util.Locale;
 
-/** The command line of the harness. */
+/** The entry point of the server and harness jars. */
 public final class Main {
 
   private Main() {}

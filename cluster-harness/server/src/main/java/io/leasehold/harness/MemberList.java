@@ -5,15 +5,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The members of a cluster as people write them: {@code n1=host:port,n2=host:port,…}. */
+/** Parses member lists of the form {@code n1=host:port,n2=host:port}. */
 public final class MemberList {
 
   private MemberList() {}
 
   /**
-   * Reads a list of members.
+   * Parses a member list.
    *
-   * @throws IllegalArgumentException when one is malformed, or an id or an address occurs twice
+   * @throws IllegalArgumentException if an entry is malformed, or an id or address is repeated
    */
   public static List<Member> parse(String text) {
     List<Member> members = Member.parseAll(text);

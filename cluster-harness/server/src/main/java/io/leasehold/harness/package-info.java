@@ -1,4 +1,4 @@
-/** Clusters of real processes, to play with, to break on purpose, and to judge. */
+/** The entry point of the command line, and the value types that its commands share. */
 @NullMarked
 package io.leasehold.harness;
 

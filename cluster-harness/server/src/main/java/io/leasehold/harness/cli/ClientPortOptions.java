@@ -1,6 +1,6 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.store.ClientPortConfig;
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.store.TlsIdentity;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +43,15 @@ final class ClientPortOptions {
   private @Nullable Set<String> revokers;
 
   @Option(
+      names = "--client-admins",
+      split = "\\s*,\\s*",
+      splitSynopsisLabel = ",",
+      paramLabel = "ID",
+      description =
+          "Client identities that may administer the cluster, or * for all (default: none).")
+  private @Nullable Set<String> admins;
+
+  @Option(
       names = "--client-max-connections",
       paramLabel = "N",
       description = "Limit on clients connected to this node.")
@@ -60,14 +69,16 @@ final class ClientPortOptions {
       description = "Limit on leases that one client holds or waits for.")
   private @Nullable Integer maxLeases;
 
-  ClientPortConfig config() {
-    ClientPortConfig config = ClientPortConfig.of(port);
-    config = bindHost == null ? config : config.withBindHost(bindHost);
-    config = advertisedAddress == null ? config : config.withAdvertisedAddress(advertisedAddress);
-    config = identity == null ? config : config.withIdentity(identity);
-    config = revokers == null ? config : config.withRevokers(revokers);
-    config = maxConnections == null ? config : config.withMaxConnections(maxConnections);
-    config = maxSessions == null ? config : config.withMaxSessionsPerClient(maxSessions);
-    return maxLeases == null ? config : config.withMaxLeasesPerClient(maxLeases);
+  MemberConfig applyTo(MemberConfig member) {
+    MemberConfig config = member.withClientPort(port);
+    config = bindHost == null ? config : config.withClientBindHost(bindHost);
+    config =
+        advertisedAddress == null ? config : config.withClientAdvertisedAddress(advertisedAddress);
+    config = identity == null ? config : config.withClientIdentity(identity);
+    config = revokers == null ? config : config.withClientRevokers(revokers);
+    config = admins == null ? config : config.withClientAdmins(admins);
+    config = maxConnections == null ? config : config.withClientMaxConnections(maxConnections);
+    config = maxSessions == null ? config : config.withClientMaxSessions(maxSessions);
+    return maxLeases == null ? config : config.withClientMaxLeases(maxLeases);
   }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.leasehold.harness.client.NodeCallException;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
@@ -19,68 +20,95 @@ import picocli.CommandLine.Spec;
     name = "leasehold",
     mixinStandardHelpOptions = true,
     versionProvider = VersionFromManifest.class,
-    description = "Run, inspect and test a Leasehold cluster.",
+    description = "Run and operate a Leasehold cluster.",
     synopsisSubcommandLabel = "COMMAND",
     commandListHeading = "%nCommands:%n",
     footer = {
       "",
       "Durations are written 250ms, 1m30s; addresses host:port, with IPv6 in brackets.",
       "Exit codes: 0 success, 1 failure, 2 usage error."
-    },
-    subcommands = {
-      NodeCommand.class,
-      StatusCommand.class,
-      LeasesCommand.class,
-      WatchCommand.class,
-      RevokeCommand.class,
-      RunCommand.class,
-      MembersCommand.class,
-      TransferCommand.class,
-      SnapshotCommand.class,
-      RecoverCommand.class,
-      CompareCommand.class,
-      HelpCommand.class
     })
 public final class LeaseholdCommand implements Callable<Integer> {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaseholdCommand.class);
 
+  /** In the order of the usage message. {@link ExtraCommand} adds more. */
+  private static final List<Class<?>> COMMANDS =
+      List.of(
+          NodeCommand.class,
+          StatusCommand.class,
+          LeasesCommand.class,
+          WatchCommand.class,
+          RevokeCommand.class,
+          RunCommand.class,
+          MembersCommand.class,
+          TransferCommand.class,
+          SnapshotCommand.class,
+          RecoverCommand.class,
+          CompareCommand.class,
+          CompletionCommand.class,
+          HelpCommand.class);
+
   @Spec private CommandSpec spec;
 
-  /** The command line, ready to execute. */
+  /** Creates the root command without subcommands; see {@link #commandLine()}. */
   @SuppressWarnings("NullAway.Init") // picocli fills the fields of commands
   public LeaseholdCommand() {}
 
-  /** The whole command line; failures end in one line on its error writer. */
+  /** Returns a parser for all commands. It reports each failure in one line. */
   public static CommandLine commandLine() {
     CommandLine commandLine = new CommandLine(new LeaseholdCommand());
+    COMMANDS.forEach(commandLine::addSubcommand);
     ServiceLoader.load(ExtraCommand.class).forEach(commandLine::addSubcommand);
-    commandLine.getSubcommands().values().forEach(CommandText::register);
+    return configure(commandLine);
+  }
+
+  /** Returns a parser for these arguments, without the cost of building the other commands. */
+  static CommandLine commandLineFor(String... args) {
+    for (Class<?> command : COMMANDS) {
+      boolean needsAll = command == HelpCommand.class || command == CompletionCommand.class;
+      if (!needsAll && args.length > 0 && args[0].equals(name(command))) {
+        return configure(new CommandLine(new LeaseholdCommand()).addSubcommand(command));
+      }
+    }
+    return commandLine();
+  }
+
+  private static String name(Class<?> command) {
+    return requireNonNull(command.getAnnotation(Command.class)).name();
+  }
+
+  /** Must follow the subcommands, because picocli applies a setting only to existing ones. */
+  private static CommandLine configure(CommandLine commandLine) {
     CommandText.register(commandLine);
     commandLine.setExpandAtFiles(false);
-    requireNonNull(commandLine.getSubcommands().get("run")).setStopAtPositional(true);
+    run(commandLine).ifPresent(run -> run.setStopAtPositional(true));
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
     commandLine.setUsageHelpAutoWidth(true);
-    commandLine.setParameterExceptionHandler(LeaseholdCommand::wrongUsage);
+    commandLine.setParameterExceptionHandler(LeaseholdCommand::usageError);
     commandLine.setExecutionExceptionHandler(LeaseholdCommand::failed);
     return commandLine;
   }
 
   /** Executes a command as the JVM's only task, and returns the exit code. */
   public static int executeAsMain(String... args) {
-    CommandLine commandLine = commandLine();
-    requireNonNull(commandLine.getSubcommands().get("run")).<RunCommand>getCommand().ownJvm();
+    CommandLine commandLine = commandLineFor(args);
+    run(commandLine).ifPresent(run -> run.<RunCommand>getCommand().ownJvm());
     return commandLine.execute(args);
   }
 
-  /** Without a command there is nothing to do but to say which there are. */
+  private static Optional<CommandLine> run(CommandLine root) {
+    return Optional.ofNullable(root.getSubcommands().get("run"));
+  }
+
+  /** Prints the usage, because no command was given. */
   @Override
   public Integer call() {
     spec.commandLine().usage(spec.commandLine().getErr());
     return CommandLine.ExitCode.USAGE;
   }
 
-  private static int wrongUsage(CommandLine.ParameterException e, String[] args) {
+  private static int usageError(CommandLine.ParameterException e, String[] args) {
     CommandLine commandLine = e.getCommandLine();
     String name = commandLine.getCommandSpec().qualifiedName();
     PrintWriter err = commandLine.getErr();
@@ -89,7 +117,7 @@ public final class LeaseholdCommand implements Callable<Integer> {
     return CommandLine.ExitCode.USAGE;
   }
 
-  /** What was not understood comes before what is missing: the one is often the other misspelt. */
+  /** Reports an unknown argument before a missing one, of which it is often a misspelling. */
   private static String reason(CommandLine.ParameterException e) {
     CommandLine commandLine = e.getCommandLine();
     List<String> unmatched = commandLine.getUnmatchedArguments();

@@ -3,8 +3,9 @@ package io.leasehold.harness.cli;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.node.NodeMain;
 import io.leasehold.harness.node.NodeOptions;
-import io.leasehold.harness.node.NodeSecurity;
-import io.leasehold.store.StoreConfig;
+import io.leasehold.harness.node.NodeSettings;
+import io.leasehold.harness.node.ProcessSettings;
+import io.leasehold.raft.MemberConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,8 +24,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Run one node of a cluster until Ctrl-C or SIGTERM.",
-      "The node is a cluster member with an HTTP API, and logs to node.log in its"
-          + " data directory. Nodes can start in any order. A new cluster serves once"
+      "The node is a cluster member with an HTTP API. Nodes can start in any order."
+          + " A new cluster serves once"
           + " all members have started, an existing one once a quorum is running. A node"
           + " with an empty data directory waits to be added if the cluster already exists."
     })
@@ -127,6 +128,31 @@ final class NodeCommand implements Callable<Integer> {
   private Duration electionTimeout;
 
   @Option(
+      names = "--auto-replace-after",
+      paramLabel = "DURATION",
+      description =
+          "As the leader, replace a member that has responded with an empty data directory for"
+              + " this long (default: never).")
+  private @Nullable Duration autoReplaceAfter;
+
+  @Option(
+      names = "--bootstrap",
+      arity = "1",
+      defaultValue = "true",
+      paramLabel = "BOOLEAN",
+      description =
+          "Whether empty members may form a new cluster (default: ${DEFAULT-VALUE}). Set it to"
+              + " false once the cluster exists.")
+  private boolean bootstrap;
+
+  @Option(
+      names = "--log-to",
+      defaultValue = "file",
+      paramLabel = "TARGET",
+      description = "stderr, or file for node.log in --dir (default: ${DEFAULT-VALUE}).")
+  private LogTarget logTo;
+
+  @Option(
       names = "--log-level",
       defaultValue = "INFO",
       paramLabel = "LEVEL",
@@ -149,35 +175,32 @@ final class NodeCommand implements Callable<Integer> {
           spec.commandLine(), "--id " + id + " is not among the --members");
     }
     DirOption.requireNotOfUp(spec, dir);
-    NodeOptions options =
-        new NodeOptions(
-            cluster,
-            id,
-            members.list(),
-            dir,
-            http,
-            electionTimeout,
-            listener,
-            new NodeSecurity(
-                Optional.ofNullable(tls).map(TlsOptions::files),
-                insecure,
-                Optional.ofNullable(httpTokenFile).map(TokenFile::read)),
-            this::withOverrides);
+    Optional<String> token = Optional.ofNullable(httpTokenFile).map(TokenFile::read);
     return NodeMain.run(
-        options,
-        logLevel.name(),
-        endWithStdin,
+        new ProcessSettings(id, dir, logLevel.name(), logTo == LogTarget.STDERR, endWithStdin),
+        () -> new NodeSettings(config(), http, token),
         spec.commandLine().getOut(),
         spec.commandLine().getErr());
   }
 
-  private StoreConfig withOverrides(StoreConfig store) {
-    StoreConfig bound =
-        store
-            .withBindHost(bindHost == null ? store.bindHost() : bindHost)
-            .withBindPort(bindPort == null ? store.bindPort() : bindPort)
-            .withAllowUnsupportedRatis(allowUnsupportedRatis);
-    return clientPort == null ? bound : bound.withClientPort(clientPort.config());
+  MemberConfig config() {
+    MemberConfig config =
+        MemberConfig.of(cluster, id, members.list(), NodeOptions.storeIn(dir))
+            .withElectionTimeout(electionTimeout, electionTimeout.multipliedBy(2))
+            .withAllowUnsupportedRatis(allowUnsupportedRatis)
+            .withBootstrap(bootstrap);
+    config = listener ? config.asListener() : config;
+    config = insecure ? config.withInsecureNetwork() : config;
+    config = tls == null ? config : config.withTls(tls.files());
+    config = bindHost == null ? config : config.withBindHost(bindHost);
+    config = bindPort == null ? config : config.withBindPort(bindPort);
+    config = autoReplaceAfter == null ? config : config.withAutoReplaceAfter(autoReplaceAfter);
+    return clientPort == null ? config : clientPort.applyTo(config);
+  }
+
+  private enum LogTarget {
+    FILE,
+    STDERR
   }
 
   private enum LogLevel {

@@ -2,7 +2,7 @@ package io.leasehold.harness.cli;
 
 import picocli.CommandLine.IVersionProvider;
 
-/** The version that the jar was built as. */
+/** Reads the version from the jar's manifest. */
 final class VersionFromManifest implements IVersionProvider {
 
   @Override

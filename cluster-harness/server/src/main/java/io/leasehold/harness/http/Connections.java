@@ -11,104 +11,102 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open connections of a port, of which there are never more than a limit: each is a file of the
- * process, and a store that can open none ends. One that has a call under way, be it a long wait or
- * a stream, is closed for no other. Confined to the loop.
+ * Limits a port's open connections, because the store fails if the process runs out of file
+ * descriptors. Only idle connections are evicted, never a pending request or a stream. Confined to
+ * the event loop.
  */
 final class Connections<C> {
 
   static final int OPEN_MAX = 200;
 
-  /** From a connection's opening until the whole head of its first request is there. */
-  static final Duration HEAD_MAX = Duration.ofSeconds(10);
+  /** The time that a new connection has to send the headers of its first request. */
+  static final Duration HEADER_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
-  private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(1);
+  private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
   private final Timer timer;
-  private final Consumer<C> breakOff;
-  private final Map<C, Open> open = new HashMap<>();
+  private final Consumer<C> abort;
+  private final Map<C, State> open = new HashMap<>();
 
-  /** Those without a call, the one that has been so for longest first. */
+  /** Connections without a pending request, longest idle first. */
   private final Set<C> idle = new LinkedHashSet<>();
 
   private boolean hasWarned;
 
   /**
-   * @param timer whose tasks run on the loop
-   * @param breakOff closes a connection at once
+   * Creates an empty set of connections.
+   *
+   * @param timer runs its tasks on the event loop
+   * @param abort closes a connection immediately
    */
-  Connections(Timer timer, Consumer<C> breakOff) {
+  Connections(Timer timer, Consumer<C> abort) {
     this.timer = timer;
-    this.breakOff = breakOff;
+    this.abort = abort;
   }
 
-  /** What is known of an open connection. */
-  private static final class Open {
-    private final Timer.Cancellable headLimit;
-    private int calls;
+  private static final class State {
+    private final Timer.Cancellable headerTimeout;
+    private int requests;
 
-    Open(Timer.Cancellable headLimit) {
-      this.headLimit = headLimit;
+    State(Timer.Cancellable headerTimeout) {
+      this.headerTimeout = headerTimeout;
     }
   }
 
-  /** One was opened; it, or another one for it, is closed if there are too many. */
+  /** Registers a connection. At the limit, closes the longest idle one, or else the new one. */
   void opened(C connection) {
     if (open.size() >= OPEN_MAX) {
       warn();
       if (idle.isEmpty()) {
-        breakOff.accept(connection);
+        abort.accept(connection);
         return;
       }
       close(idle.iterator().next());
     }
-    open.put(connection, new Open(timer.schedule(HEAD_MAX, () -> close(connection))));
+    open.put(connection, new State(timer.schedule(HEADER_TIMEOUT, () -> close(connection))));
     idle.add(connection);
   }
 
-  /** The whole head of a request has come. */
-  void asked(C connection) {
-    Open known = open.get(connection);
-    if (known != null) {
-      known.headLimit.cancel();
+  void headersReceived(C connection) {
+    State state = open.get(connection);
+    if (state != null) {
+      state.headerTimeout.cancel();
     }
   }
 
-  /** A call begins; a request that has yet to come to its end is none. */
-  void callBegan(C connection) {
-    Open known = open.get(connection);
-    if (known != null) {
-      known.calls++;
+  /** Called once the whole request has arrived, so that a slow upload counts as idle. */
+  void requestStarted(C connection) {
+    State state = open.get(connection);
+    if (state != null) {
+      state.requests++;
       idle.remove(connection);
     }
   }
 
-  /** A call was answered. */
-  void callEnded(C connection) {
-    Open known = open.get(connection);
-    if (known != null && --known.calls == 0) {
+  void requestEnded(C connection) {
+    State state = open.get(connection);
+    if (state != null && --state.requests == 0) {
       idle.add(connection);
     }
   }
 
-  /** One is closed, whoever did it. */
+  /** Called when either side has closed the connection. */
   void closed(C connection) {
-    Open known = open.remove(connection);
-    if (known != null) {
-      known.headLimit.cancel();
+    State state = open.remove(connection);
+    if (state != null) {
+      state.headerTimeout.cancel();
       idle.remove(connection);
     }
   }
 
-  /** How many are open. */
   int size() {
     return open.size();
   }
 
   private void close(C connection) {
     closed(connection);
-    breakOff.accept(connection);
+    abort.accept(connection);
   }
 
   private void warn() {
@@ -116,7 +114,7 @@ final class Connections<C> {
       return;
     }
     hasWarned = true;
-    var unused = timer.schedule(BETWEEN_WARNINGS, () -> hasWarned = false);
+    var unused = timer.schedule(WARNING_INTERVAL, () -> hasWarned = false);
     LOG.warn(
         "HTTP connection limit of {} reached. Each new connection closes the longest"
             + " idle one, or is closed if none is idle. Find the client with `ss -tnp`."

@@ -1,13 +1,13 @@
 package io.leasehold.harness.http;
 
-/** Answers one kind of call, now or later. */
+/** Handles the requests for one route. */
 @FunctionalInterface
 interface Endpoint {
 
   /**
-   * Answers a call. Runs on the loop and does not block.
+   * Responds now or later. Runs on the event loop and must not block.
    *
-   * @throws Refusal when the request is wrong
+   * @throws Refusal if the request is invalid
    */
   void serve(Exchange exchange);
 }

@@ -13,38 +13,40 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 
-/** The readers of {@code /events}. Confined to the loop. */
+/** The subscribers of {@code /events}. Confined to the event loop. */
 final class EventFeed {
 
-  private static final int READERS_MAX = 32;
-  private static final Duration LEADER_LOOK = Duration.ofMillis(100);
+  private static final int SUBSCRIBERS_MAX = 32;
+  private static final Duration LEADER_POLL_INTERVAL = Duration.ofMillis(100);
 
   private final LeaseInspector inspector;
-  private final Supplier<StoreStatus> status;
+  private final Optional<MemberControl> member;
   private final Executor loop;
   private final Timer timer;
-  private final Map<Exchange, Reader> readers = new LinkedHashMap<>();
+  private final Map<Exchange, Subscriber> subscribers = new LinkedHashMap<>();
   private Optional<String> leader = Optional.empty();
-  private boolean looking;
+  private boolean polling;
 
   /**
-   * @param timer whose tasks run on the loop
+   * Creates a feed without subscribers.
+   *
+   * @param member the source of leader events; empty on a remote client, which sends none
+   * @param timer runs its tasks on the event loop
    */
-  EventFeed(LeaseInspector inspector, Supplier<StoreStatus> status, Executor loop, Timer timer) {
+  EventFeed(LeaseInspector inspector, Optional<MemberControl> member, Executor loop, Timer timer) {
     this.inspector = inspector;
-    this.status = status;
+    this.member = member;
     this.loop = loop;
     this.timer = timer;
   }
 
-  /** Opens a stream for a caller; it ends when the caller hangs up or the feed closes. */
+  /** Opens a stream, which ends when the client disconnects or the feed closes. */
   void open(Exchange exchange) {
     String prefix = LeaseRoutes.checkedPrefix(exchange.query("prefix"));
-    if (readers.size() >= READERS_MAX) {
+    if (subscribers.size() >= SUBSCRIBERS_MAX) {
       throw Refusal.unavailable(
-          "this node serves at most " + READERS_MAX + " event streams at a time");
+          "this node serves at most " + SUBSCRIBERS_MAX + " event streams at a time");
     }
     var response = exchange.response();
     response
@@ -52,57 +54,61 @@ final class EventFeed {
         .putHeader("Content-Type", "text/event-stream; charset=utf-8")
         .putHeader("Cache-Control", "no-store");
     EventStream stream = new EventStream(response, loop);
-    StoreStatus now = status.get();
-    if (readers.isEmpty()) {
-      leader = now.leader();
-    }
-    stream.offer(EventView.leader(leader.orElse(null), now.term()));
+    // The first frame also flushes the response's headers.
+    member.ifPresentOrElse(local -> offerLeader(stream, local), stream::offerHeartbeat);
     Subscription changes =
         inspector.watchPrefix(prefix, event -> stream.offer(EventView.of(event)));
-    if (!looking) {
-      looking = true;
-      lookAgainLater();
-    }
-    readers.put(exchange, new Reader(stream, changes, prefix));
+    subscribers.put(exchange, new Subscriber(stream, changes, prefix));
     exchange.whenGone(() -> forget(exchange));
   }
 
-  /** Tells of a loss on this node. */
+  /** Publishes the loss of a lease held through this node. */
   void lost(LeaseLost lost, String node) {
-    tell(EventView.lost(lost, node));
+    publish(EventView.lost(lost, node));
   }
 
-  private void lookAgainLater() {
-    var unused = timer.schedule(LEADER_LOOK, this::lookForLeader);
+  private void offerLeader(EventStream stream, MemberControl local) {
+    StoreStatus now = local.status();
+    if (subscribers.isEmpty()) {
+      leader = now.leader();
+    }
+    stream.offer(EventView.leader(leader.orElse(null), now.term()));
+    if (!polling) {
+      polling = true;
+      schedulePoll(local);
+    }
   }
 
-  /** Looks whether there is another leader, for as long as somebody reads. */
-  private void lookForLeader() {
-    if (readers.isEmpty()) {
-      looking = false;
+  private void schedulePoll(MemberControl local) {
+    var unused = timer.schedule(LEADER_POLL_INTERVAL, () -> pollLeader(local));
+  }
+
+  /** Polls for leader changes while there are subscribers. */
+  private void pollLeader(MemberControl local) {
+    if (subscribers.isEmpty()) {
+      polling = false;
       return;
     }
-    lookAgainLater();
-    StoreStatus now = status.get();
+    schedulePoll(local);
+    StoreStatus now = local.status();
     if (!now.leader().equals(leader)) {
       leader = now.leader();
-      tell(EventView.leader(leader.orElse(null), now.term()));
+      publish(EventView.leader(leader.orElse(null), now.term()));
     }
   }
 
-  /** Lets idle connections show whether they still live. */
-  void signOfLife() {
-    readers.values().forEach(reader -> reader.stream.offerSignOfLife());
+  /** Writes to idle streams, which reveals dead connections. */
+  void sendHeartbeats() {
+    subscribers.values().forEach(subscriber -> subscriber.stream.offerHeartbeat());
   }
 
-  /** How many read. */
   int size() {
-    return readers.size();
+    return subscribers.size();
   }
 
   /** Ends all streams. */
   void close() {
-    List<Exchange> all = new ArrayList<>(readers.keySet());
+    List<Exchange> all = new ArrayList<>(subscribers.keySet());
     for (Exchange exchange : all) {
       forget(exchange);
       if (!exchange.response().ended()) {
@@ -111,20 +117,20 @@ final class EventFeed {
     }
   }
 
-  private void tell(EventView event) {
-    for (Reader reader : readers.values()) {
-      if (event.name() == null || event.name().startsWith(reader.prefix)) {
-        reader.stream.offer(event);
+  private void publish(EventView event) {
+    for (Subscriber subscriber : subscribers.values()) {
+      if (event.name() == null || event.name().startsWith(subscriber.prefix)) {
+        subscriber.stream.offer(event);
       }
     }
   }
 
   private void forget(Exchange exchange) {
-    Reader reader = readers.remove(exchange);
-    if (reader != null) {
-      reader.changes.close();
+    Subscriber subscriber = subscribers.remove(exchange);
+    if (subscriber != null) {
+      subscriber.changes.close();
     }
   }
 
-  private record Reader(EventStream stream, Subscription changes, String prefix) {}
+  private record Subscriber(EventStream stream, Subscription changes, String prefix) {}
 }

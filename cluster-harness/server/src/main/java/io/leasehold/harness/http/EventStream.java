@@ -9,14 +9,13 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /**
- * The way of events to one reader. Events may come from any thread; they are written on the loop,
- * as fast as the reader takes them. A reader that lags more than {@value #CHARACTERS_MAX}
- * characters behind gets those, then a {@code behind} event with the number of events it missed,
- * then what comes after.
+ * Buffers events for one subscriber. Accepts them on any thread, and writes them on the event loop
+ * with backpressure. Beyond {@value #CHARACTERS_MAX} buffered characters, events are dropped until
+ * the buffer has drained; a {@code behind} event then reports their number.
  */
 final class EventStream {
 
-  /** Some thousand events, or one thousand with the longest names. */
+  /** Several thousand typical events, or one thousand with the longest names. */
   static final int CHARACTERS_MAX = 1 << 20;
 
   private final HttpServerResponse response;
@@ -26,7 +25,7 @@ final class EventStream {
   @GuardedBy("lock")
   private final Queue<String> frames = new ArrayDeque<>();
 
-  /** Of all frames together. */
+  /** The total length of the frames. */
   @GuardedBy("lock")
   private int characters;
 
@@ -41,19 +40,18 @@ final class EventStream {
     this.loop = loop;
   }
 
-  /** Hands an event over. */
   void offer(EventView event) {
     offer("event: " + event.event() + "\ndata: " + Wire.text(event) + "\n\n");
   }
 
-  /** Hands a sign of life over, unless there is something to read anyway. */
-  void offerSignOfLife() {
+  /** Queues a heartbeat comment, unless other frames are pending. */
+  void offerHeartbeat() {
     synchronized (lock) {
       if (!frames.isEmpty() || missed > 0) {
         return;
       }
     }
-    offer(": still here\n\n");
+    offer(": heartbeat\n\n");
   }
 
   private void offer(String frame) {
@@ -72,7 +70,7 @@ final class EventStream {
     loop.execute(this::drain);
   }
 
-  /** Writes until the connection is full, then goes on when it has room. Runs on the loop. */
+  /** Writes until the write queue is full, and resumes when it drains. Runs on the event loop. */
   private void drain() {
     StringBuilder batch = new StringBuilder();
     synchronized (lock) {
@@ -91,7 +89,7 @@ final class EventStream {
       }
     }
     if (response.closed() || response.ended()) {
-      return; // nobody reads any more; the draining flag stays up, so nothing is scheduled again
+      return; // Leaving isDraining set prevents further scheduling.
     }
     var unused = response.write(batch.toString());
     if (response.writeQueueFull()) {

@@ -14,9 +14,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One call: what was asked, and the one answer to it. Confined to the loop. */
+/** One request and its response. Confined to the event loop. */
 public final class Exchange {
 
   private static final String JSON = "application/json; charset=utf-8";
@@ -26,8 +27,8 @@ public final class Exchange {
   private final List<String> path;
   private final Map<String, String> query;
   private final byte[] body;
-  private final List<Runnable> whenGone = new ArrayList<>();
-  private boolean gone;
+  private final List<Runnable> disconnectHandlers = new ArrayList<>();
+  private boolean disconnected;
 
   Exchange(
       HttpServerRequest request,
@@ -40,30 +41,30 @@ public final class Exchange {
     this.path = path;
     this.query = query;
     this.body = body;
-    this.gone = request.response().closed();
-    request.response().closeHandler(closed -> callerHungUp());
+    this.disconnected = request.response().closed();
+    request.response().closeHandler(closed -> onDisconnect());
   }
 
   public HttpMethod method() {
     return request.method();
   }
 
-  /** What the path consists of, at least one part. */
+  /** Returns the decoded path segments, of which there is at least one. */
   public List<String> path() {
     return path;
   }
 
-  /** The name of the lease, or the member, that the call is about. */
+  /** Returns the lease name or member id in the path. */
   String name() {
     return path.get(1);
   }
 
-  /** The fields of the body, which may have the known ones and no other. */
+  /** Parses the JSON body, and rejects any field that is not listed. */
   public RequestFields fields(String... known) {
     return RequestFields.of(body, Set.of(known));
   }
 
-  /** The fields of the query, which may have the known ones and no other. */
+  /** Returns the query parameters, and rejects any that is not listed. */
   public Map<String, String> query(String... known) {
     Set<String> names = new TreeSet<>(Set.of(known));
     for (String name : query.keySet()) {
@@ -78,57 +79,74 @@ public final class Exchange {
     return query;
   }
 
-  /** Whether the caller has hung up, so that no answer reaches it. */
-  boolean isGone() {
-    return gone;
+  String remoteAddress() {
+    return String.valueOf(request.remoteAddress());
   }
 
-  /** Has a task run, on the loop, if the caller hangs up before it was answered. */
+  boolean isDisconnected() {
+    return disconnected;
+  }
+
+  /** Runs a task on the event loop if the client disconnects before the response. */
   public void whenGone(Runnable task) {
-    if (gone) {
+    if (disconnected) {
       task.run();
     } else {
-      whenGone.add(task);
+      disconnectHandlers.add(task);
     }
   }
 
-  /** Goes on with a stage's outcome on the loop. */
+  /** Passes a stage's outcome to a handler on the event loop. */
   public <T> void then(
       CompletionStage<T> stage, BiConsumer<@Nullable T, @Nullable Throwable> next) {
     var unused =
         stage.whenComplete((value, failure) -> loop.execute(() -> run(next, value, failure)));
   }
 
-  /** Answers with JSON. */
+  /** Passes a stage's value to a handler on the event loop, or responds with its failure. */
+  <T> void onSuccess(CompletionStage<T> stage, Consumer<T> next) {
+    then(
+        stage,
+        (value, failure) -> {
+          if (failure != null || value == null) {
+            refuse(Refusal.missing(failure));
+          } else {
+            next.accept(value);
+          }
+        });
+  }
+
+  /** Responds with status 200 and a JSON body. */
   public void answer(Object view) {
     answer(200, view);
   }
 
-  /** Answers with JSON and a code of its own. */
   void answer(int status, Object view) {
     answer(status, JSON, Wire.text(view));
   }
 
-  /** Answers with text of another type. */
+  /** Responds with text. For a HEAD request, sends only the headers. */
   public void answer(int status, String contentType, String text) {
-    if (gone || response().ended()) {
+    if (disconnected || response().ended()) {
       return;
     }
+    Buffer bytes = Buffer.buffer(text);
     var unused =
         response()
             .setStatusCode(status)
             .putHeader("Content-Type", contentType)
+            .putHeader("Content-Length", Integer.toString(bytes.length()))
             .putHeader("Cache-Control", "no-store")
-            .end(text);
+            .end(method().equals(HttpMethod.HEAD) ? Buffer.buffer() : bytes);
   }
 
   /**
-   * Answers with what is in a file.
+   * Responds with the contents of a file.
    *
-   * @param sent run when that has been sent or has failed
+   * @param sent runs when the transfer has completed or failed
    */
   public void answer(Path file, String contentType, Runnable sent) {
-    if (gone || response().ended()) {
+    if (disconnected || response().ended()) {
       sent.run();
       return;
     }
@@ -140,18 +158,18 @@ public final class Exchange {
             .onComplete(done -> sent.run());
   }
 
-  /** Answers with a refusal. */
+  /** Responds with the error that corresponds to a failure. */
   public void refuse(Throwable failure) {
     Refusal refusal = Refusal.of(failure);
     answer(refusal.status(), refusal.view());
   }
 
-  /** Says in the answer which methods there are. */
+  /** Sets the {@code Allow} header. */
   public void allow(Set<String> methods) {
     response().putHeader("Allow", String.join(", ", new TreeSet<>(methods)));
   }
 
-  /** The response, for an endpoint that streams. */
+  /** Returns the underlying response, for streaming. */
   public HttpServerResponse response() {
     return request.response();
   }
@@ -167,16 +185,16 @@ public final class Exchange {
     }
   }
 
-  private void callerHungUp() {
-    if (gone) {
+  private void onDisconnect() {
+    if (disconnected) {
       return;
     }
-    gone = true;
-    whenGone.forEach(Runnable::run);
-    whenGone.clear();
+    disconnected = true;
+    disconnectHandlers.forEach(Runnable::run);
+    disconnectHandlers.clear();
   }
 
-  /** Reads a body up to a limit; keeps nothing of a longer one. */
+  /** Accumulates a request body, and discards it if it exceeds the limit. */
   static final class Body {
 
     private final int bytesMax;

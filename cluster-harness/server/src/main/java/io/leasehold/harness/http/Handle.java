@@ -3,29 +3,26 @@ package io.leasehold.harness.http;
 import io.leasehold.Lease;
 import io.leasehold.Subscription;
 
-/**
- * What this node keeps for one name and owner while there is anything to keep. Confined to the
- * loop.
- */
+/** This node's state for one lease name and owner. Confined to the event loop. */
 final class Handle {
 
-  /** A view of the hold with the settings of the last acquire. */
+  /** The lease, with the settings of the latest acquire. */
   Lease lease;
 
-  /** Tells of losses as long as this handle is kept. */
+  /** Closed when this handle is dropped. */
   final Subscription losses;
 
-  /** Acquires and releases under way. */
-  int callers;
+  /** The number of pending acquires and releases. */
+  int requests;
 
-  /** The token of the hold that some caller was told of; 0 when there is none. */
-  long toldToken;
+  /** The fencing token that a client has received, or 0 if there is none. */
+  long reportedToken;
 
-  /** How many acquires have ended with a grant. */
+  /** The number of successful acquires. */
   long grants;
 
-  /** Whether the last sweep found nothing held although {@link #toldToken} says so. */
-  boolean isSuspect;
+  /** Whether the previous sweep found the lease not held. */
+  boolean wasUnheld;
 
   Handle(Lease lease, Subscription losses) {
     this.lease = lease;
@@ -33,6 +30,6 @@ final class Handle {
   }
 
   boolean isIdle() {
-    return callers == 0 && toldToken == 0;
+    return requests == 0 && reportedToken == 0;
   }
 }

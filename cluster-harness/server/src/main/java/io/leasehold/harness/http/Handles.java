@@ -13,22 +13,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One handle per name and owner, kept only while it is held or asked for: memory does not grow with
- * the names that were ever used. Confined to the loop.
+ * Keeps one handle per lease name and owner while the lease is held or requested, so that memory
+ * does not grow with the number of names ever used. Confined to the event loop.
  */
 final class Handles {
 
-  /** So many fewer than connections that short calls find room however many acquires wait. */
-  static final int CALLERS_MAX = 120;
+  /** Well below the connection limit, so that waiting acquires cannot block short requests. */
+  static final int REQUESTS_MAX = 120;
 
   private final LeaseProvider leases;
   private final Executor loop;
   private final Consumer<LeaseLost> onLost;
-  private final Map<Key, Handle> kept = new HashMap<>();
-  private int callers;
+  private final Map<Key, Handle> handles = new HashMap<>();
+  private int requests;
 
   /**
-   * @param onLost is told of each loss, on the loop
+   * Creates an empty set of handles.
+   *
+   * @param onLost notified of each loss, on the event loop
    */
   Handles(LeaseProvider leases, Executor loop, Consumer<LeaseLost> onLost) {
     this.leases = leases;
@@ -36,66 +38,64 @@ final class Handles {
     this.onLost = onLost;
   }
 
-  /** Takes the handle for an acquire with these settings; {@link #leave} gives it back. */
-  Handle enter(LeaseSettings settings) {
-    if (callers >= CALLERS_MAX) {
+  /** Returns the handle for an acquire, creating it if needed. Pair with {@link #release}. */
+  Handle retain(LeaseSettings settings) {
+    if (requests >= REQUESTS_MAX) {
       throw Refusal.unavailable(
-          "this node serves at most " + CALLERS_MAX + " acquires at a time over HTTP");
+          "this node serves at most " + REQUESTS_MAX + " acquires at a time over HTTP");
     }
     Key key = new Key(settings.name(), settings.owner());
-    Handle handle = kept.get(key);
+    Handle handle = handles.get(key);
     if (handle == null) {
       Lease lease = open(settings);
       Subscription losses = lease.onLost(lost -> loop.execute(() -> lost(key, lost)));
       handle = new Handle(lease, losses);
-      kept.put(key, handle);
+      handles.put(key, handle);
     } else if (!handle.lease.settings().equals(settings)) {
       handle.lease = open(settings);
     }
-    enter(handle);
+    retain(handle);
     return handle;
   }
 
-  /** Takes a handle for another call; {@link #leave} gives it back. */
-  void enter(Handle handle) {
-    callers++;
-    handle.callers++;
+  /** Keeps a handle for one more request. Pair with {@link #release}. */
+  void retain(Handle handle) {
+    requests++;
+    handle.requests++;
   }
 
-  /** Gives a handle back. */
-  void leave(Handle handle) {
-    callers--;
-    handle.callers--;
+  /** Ends a request's use of the handle. Does not release the lease. */
+  void release(Handle handle) {
+    requests--;
+    handle.requests--;
     dropIfIdle(handle);
   }
 
-  /** The handle for a name and owner; null when there is nothing to know of it. */
   @Nullable Handle find(String name, String owner) {
-    return kept.get(new Key(name, owner));
+    return handles.get(new Key(name, owner));
   }
 
-  /** How many are kept. */
   int size() {
-    return kept.size();
+    return handles.size();
   }
 
-  /** How many of them are held. */
+  /** Returns the number of handles whose lease is held. */
   long held() {
-    return kept.values().stream().filter(handle -> handle.lease.checkAlive()).count();
+    return handles.values().stream().filter(handle -> handle.lease.checkAlive()).count();
   }
 
   /**
-   * Drops what two sweeps in a row found not held: a hold whose end nobody tells of, because its
-   * release came between its deadline and the news of the loss.
+   * Drops handles that two consecutive sweeps found not held. A lease that is released between its
+   * deadline and the loss notification ends without an event.
    */
   void sweep() {
-    for (Handle handle : List.copyOf(kept.values())) {
-      boolean ended = handle.callers == 0 && handle.lease.fencingToken().isEmpty();
-      if (ended && handle.isSuspect) {
-        handle.toldToken = 0;
+    for (Handle handle : List.copyOf(handles.values())) {
+      boolean ended = handle.requests == 0 && handle.lease.fencingToken().isEmpty();
+      if (ended && handle.wasUnheld) {
+        handle.reportedToken = 0;
         dropIfIdle(handle);
       }
-      handle.isSuspect = ended;
+      handle.wasUnheld = ended;
     }
   }
 
@@ -109,9 +109,9 @@ final class Handles {
 
   private void lost(Key key, LeaseLost lost) {
     onLost.accept(lost);
-    Handle handle = kept.get(key);
-    if (handle != null && handle.toldToken == lost.fencingToken()) {
-      handle.toldToken = 0;
+    Handle handle = handles.get(key);
+    if (handle != null && handle.reportedToken == lost.fencingToken()) {
+      handle.reportedToken = 0;
       dropIfIdle(handle);
     }
   }
@@ -120,7 +120,7 @@ final class Handles {
     if (handle.isIdle()) {
       LeaseSettings settings = handle.lease.settings();
       handle.losses.close();
-      kept.remove(new Key(settings.name(), settings.owner()), handle);
+      handles.remove(new Key(settings.name(), settings.owner()), handle);
     }
   }
 

@@ -12,14 +12,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may call a node over HTTP. On loopback whoever is on the machine; but not the pages of others
- * in a browser there, which it would call for them. On another address whoever knows a token may
- * change something, and everybody who reaches it may look. Immutable.
+ * Access control for the HTTP API. Rejects cross-origin browser requests. If a bearer token is
+ * configured, which a non-loopback address requires, changes need it and reads do not. Immutable.
  */
 public final class HttpAccess {
 
   private static final String BEARER = "Bearer ";
-  private static final String OF_OTHERS = "cross-origin requests are not allowed";
+  private static final String CROSS_ORIGIN = "cross-origin requests are not allowed";
 
   private final String ownHost;
   private final boolean loopback;
@@ -32,9 +31,9 @@ public final class HttpAccess {
   }
 
   /**
-   * Access to a node that listens there.
+   * Returns the rules for a node that listens on this address.
    *
-   * @throws HttpStartException if that is not on loopback and there is no token
+   * @throws HttpStartException if the address is not loopback and there is no token
    */
   public static HttpAccess of(HostPort at, Optional<String> token) {
     boolean loopback = isLoopback(at.host());
@@ -57,23 +56,23 @@ public final class HttpAccess {
     }
   }
 
-  /** Refuses a call that its caller may not make. */
+  /** Throws a {@link Refusal} unless the request is permitted. */
   void require(HttpServerRequest request) {
-    HostAndPort called = request.authority();
-    if (loopback && (called == null || !isLocalName(called.host()))) {
-      // A name that its owner has come to stand for this machine, in a page of his.
+    HostAndPort authority = request.authority();
+    if (loopback && (authority == null || !isLocalName(authority.host()))) {
+      // Prevents DNS rebinding.
       throw Refusal.invalid(403, "Host", "the Host header must name a loopback address");
     }
     String origin = request.getHeader("Origin");
-    if (origin != null && (called == null || !origin.equalsIgnoreCase("http://" + called))) {
-      throw Refusal.invalid(403, "Origin", OF_OTHERS);
+    if (origin != null && (authority == null || !origin.equalsIgnoreCase("http://" + authority))) {
+      throw Refusal.invalid(403, "Origin", CROSS_ORIGIN);
     }
-    if (isShownByAnotherPage(
-        request.getHeader("Sec-Fetch-Site"), request.getHeader("Sec-Fetch-Mode"))) {
-      throw Refusal.invalid(403, "Sec-Fetch-Site", OF_OTHERS);
+    if (isCrossSite(request.getHeader("Sec-Fetch-Site"), request.getHeader("Sec-Fetch-Mode"))) {
+      throw Refusal.invalid(403, "Sec-Fetch-Site", CROSS_ORIGIN);
     }
     if (token.isPresent()
         && !request.method().equals(HttpMethod.GET)
+        && !request.method().equals(HttpMethod.HEAD)
         && !isToken(token.get(), request.getHeader("Authorization"))) {
       request.response().putHeader("WWW-Authenticate", "Bearer");
       throw Refusal.invalid(
@@ -84,10 +83,10 @@ public final class HttpAccess {
   }
 
   /**
-   * What a page shows, such as a picture, is asked for without an origin; browsers say in other
-   * words where the page is from. Links from servers of the same machine may be followed.
+   * Browsers request embedded resources without an Origin header, but with fetch metadata.
+   * Following a link from another server on the same host is allowed.
    */
-  private static boolean isShownByAnotherPage(@Nullable String site, @Nullable String mode) {
+  private static boolean isCrossSite(@Nullable String site, @Nullable String mode) {
     return site != null
         && !site.equals("same-origin")
         && !site.equals("none")
@@ -104,7 +103,7 @@ public final class HttpAccess {
         || host.matches("127(\\.[0-9]{1,3}){3}");
   }
 
-  /** In a time that says nothing of how much of it is right. */
+  /** Compares in constant time. */
   private static boolean isToken(String token, @Nullable String given) {
     return given != null
         && given.regionMatches(true, 0, BEARER, 0, BEARER.length())

@@ -30,9 +30,9 @@ final class HttpMeters {
     losses(reason).increment();
   }
 
-  /** Watches what is there now; the registry is read on the loop. */
-  void watch(Handles handles, EventFeed feed, UnreadableRequests unreadable) {
-    FunctionCounter.builder("leasehold.http.unreadable", unreadable, UnreadableRequests::count)
+  /** Registers meters that read state confined to the event loop, where the registry is scraped. */
+  void bind(Handles handles, EventFeed feed, MalformedRequests malformed) {
+    FunctionCounter.builder("leasehold.http.unreadable", malformed, MalformedRequests::count)
         .description("Connections closed because of a malformed request")
         .register(registry);
     Gauge.builder("leasehold.http.held", handles, Handles::held)

@@ -34,9 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A port that HTTP is served on, with one event loop for all that is done there. Reads each request
- * whole before it is looked at, and refuses what cannot be read. Its connections are few, see
- * {@link Connections}. Safe for many threads.
+ * An HTTP server with a single event loop. Reads each request completely before dispatching it,
+ * rejects malformed ones, and limits the number of connections. Thread-safe.
  */
 public final class HttpPort implements Executor, AutoCloseable {
 
@@ -45,7 +44,7 @@ public final class HttpPort implements Executor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
   private static final int REQUEST_LINE_BYTES_MAX = 8 * 1024;
   private static final long DISCARDED_BYTES_MAX = 16L * 1024 * 1024;
-  private static final int CLOSE_SECONDS_MAX = 3;
+  private static final int CLOSE_TIMEOUT_SECONDS = 3;
 
   private static final VertxOptions ONE_LOOP =
       new VertxOptions()
@@ -70,26 +69,25 @@ public final class HttpPort implements Executor, AutoCloseable {
   private final Context context = vertx.getOrCreateContext();
   private final HttpServer server = vertx.createHttpServer(OPTIONS);
   private final Connections<HttpConnection> connections =
-      new Connections<>(this::later, HttpPort::breakOff);
-  private final UnreadableRequests unreadable = new UnreadableRequests(this::later);
+      new Connections<>(this::later, HttpPort::abort);
+  private final MalformedRequests malformed = new MalformedRequests(this::later);
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  /** What is served. All is called on the loop; a refusal that is thrown is the answer. */
+  /** Handles requests on the event loop. A thrown {@link Refusal} becomes the response. */
   public interface Service {
 
-    /** Looks who asks, before anything else of the request is read. */
+    /** Checks access, before the path, query and body are parsed. */
     void admit(HttpServerRequest request);
 
-    /** Answers, now or later. */
+    /** Responds now or later. */
     void serve(Exchange exchange);
   }
 
   /**
-   * Starts to listen.
+   * Starts listening.
    *
-   * @param at where; port 0 takes a free one
-   * @throws HttpStartException when it cannot listen there, with one sentence that says why; this
-   *     is closed then
+   * @param at the address; port 0 picks a free port
+   * @throws HttpStartException if the address cannot be bound; this object is then closed
    */
   public void listen(HostPort at, Service service) {
     CompletableFuture<HttpServer> listening = new CompletableFuture<>();
@@ -102,8 +100,8 @@ public final class HttpPort implements Executor, AutoCloseable {
             server.requestHandler(request -> receive(request, service));
             server.invalidRequestHandler(
                 request -> {
-                  unreadable.refused(String.valueOf(request.remoteAddress()));
-                  refuseUnreadable(request);
+                  malformed.record(String.valueOf(request.remoteAddress()));
+                  rejectMalformed(request);
                 });
             var unused =
                 server
@@ -122,10 +120,9 @@ public final class HttpPort implements Executor, AutoCloseable {
   }
 
   /**
-   * Refuses an address that cannot be listened on, for who wants to know before it does anything
-   * else.
+   * Checks that an address can be bound, so that a node can fail before it opens its store.
    *
-   * @throws HttpStartException with one sentence that says why
+   * @throws HttpStartException if the address cannot be bound
    */
   public static void requireFree(HostPort at) {
     try (ServerSocket socket = new ServerSocket()) {
@@ -153,16 +150,16 @@ public final class HttpPort implements Executor, AutoCloseable {
         cause);
   }
 
-  /** The port it listens on. */
+  /** Returns the bound port. */
   public int port() {
     return server.actualPort();
   }
 
-  UnreadableRequests unreadable() {
-    return unreadable;
+  MalformedRequests malformed() {
+    return malformed;
   }
 
-  /** Runs a task on the loop; after the end, never. */
+  /** Runs a task on the event loop, or drops it if this port is closed. */
   @Override
   public void execute(Runnable task) {
     try {
@@ -172,13 +169,13 @@ public final class HttpPort implements Executor, AutoCloseable {
     }
   }
 
-  /** Runs a task on the loop, later. */
+  /** Runs a task on the event loop after a delay. */
   public Timer.Cancellable later(Duration delay, Runnable task) {
     long timer = vertx.setTimer(delay.toMillis(), fired -> execute(task));
     return () -> vertx.cancelTimer(timer);
   }
 
-  /** Runs a task on the loop again and again, until the end. */
+  /** Runs a task on the event loop periodically, until this port is closed. */
   public void every(Duration period, Runnable task) {
     vertx.setPeriodic(period.toMillis(), timer -> execute(task));
   }
@@ -189,19 +186,19 @@ public final class HttpPort implements Executor, AutoCloseable {
   }
 
   /**
-   * Closes a connection at once. Its own {@code close} first waits until all has been sent, which a
-   * caller that reads nothing could keep it from for ever.
+   * Closes a connection immediately. {@link HttpConnection#close} flushes first, which never
+   * completes if the client stops reading.
    */
-  static void breakOff(HttpConnection connection) {
-    if (connection instanceof HttpServerConnection ours) {
-      var unused = ours.channelHandlerContext().close();
+  static void abort(HttpConnection connection) {
+    if (connection instanceof HttpServerConnection internal) {
+      var unused = internal.channelHandlerContext().close();
     } else {
       var unused = connection.close();
     }
   }
 
   private void receive(HttpServerRequest request, Service service) {
-    connections.asked(request.connection());
+    connections.headersReceived(request.connection());
     Exchange.Body body = new Exchange.Body(BODY_BYTES_MAX);
     request.handler(
         part -> {
@@ -211,30 +208,30 @@ public final class HttpPort implements Executor, AutoCloseable {
           }
         });
     request.endHandler(end -> serve(request, body, service));
-    request.exceptionHandler(brokenOff -> refuseUnreadable(request));
+    request.exceptionHandler(failure -> rejectMalformed(request));
   }
 
   private void serve(HttpServerRequest request, Exchange.Body body, Service service) {
     if (request.response().ended() || request.response().closed()) {
       return;
     }
-    connections.callBegan(request.connection());
-    request.response().endHandler(end -> connections.callEnded(request.connection()));
-    Exchange refused = new Exchange(request, this, List.of(), Map.of(), new byte[0]);
+    connections.requestStarted(request.connection());
+    request.response().endHandler(end -> connections.requestEnded(request.connection()));
+    Exchange current = new Exchange(request, this, List.of(), Map.of(), new byte[0]);
     try {
       service.admit(request);
       List<String> path = UrlText.path(request.path() == null ? "" : request.path());
       Map<String, String> query = UrlText.query(request.query());
       Exchange exchange = new Exchange(request, this, path, query, body.bytes());
-      refused = exchange;
+      current = exchange;
       service.serve(exchange);
     } catch (RuntimeException e) {
-      refused.refuse(e);
+      current.refuse(e);
     }
   }
 
-  /** What the HTTP parser itself refuses: a malformed head, or one beyond its limits. */
-  private static void refuseUnreadable(HttpServerRequest request) {
+  /** Responds to a request that the HTTP parser rejected as malformed or too long. */
+  private static void rejectMalformed(HttpServerRequest request) {
     if (request.response().ended() || request.response().closed()) {
       return;
     }
@@ -252,7 +249,7 @@ public final class HttpPort implements Executor, AutoCloseable {
             .onComplete(sent -> request.connection().close());
   }
 
-  /** Stops listening, gives answers under way a moment, stops. Idempotent. */
+  /** Stops listening, and gives pending responses one second to complete. Idempotent. */
   @Override
   public void close() {
     if (!closed.compareAndSet(false, true)) {
@@ -264,7 +261,7 @@ public final class HttpPort implements Executor, AutoCloseable {
 
   private static void await(CompletableFuture<Void> step) {
     try {
-      step.get(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+      step.get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("the HTTP server did not shut down gracefully", e);
     } catch (InterruptedException e) {

@@ -2,7 +2,7 @@ package io.leasehold.harness.http;
 
 import org.jspecify.annotations.Nullable;
 
-/** The HTTP server cannot start; the message is one sentence that says why and what to do. */
+/** Thrown if the HTTP server cannot start. The message gives the cause and the remedy. */
 public final class HttpStartException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

@@ -18,11 +18,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** What can be asked of leases. Confined to the loop. */
+/** The routes under {@code /leases}. Confined to the event loop. */
 final class LeaseRoutes {
 
   private static final Duration WAIT_MAX = Duration.ofHours(24);
-  private static final int HOLDER_MILLIS_MAX = 1_500;
+  private static final int HOLDER_TIMEOUT_MILLIS = 1_500;
   private static final String DEFAULT_PAGE_SIZE = "1000";
 
   private final String node;
@@ -41,7 +41,7 @@ final class LeaseRoutes {
     RequestFields fields = exchange.fields("owner", "ttl", "wait", "reclaim", "value");
     LeaseSettings settings =
         LeaseSettings.of(exchange.name(), fields.text("owner"), fields.duration("ttl"))
-            .withAcquireRetries(1) // how patient a caller is, its "wait" says
+            .withAcquireRetries(1) // Only the request's "wait" extends an acquire.
             .withReclaim(fields.flag("reclaim", false))
             .withValue(fields.text("value", ""));
     Duration wait = fields.duration("wait", Duration.ZERO);
@@ -54,7 +54,7 @@ final class LeaseRoutes {
               + DurationNotation.of(wait));
     }
 
-    new AcquireCall(exchange, handles, inspector, meters).start(settings, wait);
+    new AcquireRequest(exchange, handles, inspector, meters).start(settings, wait);
   }
 
   void release(Exchange exchange) {
@@ -67,14 +67,14 @@ final class LeaseRoutes {
     }
     boolean held = handle.lease.checkAlive();
     long grantsBefore = handle.grants;
-    handles.enter(handle);
+    handles.retain(handle);
     exchange.then(
         handle.lease.release(),
         (done, failure) -> {
           if (held && handle.lease.fencingToken().isEmpty()) {
-            handle.toldToken = 0;
+            handle.reportedToken = 0;
           }
-          handles.leave(handle);
+          handles.release(handle);
           if (failure != null) {
             exchange.refuse(failure);
           } else {
@@ -88,36 +88,24 @@ final class LeaseRoutes {
     String name = checkedName(exchange);
     String owner = query.get("owner");
     if (owner != null) {
-      findOfOwner(exchange, name, checkedOwner(owner));
+      findForOwner(exchange, name, checkedOwner(owner));
       return;
     }
-    exchange.then(
+    exchange.onSuccess(
         inspector.find(name),
-        (found, failure) -> {
-          if (failure != null || found == null) {
-            exchange.refuse(Refusal.missing(failure));
-          } else {
-            exchange.answer(found.map(LeaseRow::of).orElseGet(() -> LeaseRow.free(name)));
-          }
-        });
+        found -> exchange.answer(found.map(LeaseRow::of).orElseGet(() -> LeaseRow.free(name))));
   }
 
   void list(Exchange exchange) {
     Map<String, String> query = exchange.query("prefix", "after", "limit");
-    exchange.then(
+    exchange.onSuccess(
         query.isEmpty()
             ? inspector.list()
             : inspector.listPrefix(
                 checkedPrefix(query),
                 query.getOrDefault("after", ""),
                 checkedLimit(query.getOrDefault("limit", DEFAULT_PAGE_SIZE))),
-        (leases, failure) -> {
-          if (failure != null || leases == null) {
-            exchange.refuse(Refusal.missing(failure));
-          } else {
-            exchange.answer(leases.stream().map(LeaseRow::of).toList());
-          }
-        });
+        leases -> exchange.answer(leases.stream().map(LeaseRow::of).toList()));
   }
 
   void revoke(Exchange exchange) {
@@ -130,12 +118,10 @@ final class LeaseRoutes {
       revoke(exchange, name, checkedToken(token), reason, unsafe);
       return;
     }
-    exchange.then(
+    exchange.onSuccess(
         inspector.find(name),
-        (found, failure) -> {
-          if (failure != null || found == null) {
-            exchange.refuse(Refusal.missing(failure));
-          } else if (found.isEmpty()) {
+        found -> {
+          if (found.isEmpty()) {
             exchange.answer(new RevokeAnswer(false, null));
           } else {
             revoke(exchange, name, found.get().fencingToken(), reason, unsafe);
@@ -143,8 +129,8 @@ final class LeaseRoutes {
         });
   }
 
-  /** A hold that can be proven here needs no I/O to answer for; otherwise the store is asked. */
-  private void findOfOwner(Exchange exchange, String name, String owner) {
+  /** Responds without I/O if the owner holds the lease on this node; otherwise reads the store. */
+  private void findForOwner(Exchange exchange, String name, String owner) {
     Handle handle = handles.find(name, owner);
     if (handle != null && handle.lease.checkAlive()) {
       var token = handle.lease.fencingToken();
@@ -160,10 +146,10 @@ final class LeaseRoutes {
             .find(name)
             .toCompletableFuture()
             .copy()
-            .orTimeout(HOLDER_MILLIS_MAX, TimeUnit.MILLISECONDS),
+            .orTimeout(HOLDER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS),
         (found, failure) -> {
           HolderView holder = found == null ? null : found.map(LeaseRoutes::holderOf).orElse(null);
-          String message = failure == null ? null : "the holder is unknown: " + why(failure);
+          String message = failure == null ? null : "the holder is unknown: " + describe(failure);
           exchange.answer(new HandleView(name, false, null, 0, holder, message));
         });
   }
@@ -173,45 +159,37 @@ final class LeaseRoutes {
         unsafe
             ? inspector.revokeUnsafely(name, token, reason)
             : inspector.revoke(name, token, reason);
-    exchange.then(
-        revoked,
-        (done, failure) -> {
-          if (failure != null || done == null) {
-            exchange.refuse(Refusal.missing(failure));
-          } else {
-            exchange.answer(new RevokeAnswer(done, token));
-          }
-        });
+    exchange.onSuccess(revoked, done -> exchange.answer(new RevokeAnswer(done, token)));
   }
 
   static HolderView holderOf(LeaseStatus status) {
     return new HolderView(status.owner(), status.node());
   }
 
-  private static String why(Throwable failure) {
+  private static String describe(Throwable failure) {
     return failure instanceof TimeoutException
-        ? "the store did not respond within " + HOLDER_MILLIS_MAX + " ms"
+        ? "the store did not respond within " + HOLDER_TIMEOUT_MILLIS + " ms"
         : Refusal.of(failure).view().message();
   }
 
   private static String checkedName(Exchange exchange) {
     String name = exchange.name();
-    refuse("name", LeaseLimits.faultInName(name));
+    reject("name", LeaseLimits.faultInName(name));
     return name;
   }
 
   static String checkedPrefix(Map<String, String> query) {
     String prefix = query.getOrDefault("prefix", "");
-    refuse("prefix", LeaseLimits.faultInPrefix(prefix));
+    reject("prefix", LeaseLimits.faultInPrefix(prefix));
     return prefix;
   }
 
   private static String checkedOwner(String owner) {
-    refuse("owner", LeaseLimits.faultInOwner(owner));
+    reject("owner", LeaseLimits.faultInOwner(owner));
     return owner;
   }
 
-  private static void refuse(String field, Optional<String> fault) {
+  private static void reject(String field, Optional<String> fault) {
     fault.ifPresent(
         message -> {
           throw Refusal.invalid(field, field + " " + message);
@@ -222,7 +200,7 @@ final class LeaseRoutes {
     if (reason.isBlank()) {
       throw Refusal.invalid("reason", "reason must not be blank");
     }
-    refuse("reason", LeaseLimits.faultInReason(reason));
+    reject("reason", LeaseLimits.faultInReason(reason));
     return reason;
   }
 

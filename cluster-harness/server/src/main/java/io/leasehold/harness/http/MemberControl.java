@@ -4,37 +4,43 @@ import io.leasehold.raft.NodeHealth;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
 
-/** This node's member of the store, as those who operate it see it. Safe for many threads. */
+/** The operations of the local member that the HTTP API exposes. Thread-safe. */
 public interface MemberControl {
 
-  /** What it says of itself; returns at once. */
+  /** Returns the member's status without blocking. */
   StoreStatus status();
 
-  /** Whether it can serve now; never fails. */
+  /** Checks whether the member can serve. The stage never fails. */
   CompletionStage<NodeHealth> health();
 
-  /** Has the leadership handed over to a member; completes with whether that one leads now. */
+  /** Transfers leadership, and completes with whether that member is now the leader. */
   CompletionStage<Boolean> transferLeadership(String to);
 
-  /** Takes a node into the group. */
+  /** Adds a member to the cluster. */
   CompletionStage<Void> addMember(Member added);
 
-  /** Takes a member out of it. */
+  /** Removes a member from the cluster. */
   CompletionStage<Void> removeMember(String id);
 
-  /** Has this member take a snapshot; completes with the newest one's index. */
+  /** Takes a snapshot, and completes with its last log index. */
   CompletionStage<Long> snapshot();
 
   /**
-   * Has this member write a backup.
+   * Writes a backup, and completes with its last log index.
    *
-   * @param file which is not there yet
+   * @param file must not exist
    */
   CompletionStage<Long> backup(Path file);
 
-  /** What its replica amounts to after an entry, or now if it is further. */
+  /** Returns an existing directory in which backups are written before they are sent. */
+  default Path spoolDirectory() throws IOException {
+    return Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
+  /** Computes the table's digest at a log index, or at the applied index if that is later. */
   CompletionStage<TableDigest> digestAt(long index);
 }

@@ -2,14 +2,20 @@ package io.leasehold.harness.http;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.harness.HostPort;
+import io.leasehold.harness.wire.HealthView;
+import io.leasehold.raft.ClientHealth;
+import io.leasehold.raft.NodeHealth;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
-/** The HTTP server of a node. Safe for many threads. */
+/** A node's HTTP API. Thread-safe. */
 public final class NodeHttp implements AutoCloseable {
 
-  private static final Duration SIGN_OF_LIFE_PERIOD = Duration.ofSeconds(10);
+  private static final Duration HEARTBEAT_PERIOD = Duration.ofSeconds(10);
   private static final Duration SWEEP_PERIOD = Duration.ofSeconds(30);
 
   private final HttpPort port = new HttpPort();
@@ -18,9 +24,13 @@ public final class NodeHttp implements AutoCloseable {
   private final Routes routes;
 
   private NodeHttp(
-      String node, LeaseProvider leases, MemberControl member, PrometheusMeterRegistry registry) {
+      String node,
+      LeaseProvider leases,
+      Optional<MemberControl> member,
+      Supplier<CompletionStage<HealthView>> healthCheck,
+      PrometheusMeterRegistry registry) {
     HttpMeters meters = new HttpMeters(registry);
-    this.events = new EventFeed(leases.inspector(), member::status, port, port::later);
+    this.events = new EventFeed(leases.inspector(), member, port, port::later);
     this.handles =
         new Handles(
             leases,
@@ -29,24 +39,23 @@ public final class NodeHttp implements AutoCloseable {
               meters.lost(lost.reason());
               events.lost(lost, node);
             });
-    meters.watch(handles, events, port.unreadable());
+    meters.bind(handles, events, port.malformed());
     this.routes =
         new Routes(
             new LeaseRoutes(node, handles, leases.inspector(), meters),
-            new NodeRoutes(member, registry),
+            new MonitoringRoutes(healthCheck, registry),
+            member.map(MemberRoutes::new),
             events);
   }
 
   /**
-   * Starts to listen.
+   * Starts the API of a member.
    *
-   * @param at where; port 0 takes a free one
-   * @param access who may call
-   * @param node this node's name
-   * @param leases what it serves; stays the caller's to close
-   * @param member its member of the store
-   * @param registry what {@code /metrics} shows
-   * @throws HttpStartException when it cannot listen there, with one sentence that says why
+   * @param at the address; port 0 picks a free port
+   * @param node this node's id
+   * @param leases not closed with this server
+   * @param registry the source of {@code /metrics}
+   * @throws HttpStartException if the address cannot be bound
    */
   public static NodeHttp start(
       HostPort at,
@@ -55,14 +64,46 @@ public final class NodeHttp implements AutoCloseable {
       LeaseProvider leases,
       MemberControl member,
       PrometheusMeterRegistry registry) {
-    NodeHttp http = new NodeHttp(node, leases, member, registry);
-    http.port.listen(at, new Guarded(access, http.routes));
-    http.port.every(SIGN_OF_LIFE_PERIOD, http.events::signOfLife);
-    http.port.every(SWEEP_PERIOD, http.handles::sweep);
-    return http;
+    Supplier<CompletionStage<HealthView>> check = () -> member.health().thenApply(HealthView::of);
+    return new NodeHttp(node, leases, Optional.of(member), check, registry).listen(at, access);
   }
 
-  /** The routes, for those who may call. */
+  /** Like {@link #start}, for a remote client. Routes that need a replica respond with 409. */
+  public static NodeHttp startClient(
+      HostPort at,
+      HttpAccess access,
+      String node,
+      LeaseProvider leases,
+      Supplier<CompletionStage<ClientHealth>> health,
+      PrometheusMeterRegistry registry) {
+    Supplier<CompletionStage<HealthView>> check =
+        () -> health.get().thenApply(result -> view(node, result));
+    return new NodeHttp(node, leases, Optional.empty(), check, registry).listen(at, access);
+  }
+
+  /** A client reconnects by itself, so it never needs a restart. */
+  private static HealthView view(String node, ClientHealth health) {
+    NodeHealth.State state =
+        health.serves() ? NodeHealth.State.READY : NodeHealth.State.NOT_SERVING;
+    return new HealthView(
+        health.serves() ? null : "unavailable",
+        health.problem().orElse(null),
+        node,
+        health.serves(),
+        state.name(),
+        false,
+        health.leader().orElse(null),
+        null);
+  }
+
+  private NodeHttp listen(HostPort at, HttpAccess access) {
+    port.listen(at, new Guarded(access, routes));
+    port.every(HEARTBEAT_PERIOD, events::sendHeartbeats);
+    port.every(SWEEP_PERIOD, handles::sweep);
+    return this;
+  }
+
+  /** Applies access control to the routes. */
   private record Guarded(HttpAccess access, Routes routes) implements HttpPort.Service {
 
     @Override
@@ -76,17 +117,17 @@ public final class NodeHttp implements AutoCloseable {
     }
   }
 
-  /** The port it listens on. */
+  /** Returns the bound port. */
   public int port() {
     return port.port();
   }
 
-  /** Ends the event streams, so that nothing but calls under way is left. */
+  /** Ends the event streams, which would otherwise delay a graceful shutdown. */
   public void endStreams() {
     port.execute(events::close);
   }
 
-  /** Stops listening, gives answers under way a moment, stops. Idempotent. */
+  /** Stops listening, and gives pending responses one second to complete. Idempotent. */
   @Override
   public void close() {
     endStreams();

@@ -7,9 +7,9 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the thread that serves connections accept them, too. A thread of its own for that would run
- * ahead where many come at once, and open files before anybody counts them. For one {@code Vertx}
- * with one event loop.
+ * Accepts connections on the event loop that serves them. In a burst, a separate acceptor thread
+ * would open file descriptors faster than {@link Connections} can limit them. Requires a {@code
+ * Vertx} with one event loop.
  */
 final class OneLoopTransport implements Transport {
 

@@ -11,10 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Why a call gets no proper answer, and what it gets instead. What it repeats of the call is
- * escaped, for callers print it.
- */
+/** An error response. Text from the request is escaped, because clients print the message. */
 public final class Refusal extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -30,27 +27,27 @@ public final class Refusal extends RuntimeException {
         new ErrorView(error, field == null ? null : Quoted.line(field), Quoted.line(message));
   }
 
-  /** The request is wrong in one field; the message says how. */
+  /** Returns status 400 for an invalid field. */
   public static Refusal invalid(String field, String message) {
     return new Refusal(400, "invalid", field, message);
   }
 
-  /** The request is wrong in a way that has its own code, such as 404. */
+  /** Returns another client error, such as 404. */
   public static Refusal invalid(int status, String field, String message) {
     return new Refusal(status, "invalid", field, message);
   }
 
-  /** The call certainly had no effect. */
+  /** Returns status 503 for a request that had no effect. */
   public static Refusal unavailable(String message) {
     return new Refusal(503, "unavailable", null, message);
   }
 
-  /** The call may have had an effect. */
+  /** Returns status 503 for a request that may have taken effect. */
   public static Refusal indeterminate(String message) {
     return new Refusal(503, "indeterminate", null, message);
   }
 
-  /** Sorts a failure; one that nobody foresaw is logged here and told without its insides. */
+  /** Maps a failure to a response. An unexpected one is logged, and its details are withheld. */
   static Refusal of(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
@@ -75,7 +72,7 @@ public final class Refusal extends RuntimeException {
     return new Refusal(500, "internal", null, "internal error; see the node's log");
   }
 
-  /** The failure of a stage that has brought no value. */
+  /** Returns the failure of a stage that completed without a value. */
   static Throwable missing(@Nullable Throwable failure) {
     return failure != null ? failure : new IllegalStateException("a stage completed with null");
   }

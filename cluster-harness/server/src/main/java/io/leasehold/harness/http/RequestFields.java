@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The fields of a request's JSON object. A field that nobody knows is refused rather than ignored:
- * a misspelt {@code wait} would otherwise turn a queued acquire into a mere try.
+ * The fields of a JSON request body. Unknown fields are rejected: a misspelled {@code wait} would
+ * otherwise silently turn a queued acquire into a single attempt.
  */
 public final class RequestFields {
 
@@ -22,7 +22,7 @@ public final class RequestFields {
     this.object = object;
   }
 
-  /** Reads a body that may have the known fields and no other. */
+  /** Parses a body that may contain only the known fields. */
   static RequestFields of(byte[] body, Set<String> known) {
     JsonNode tree;
     try {
@@ -42,10 +42,7 @@ public final class RequestFields {
     return new RequestFields(tree);
   }
 
-  /**
-   * A text that must be there. One that is no Unicode is refused here: in an address it would turn
-   * into another text.
-   */
+  /** Returns a required string. Rejects unpaired surrogates, which URL encoding would replace. */
   public String text(String field) {
     JsonNode value = object.get(field);
     if (value == null) {
@@ -62,12 +59,12 @@ public final class RequestFields {
     return text;
   }
 
-  /** An optional text. */
+  /** Returns an optional string. */
   public String text(String field, String otherwise) {
     return object.hasNonNull(field) ? text(field) : otherwise;
   }
 
-  /** A duration that must be there. */
+  /** Returns a required duration. */
   public Duration duration(String field) {
     JsonNode value = object.path(field);
     String text = value.isNumber() ? value.asText() : text(field); // 0 needs no unit
@@ -78,12 +75,12 @@ public final class RequestFields {
     }
   }
 
-  /** A duration that may be missing. */
+  /** Returns an optional duration. */
   public Duration duration(String field, Duration otherwise) {
     return object.has(field) ? duration(field) : otherwise;
   }
 
-  /** A yes or no that may be missing. */
+  /** Returns an optional boolean. */
   public boolean flag(String field, boolean otherwise) {
     JsonNode value = object.get(field);
     if (value == null) {

@@ -1,35 +1,57 @@
 package io.leasehold.harness.http;
 
+import static io.vertx.core.http.HttpMethod.DELETE;
+import static io.vertx.core.http.HttpMethod.GET;
+import static io.vertx.core.http.HttpMethod.HEAD;
+import static io.vertx.core.http.HttpMethod.POST;
+
+import io.leasehold.text.Quoted;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Which paths and methods there are. Immutable. */
+/** Maps paths and methods to endpoints. Immutable. */
 final class Routes {
 
+  private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
+
   private final LeaseRoutes leases;
-  private final NodeRoutes node;
+  private final MonitoringRoutes monitoring;
+  private final Optional<MemberRoutes> member;
   private final EventFeed events;
 
-  Routes(LeaseRoutes leases, NodeRoutes node, EventFeed events) {
+  /**
+   * Creates the routes of one node.
+   *
+   * @param member empty on a remote client
+   */
+  Routes(
+      LeaseRoutes leases,
+      MonitoringRoutes monitoring,
+      Optional<MemberRoutes> member,
+      EventFeed events) {
     this.leases = leases;
-    this.node = node;
+    this.monitoring = monitoring;
+    this.member = member;
     this.events = events;
   }
 
-  /** Answers a call, or refuses it. */
   void serve(Exchange exchange) {
     HttpMethod method = exchange.method();
-    Map<HttpMethod, Endpoint> there = endpoints(exchange.path());
-    if (there.isEmpty()) {
+    Map<HttpMethod, Endpoint> endpoints = endpoints(exchange.path());
+    if (endpoints.isEmpty()) {
       throw Refusal.invalid(404, "path", "unknown path; write / in a lease name as %2F");
     }
-    Endpoint endpoint = there.get(method);
+    Endpoint endpoint = endpoints.get(method);
     if (endpoint == null) {
-      Set<String> methods =
-          there.keySet().stream().map(HttpMethod::name).collect(Collectors.toSet());
+      Set<String> methods = new TreeSet<>();
+      endpoints.keySet().forEach(allowed -> methods.add(allowed.name()));
       exchange.allow(methods);
       throw Refusal.invalid(405, "method", "method must be one of " + methods + ": " + method);
     }
@@ -39,36 +61,61 @@ final class Routes {
   private Map<HttpMethod, Endpoint> endpoints(List<String> path) {
     if (path.size() == 1) {
       return switch (path.get(0)) {
-        case "leases" -> Map.of(HttpMethod.GET, leases::list);
-        case "events" -> Map.of(HttpMethod.GET, events::open);
-        case "", "status" -> Map.of(HttpMethod.GET, node::status);
-        case "backup" -> Map.of(HttpMethod.GET, node::backup);
-        case "digest" -> Map.of(HttpMethod.GET, node::digest);
-        case "metrics" -> Map.of(HttpMethod.GET, node::metrics);
-        case "health" -> Map.of(HttpMethod.GET, node::health);
-        case "live" -> Map.of(HttpMethod.GET, node::live);
-        case "transfer" -> Map.of(HttpMethod.POST, node::transfer);
-        case "members" -> Map.of(HttpMethod.POST, node::addMember);
-        case "snapshot" -> Map.of(HttpMethod.POST, node::snapshot);
+        case "leases" -> getOrHead(leases::list);
+        case "metrics" -> getOrHead(monitoring::metrics);
+        case "health" -> getOrHead(monitoring::health);
+        case "live" -> getOrHead(monitoring::live);
+        case "", "status" -> getOrHead(onMember(MemberRoutes::status));
+        case "digest" -> getOrHead(onMember(MemberRoutes::digest));
+        // Without HEAD, which would open a stream or write a backup that nobody reads.
+        case "events" -> Map.of(GET, events::open);
+        case "backup" -> Map.of(GET, logged(onMember(MemberRoutes::backup)));
+        case "transfer" -> Map.of(POST, logged(onMember(MemberRoutes::transfer)));
+        case "members" -> Map.of(POST, logged(onMember(MemberRoutes::addMember)));
+        case "snapshot" -> Map.of(POST, logged(onMember(MemberRoutes::snapshot)));
         default -> Map.of();
       };
     }
     if (path.get(0).equals("members") && path.size() == 2) {
-      return Map.of(HttpMethod.DELETE, node::removeMember);
+      return Map.of(DELETE, logged(onMember(MemberRoutes::removeMember)));
     }
-    if (!path.get(0).equals("leases")) {
+    if (!path.get(0).equals("leases") || path.size() > 3) {
       return Map.of();
     }
     if (path.size() == 2) {
-      return Map.of(HttpMethod.GET, leases::find, HttpMethod.DELETE, leases::revoke);
-    }
-    if (path.size() > 3) {
-      return Map.of();
+      return Map.of(GET, leases::find, HEAD, leases::find, DELETE, logged(leases::revoke));
     }
     return switch (path.get(2)) {
-      case "acquire" -> Map.of(HttpMethod.POST, leases::acquire);
-      case "release" -> Map.of(HttpMethod.POST, leases::release);
+      case "acquire" -> Map.of(POST, leases::acquire);
+      case "release" -> Map.of(POST, leases::release);
       default -> Map.of();
+    };
+  }
+
+  private static Map<HttpMethod, Endpoint> getOrHead(Endpoint endpoint) {
+    return Map.of(GET, endpoint, HEAD, endpoint);
+  }
+
+  private Endpoint onMember(BiConsumer<MemberRoutes, Exchange> route) {
+    return exchange -> route.accept(member.orElseThrow(Routes::noReplica), exchange);
+  }
+
+  private static Refusal noReplica() {
+    return Refusal.invalid(
+        409,
+        "path",
+        "this node is a remote client and has no replica; send the request to a member");
+  }
+
+  /** The library logs the change itself, but only knows this process as its caller. */
+  private static Endpoint logged(Endpoint endpoint) {
+    return exchange -> {
+      LOG.info(
+          "Administrative HTTP request from {}: {} /{}",
+          exchange.remoteAddress(),
+          exchange.method(),
+          Quoted.line(String.join("/", exchange.path())));
+      endpoint.serve(exchange);
     };
   }
 }

@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Text out of a request line, strictly: what is not UTF-8 after decoding is refused. */
+/** Decodes paths and queries, and rejects anything that is not valid UTF-8. */
 public final class UrlText {
 
   private UrlText() {}
 
-  /** The decoded segments of a raw path; a {@code %2F} stays inside its segment. */
+  /** Splits and decodes a path. An encoded slash does not separate segments. */
   public static List<String> path(String raw) {
     return Arrays.stream(raw.substring(raw.startsWith("/") ? 1 : 0).split("/", -1))
         .map(segment -> decoded(segment, "path"))
         .toList();
   }
 
-  /** The decoded fields of a raw query. */
+  /** Splits and decodes a query. */
   public static Map<String, String> query(@Nullable String raw) {
     Map<String, String> fields = new LinkedHashMap<>();
     if (raw == null || raw.isEmpty()) {
@@ -52,7 +52,7 @@ public final class UrlText {
         bytes.write(high * 16 + low);
         i += 2;
       } else if (c <= 0xFF) {
-        // A caller that did not encode sent bytes; they arrive here as one char each.
+        // Bytes that the client did not percent-encode arrive as one char each.
         bytes.write(c);
       } else {
         throw Refusal.invalid(field, field + " has a character that is not allowed in a URL");

@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** Where this process logs to. Called before anything else logs. */
+/** Configures this process' logging. Must be called before anything logs. */
 public final class NodeLog {
 
-  /** The log's name inside a node's data folder. */
+  /** The name of the log file in a node's data directory. */
   public static final String FILE = "node.log";
 
   private static final String PATTERN =
@@ -30,8 +30,8 @@ public final class NodeLog {
   /** Logs an error for each request that arrives while a node starts or closes. */
   private static final String RAFT_SERVER = "org.apache.ratis.server.RaftServer$Division";
 
-  /** A hundred constant lines at each start and election; a page for each foreign connection. */
-  private static final List<String> NOISY_AT_STARTS =
+  /** These log a hundred lines per start or election, or a stack trace per stray connection. */
+  private static final List<String> NOISY_LOGGERS =
       List.of(
           "org.apache.ratis.server.RaftServerConfigKeys",
           "org.apache.ratis.grpc.GrpcConfigKeys",
@@ -39,31 +39,26 @@ public final class NodeLog {
 
   private NodeLog() {}
 
-  /** A command that people look at says things itself: only errors are logged, on stderr. */
+  /** Logs only errors, to stderr. For commands that print their own messages. */
   public static void errorsOnly() {
-    LoggerContext context = emptied();
-    ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
-    console.setContext(context);
-    console.setTarget("System.err");
-    console.setEncoder(encoder(context));
-    console.start();
-    context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(console);
+    LoggerContext context = resetContext();
+    addConsole(context);
     context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.ERROR);
   }
 
-  /** A node that will not start: what is wrong it says on stderr, in one sentence. */
+  /** Disables logging, for a node that reports its start failure on stderr. */
   static void silent() {
-    emptied().getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.OFF);
+    resetContext().getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.OFF);
   }
 
   /**
-   * A node logs to a file; the last ones of a bounded size are kept.
+   * Logs to a file that rolls over at 5 MB, and keeps four older files.
    *
-   * @param level for our own packages; Ratis logs errors and other libraries warnings, but with
-   *     DEBUG all of them log at INFO
+   * @param level the level for Leasehold. Ratis logs errors and other libraries warnings; at DEBUG,
+   *     they log at INFO
    */
   public static void toFile(Path file, String level) {
-    LoggerContext context = emptied();
+    LoggerContext context = resetContext();
     RollingFileAppender<ILoggingEvent> rolling = new RollingFileAppender<>();
     rolling.setContext(context);
     rolling.setFile(file.toString());
@@ -85,11 +80,31 @@ public final class NodeLog {
     rolling.start();
 
     context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(rolling);
+    setLevels(context, level);
+  }
+
+  /** Like {@link #toFile}, but logs to stderr. */
+  static void toStderr(String level) {
+    LoggerContext context = resetContext();
+    addConsole(context);
+    setLevels(context, level);
+  }
+
+  private static void addConsole(LoggerContext context) {
+    ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+    console.setContext(context);
+    console.setTarget("System.err");
+    console.setEncoder(encoder(context));
+    console.start();
+    context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(console);
+  }
+
+  private static void setLevels(LoggerContext context, String level) {
     Level own = Level.toLevel(level, Level.INFO);
     boolean all = Level.DEBUG.isGreaterOrEqual(own);
     context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(all ? Level.INFO : Level.WARN);
     if (all) {
-      NOISY_AT_STARTS.forEach(noisy -> context.getLogger(noisy).setLevel(Level.WARN));
+      NOISY_LOGGERS.forEach(noisy -> context.getLogger(noisy).setLevel(Level.WARN));
     } else {
       context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
       context.getLogger(RAFT_SERVER).setLevel(Level.OFF);
@@ -97,12 +112,12 @@ public final class NodeLog {
     context.getLogger("io.leasehold").setLevel(own);
   }
 
-  /** Writes out what is buffered; nothing is logged afterwards. */
+  /** Flushes and stops logging. */
   static void flush() {
     ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
   }
 
-  private static LoggerContext emptied() {
+  private static LoggerContext resetContext() {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
     context.getStatusManager().add(new NopStatusListener());

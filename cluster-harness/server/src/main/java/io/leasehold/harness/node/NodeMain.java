@@ -1,7 +1,6 @@
 package io.leasehold.harness.node;
 
 import io.leasehold.harness.http.HttpStartException;
-import io.leasehold.store.Member;
 import io.leasehold.store.StoreStartException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,23 +11,23 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The life of a node process, from its start to its end in order. */
+/** Runs a node as this process' only task, from startup to graceful shutdown. */
 public final class NodeMain {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeMain.class);
-  private static final int START_SECONDS_MAX = 15;
-  private static final long LOOK_MILLIS = 100;
+  private static final int START_TIMEOUT_SECONDS = 15;
+  private static final long POLL_MILLIS = 100;
 
   private NodeMain() {}
 
   /**
-   * Runs a node until this process is asked to end.
+   * Runs a member that logs to its data directory. Returns only if it cannot start.
    *
-   * @return the exit code, when the node could not start: 2 when an option is to blame, else 1;
-   *     otherwise it does not return
+   * @return the exit code: 2 if a setting is invalid, otherwise 1
    */
   public static int run(
       NodeOptions options,
@@ -36,53 +35,59 @@ public final class NodeMain {
       boolean endWithStdin,
       PrintWriter out,
       PrintWriter err) {
-    try {
-      if (!FolderClaim.take(options.folder())) {
-        err.printf(
-            "Node %s cannot start: %s is in use by another process; stop that process,"
-                + " or choose another --dir%n",
-            options.id(), options.folder());
-        err.flush();
-        return 1;
-      }
-      NodeLog.toFile(options.folder().resolve(NodeLog.FILE), logLevel);
-    } catch (IOException e) {
-      NodeLog.silent(); // the store says what is wrong with the folder
+    ProcessSettings process =
+        new ProcessSettings(options.id(), options.folder(), logLevel, false, endWithStdin);
+    return run(process, options::settings, out, err);
+  }
+
+  /**
+   * Runs a node. Returns only if it cannot start.
+   *
+   * @param settings may throw {@link IllegalArgumentException}
+   * @return the exit code: 2 if a setting is invalid, otherwise 1
+   */
+  public static int run(
+      ProcessSettings process, Supplier<NodeSettings> settings, PrintWriter out, PrintWriter err) {
+    String id = process.id();
+    if (!startLogging(process)) {
+      err.printf(
+          "Node %s cannot start: %s is in use by another process; stop that process,"
+              + " or choose another --dir%n",
+          id, process.directory());
+      err.flush();
+      return 1;
     }
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) ->
             LOG.error("uncaught exception in thread {}", thread.getName(), failure));
 
-    CompletableFuture<HarnessNode> started = new CompletableFuture<>();
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> end(started), "node-shutdown"));
-    if (endWithStdin) {
-      endWithStdin();
+    CompletableFuture<ServerNode> started = new CompletableFuture<>();
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(started), "node-shutdown"));
+    if (process.endWithStdin()) {
+      exitWhenStdinCloses();
     }
-    HarnessNode node;
+    ServerNode node;
     try {
-      node = HarnessNode.start(options);
+      node = ServerNode.start(settings.get());
     } catch (RuntimeException e) {
-      LOG.error("node {} cannot start", options.id(), e);
+      if (!process.logToStderr() || !isExpected(e)) {
+        LOG.error("node {} cannot start", id, e);
+      }
       started.completeExceptionally(e);
-      err.println(sentence(options.id(), e));
+      err.println(startFailure(id, e));
       err.flush();
       return e instanceof IllegalArgumentException ? 2 : 1;
     }
     started.complete(node);
-    out.println(
-        options.id()
-            + " ready: "
-            + node.http().uri()
-            + ", members "
-            + Member.textOf(options.members()));
+    out.println(id + " ready: " + node.http().uri() + ", " + node.cluster());
     Optional<String> waitsFor = node.waitsFor();
-    waitsFor.ifPresent(why -> out.println(options.id() + " waits: " + why));
+    waitsFor.ifPresent(reason -> out.println(id + " waits: " + reason));
     out.flush();
-    LOG.info("node {} is ready at {}", options.id(), node.http());
+    LOG.info("node {} is ready at {}", id, node.http());
     try {
       if (waitsFor.isPresent()) {
         String leader = awaitServing(node);
-        out.println(options.id() + " serves: " + leader + " is the leader");
+        out.println(id + " serves: " + leader + " is the leader");
         out.flush();
       }
       new CountDownLatch(1).await();
@@ -92,28 +97,45 @@ public final class NodeMain {
     return 0;
   }
 
-  /** Returns who leads, once there is a leader and the node waits for nothing. */
-  private static String awaitServing(HarnessNode node) throws InterruptedException {
+  /** Returns false if another process logs to the same file. */
+  private static boolean startLogging(ProcessSettings process) {
+    if (process.logToStderr()) {
+      NodeLog.toStderr(process.logLevel());
+      return true;
+    }
+    try {
+      if (!DirectoryLock.tryLock(process.directory())) {
+        return false;
+      }
+      NodeLog.toFile(process.directory().resolve(NodeLog.FILE), process.logLevel());
+    } catch (IOException e) {
+      NodeLog.silent(); // The store reports what is wrong with the directory.
+    }
+    return true;
+  }
+
+  /** Waits until the node serves, and returns the leader's id. */
+  private static String awaitServing(ServerNode node) throws InterruptedException {
     CountDownLatch never = new CountDownLatch(1);
     while (true) {
-      Optional<String> leader = node.servedBy();
+      Optional<String> leader = node.leaderIfServing();
       if (leader.isPresent()) {
         return leader.get();
       }
-      boolean unused = never.await(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+      boolean unused = never.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
   /**
-   * Ends the node in order, then the process with code 0: to be asked to end is no failure. A node
-   * that is just starting is awaited first. Runs as the process' shutdown hook.
+   * The shutdown hook. Waits for a start in progress, closes the node, and exits with code 0,
+   * because a requested shutdown is not a failure.
    */
-  private static void end(CompletableFuture<HarnessNode> started) {
+  private static void shutDown(CompletableFuture<ServerNode> started) {
     if (started.isCompletedExceptionally()) {
-      return; // it never ran; the exit code is the caller's
+      return; // The node never started; keep the caller's exit code.
     }
     try {
-      HarnessNode node = started.get(START_SECONDS_MAX, TimeUnit.SECONDS);
+      ServerNode node = started.get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       LOG.info("shutdown requested");
       node.close();
       LOG.info("shut down gracefully");
@@ -124,7 +146,7 @@ public final class NodeMain {
     Runtime.getRuntime().halt(0);
   }
 
-  private static void endWithStdin() {
+  private static void exitWhenStdinCloses() {
     Thread reader =
         new Thread(
             () -> {
@@ -141,14 +163,16 @@ public final class NodeMain {
     reader.start();
   }
 
-  /** A sentence of ours as it stands; anything else by its name too, and the log has the rest. */
-  private static String sentence(String id, RuntimeException e) {
-    boolean ours =
-        e instanceof StoreStartException
-            || e instanceof HttpStartException
-            || e instanceof IllegalArgumentException;
+  /** Whether the exception's message already gives the cause and the remedy. */
+  private static boolean isExpected(RuntimeException e) {
+    return e instanceof StoreStartException
+        || e instanceof HttpStartException
+        || e instanceof IllegalArgumentException;
+  }
+
+  private static String startFailure(String id, RuntimeException e) {
     String reason =
-        ours
+        isExpected(e)
             ? String.valueOf(e.getMessage())
             : "unexpected " + e.getClass().getSimpleName() + ": " + e.getMessage();
     return reason.startsWith("node " + id)

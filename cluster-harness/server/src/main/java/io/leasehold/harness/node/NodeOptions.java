@@ -1,6 +1,8 @@
 package io.leasehold.harness.node;
 
 import io.leasehold.harness.HostPort;
+import io.leasehold.raft.MemberConfig;
+import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.folder.StoreLocation;
@@ -10,18 +12,17 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * What a node is started with.
+ * The basic settings of a node.
  *
  * @param cluster the cluster's name
- * @param id this node
- * @param members all members, this one among them
- * @param folder its data folder
- * @param http where its HTTP interface listens
- * @param electionTimeout how long it waits for the leader at least before it wants to lead itself;
- *     at most it is twice that
- * @param listener whether it never votes
- * @param security who may reach it
- * @param overrides applies further settings, such as the bind address, to its store
+ * @param id this node's id
+ * @param members all members, including this node
+ * @param folder the data directory
+ * @param http the address of the HTTP API
+ * @param electionTimeout the minimum election timeout; the maximum is twice this
+ * @param listener whether this node is a non-voting member
+ * @param security TLS and access control
+ * @param overrides applies further settings, such as the bind address, to the store
  */
 public record NodeOptions(
     String cluster,
@@ -65,11 +66,18 @@ public record NodeOptions(
     return folder.resolve(StoreLocation.SUBDIRECTORY);
   }
 
-  /** How its member of the store is to run. */
+  /** Returns the configuration of this node's replica. */
   public StoreConfig store() {
     StoreConfig config =
         StoreConfig.of(cluster, id, members, storeIn(folder))
             .withElectionTimeout(electionTimeout, electionTimeout.multipliedBy(2));
     return overrides.apply(security.applyTo(listener ? config.asListener() : config));
+  }
+
+  NodeSettings settings() {
+    StoreConfig store = store();
+    RaftLeasesConfig config =
+        RaftLeasesConfig.of(store.cluster(), store.nodeId(), store.members(), store.folder());
+    return new NodeSettings(MemberConfig.from(config.withStore(store)), http, security.httpToken());
   }
 }

@@ -5,16 +5,16 @@ import io.leasehold.store.TlsFiles;
 import java.util.Optional;
 
 /**
- * Who may reach a node.
+ * A node's TLS and access control settings.
  *
- * @param tls how the members speak with each other; empty for in the clear
- * @param insecureNetwork whether they may do so in the clear on other addresses than loopback ones
- * @param httpToken what has to be known to change anything over HTTP; empty where everybody may
+ * @param tls the files for mutual TLS; empty for plaintext
+ * @param insecureNetwork whether plaintext is allowed on non-loopback addresses
+ * @param httpToken the bearer token that changes over HTTP require; empty if they require none
  */
 public record NodeSecurity(
     Optional<TlsFiles> tls, boolean insecureNetwork, Optional<String> httpToken) {
 
-  /** Everybody on this machine, and nobody else. */
+  /** Plaintext without a token, which only loopback addresses allow. */
   public static final NodeSecurity LOOPBACK =
       new NodeSecurity(Optional.empty(), false, Optional.empty());
 

@@ -1,4 +1,4 @@
-/** One node as a process: the store, its leases, and the HTTP interface to them. */
+/** The process of the {@code node} command: a member or a remote client, with an HTTP API. */
 @NullMarked
 package io.leasehold.harness.node;
 

@@ -12,19 +12,19 @@ import org.junit.jupiter.api.Test;
 final class ConnectionsTest {
 
   private final VirtualTime time = new VirtualTime();
-  private final List<Integer> brokenOff = new ArrayList<>();
-  private final Connections<Integer> connections = new Connections<>(time, brokenOff::add);
+  private final List<Integer> failure = new ArrayList<>();
+  private final Connections<Integer> connections = new Connections<>(time, failure::add);
 
   @Test
   void theOneThatHasBeenWithoutACallForLongestGoes() {
     open(0, Connections.OPEN_MAX);
     ask(0);
-    connections.callEnded(0);
-    assertThat(brokenOff).isEmpty();
+    connections.requestEnded(0);
+    assertThat(failure).isEmpty();
 
     open(1_000, 2);
 
-    assertThat(brokenOff).containsExactly(1, 2);
+    assertThat(failure).containsExactly(1, 2);
     assertThat(connections.size()).isEqualTo(Connections.OPEN_MAX);
   }
 
@@ -36,28 +36,28 @@ final class ConnectionsTest {
     }
 
     open(1_000, 1);
-    connections.callEnded(7);
+    connections.requestEnded(7);
     open(1_001, 1);
     connections.closed(8);
     open(1_002, 1);
 
-    assertThat(brokenOff).containsExactly(1_000, 7);
+    assertThat(failure).containsExactly(1_000, 7);
     assertThat(connections.size()).isEqualTo(Connections.OPEN_MAX);
   }
 
   @Test
   void aHeadHasTenSecondsToComeAndWhatFollowsHasAllTime() {
     open(0, 3);
-    connections.asked(1);
+    connections.headersReceived(1);
     connections.closed(2);
 
-    time.advance(Connections.HEAD_MAX.minusNanos(1));
-    assertThat(brokenOff).isEmpty();
+    time.advance(Connections.HEADER_TIMEOUT.minusNanos(1));
+    assertThat(failure).isEmpty();
     time.advance(Duration.ofNanos(1));
-    assertThat(brokenOff).containsExactly(0);
+    assertThat(failure).containsExactly(0);
     time.advance(Duration.ofHours(1));
 
-    assertThat(brokenOff).containsExactly(0);
+    assertThat(failure).containsExactly(0);
     assertThat(connections.size()).isEqualTo(1);
   }
 
@@ -68,7 +68,7 @@ final class ConnectionsTest {
   }
 
   private void ask(int connection) {
-    connections.asked(connection);
-    connections.callBegan(connection);
+    connections.headersReceived(connection);
+    connections.requestStarted(connection);
   }
 }

@@ -101,7 +101,7 @@ final class CrowdedPortTest {
         .until(
             () ->
                 waits.stream().filter(CompletableFuture::isCompletedExceptionally).count()
-                    == Connections.OPEN_MAX - Handles.CALLERS_MAX);
+                    == Connections.OPEN_MAX - Handles.REQUESTS_MAX);
 
     assertThat(n1.isHealthy()).isTrue();
     NodeClient.await(nodes.client("n2").release("printer", "b"));

@@ -11,7 +11,10 @@ import io.leasehold.memory.InMemoryLeases;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -71,6 +74,15 @@ final class HttpAccessTest {
         .contains(" 403 ", "\"field\":\"Origin\"");
     assertThat(get("Host: 127.0.0.1:8081\r\nOrigin: null\r\n")).contains(" 403 ");
     assertThat(get("Host: 127.0.0.1:8081\r\nOrigin: http://127.0.0.1:8081\r\n")).contains(" 200 ");
+  }
+
+  @Test
+  void headNeedsNoToken() throws IOException {
+    URI health = URI.create("http://127.0.0.1:" + withToken.port() + "/health");
+    HttpURLConnection request = (HttpURLConnection) health.toURL().openConnection(Proxy.NO_PROXY);
+    request.setRequestMethod("HEAD");
+
+    assertThat(request.getResponseCode()).isEqualTo(200);
   }
 
   /** A picture or a frame of it says no origin, and a backup would be made for it. */

@@ -135,7 +135,7 @@ final class RefusedRequestsTest {
   void wrongMethodIsToldTheRightOnes() {
     HttpResponse<String> response = NODES.send("n1", "PUT", "/leases/printer", GOOD);
 
-    assertThat(response.headers().firstValue("Allow")).hasValue("DELETE, GET");
+    assertThat(response.headers().firstValue("Allow")).hasValue("DELETE, GET, HEAD");
   }
 
   @ParameterizedTest

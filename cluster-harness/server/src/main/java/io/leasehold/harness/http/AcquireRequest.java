@@ -13,21 +13,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One acquire over HTTP. A caller that hangs up before it was answered has acquired nothing: its
- * attempt is cancelled, and a grant that came all the same is given back, unless the hold was told
- * to another caller or another one is still waiting for it. Confined to the loop.
+ * One acquire request. If the client disconnects before the response, the attempt is cancelled. A
+ * grant that still arrives is released, unless another client has received its token or is waiting
+ * for it. Confined to the event loop.
  */
-final class AcquireCall {
+final class AcquireRequest {
 
   private static final long PENDING_INPUT_MILLIS = 2;
-  private static final long LOOKUP_MILLIS_MAX = 1_500;
+  private static final long LOOKUP_TIMEOUT_MILLIS = 1_500;
 
   private final Exchange exchange;
   private final Handles handles;
   private final LeaseInspector inspector;
   private final HttpMeters meters;
 
-  AcquireCall(Exchange exchange, Handles handles, LeaseInspector inspector, HttpMeters meters) {
+  AcquireRequest(Exchange exchange, Handles handles, LeaseInspector inspector, HttpMeters meters) {
     this.exchange = exchange;
     this.handles = handles;
     this.inspector = inspector;
@@ -35,75 +35,75 @@ final class AcquireCall {
   }
 
   void start(LeaseSettings settings, Duration wait) {
-    Handle handle = handles.enter(settings);
+    Handle handle = handles.retain(settings);
     CompletableFuture<Boolean> attempt;
     try {
       attempt = handle.lease.acquire(wait).toCompletableFuture();
     } catch (RuntimeException e) {
-      handles.leave(handle);
+      handles.release(handle);
       throw e;
     }
     exchange.whenGone(
         () -> {
-          if (handle.toldToken == 0) {
+          if (handle.reportedToken == 0) {
             attempt.cancel(true);
           }
         });
-    exchange.then(attempt, (granted, failure) -> ended(handle, settings, granted, failure));
+    exchange.then(attempt, (granted, failure) -> completed(handle, settings, granted, failure));
   }
 
   /**
-   * Lets the loop read what has come in before a grant is told: that the caller has hung up may be
-   * waiting there, and a grant told to nobody would be renewed for ever.
+   * Delays a response so that the event loop can notice a pending disconnect. A grant that no
+   * client received would be renewed forever.
    */
   private static <T> CompletableFuture<T> afterPendingInput(T value) {
     return new CompletableFuture<T>()
         .completeOnTimeout(value, PENDING_INPUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private void ended(
+  private void completed(
       Handle handle,
       LeaseSettings settings,
       @Nullable Boolean granted,
       @Nullable Throwable failure) {
     if (failure != null || granted == null) {
-      handles.leave(handle);
-      meters.acquireEnded(exchange.isGone() ? "cancelled" : "failed");
+      handles.release(handle);
+      meters.acquireEnded(exchange.isDisconnected() ? "cancelled" : "failed");
       exchange.refuse(failure != null ? failure : new IllegalStateException("no response"));
     } else if (granted) {
       handle.grants++;
       exchange.then(
-          lookUp(settings.name()).thenCompose(AcquireCall::afterPendingInput),
+          lookUp(settings.name()).thenCompose(AcquireRequest::afterPendingInput),
           (stored, none) -> {
             granted(handle, Objects.requireNonNullElse(stored, Optional.empty()));
-            handles.leave(handle);
+            handles.release(handle);
           });
     } else {
-      handles.leave(handle);
-      refused(settings);
+      handles.release(handle);
+      denied(settings);
     }
   }
 
   /**
-   * Reads the lease for its TTL: a request that joins a hold, or a pending acquire, inherits that
-   * one's. The grant stands even if this read fails.
+   * Reads the lease's actual TTL, because a request that joins a hold or a pending acquire inherits
+   * that TTL. A failed read does not affect the grant.
    */
   private CompletableFuture<Optional<LeaseStatus>> lookUp(String name) {
     return CompletableFuture.completedFuture(name)
         .thenCompose(inspector::find)
-        .orTimeout(LOOKUP_MILLIS_MAX, TimeUnit.MILLISECONDS)
+        .orTimeout(LOOKUP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
         .exceptionally(failure -> Optional.empty());
   }
 
   private void granted(Handle handle, Optional<LeaseStatus> stored) {
     OptionalLong token = handle.lease.fencingToken();
-    if (exchange.isGone()) {
+    if (exchange.isDisconnected()) {
       meters.acquireEnded("cancelled");
-      boolean isWanted =
-          handle.callers > 1 || token.isEmpty() || handle.toldToken == token.getAsLong();
-      if (!isWanted) {
-        handles.enter(handle);
-        exchange.then(handle.lease.release(), (done, failure) -> handles.leave(handle));
+      boolean isInUse =
+          handle.requests > 1 || token.isEmpty() || handle.reportedToken == token.getAsLong();
+      if (!isInUse) {
+        handles.retain(handle);
+        exchange.then(handle.lease.release(), (done, failure) -> handles.release(handle));
       }
     } else if (token.isEmpty()) {
       meters.acquireEnded("failed");
@@ -112,7 +112,7 @@ final class AcquireCall {
               "the lease was granted, but released or lost before this response"));
     } else {
       meters.acquireEnded("granted");
-      handle.toldToken = token.getAsLong();
+      handle.reportedToken = token.getAsLong();
       Optional<Long> ttlMillis =
           stored
               .filter(lease -> lease.fencingToken() == token.getAsLong())
@@ -121,10 +121,10 @@ final class AcquireCall {
     }
   }
 
-  /** The "no" is certain already; who has the lease is looked up for the caller's convenience. */
-  private void refused(LeaseSettings settings) {
+  /** The denial is final. Looking up the holder is best effort. */
+  private void denied(LeaseSettings settings) {
     meters.acquireEnded("refused");
-    if (exchange.isGone()) {
+    if (exchange.isDisconnected()) {
       return;
     }
     exchange.then(

@@ -1,0 +1,111 @@
+package io.leasehold.harness.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.raft.MemberConfig;
+import io.leasehold.store.Member;
+import io.leasehold.store.TlsIdentity;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class NodeCommandTest {
+
+  private static final MemberConfig DEFAULTS =
+      MemberConfig.of("leasehold", "n1", Member.parseAll("n1=127.0.0.1:7101"), Path.of("d/store"))
+          .withElectionTimeout(Duration.ofMillis(500), Duration.ofSeconds(1));
+
+  @Test
+  void requiredFlagsGiveTheDefaults() {
+    assertThat(parse().config()).isEqualTo(DEFAULTS);
+  }
+
+  @Test
+  void memberFlagsReachTheirSettings() {
+    NodeCommand node =
+        parse(
+            "--auto-replace-after=1m",
+            "--bootstrap=false",
+            "--listener",
+            "--insecure",
+            "--bind-host=::1",
+            "--bind-port=7102",
+            "--election-timeout=2s",
+            "--allow-unsupported-ratis");
+
+    assertThat(node.config())
+        .isEqualTo(
+            DEFAULTS
+                .withAutoReplaceAfter(Duration.ofMinutes(1))
+                .withBootstrap(false)
+                .asListener()
+                .withInsecureNetwork()
+                .withBindHost("::1")
+                .withBindPort(7102)
+                .withElectionTimeout(Duration.ofSeconds(2), Duration.ofSeconds(4))
+                .withAllowUnsupportedRatis(true));
+  }
+
+  @Test
+  void clientPortFlagsReachTheirSettings() {
+    NodeCommand node =
+        parse(
+            "--client-port=7201",
+            "--client-bind-host=::1",
+            "--client-advertised-address=lb.example:443",
+            "--client-identity=dns:{id}.example",
+            "--client-revokers=ops, cron",
+            "--client-admins=alice, bob",
+            "--client-max-connections=5",
+            "--client-max-sessions=6",
+            "--client-max-leases=7");
+
+    assertThat(node.config())
+        .isEqualTo(
+            DEFAULTS
+                .withClientPort(7201)
+                .withClientBindHost("::1")
+                .withClientAdvertisedAddress("lb.example:443")
+                .withClientIdentity(TlsIdentity.parse("dns:{id}.example"))
+                .withClientRevokers(Set.of("ops", "cron"))
+                .withClientAdmins(Set.of("alice", "bob"))
+                .withClientMaxConnections(5)
+                .withClientMaxSessions(6)
+                .withClientMaxLeases(7));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--client-admins=admin, --client-port",
+    "--bootstrap=no, --bootstrap",
+    "--auto-replace-after=soon, --auto-replace-after",
+    "--log-to=syslog, --log-to"
+  })
+  void invalidFlagIsAUsageError(String flag, String named) {
+    Run run = Run.of(arguments(flag));
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).contains(named);
+  }
+
+  private static NodeCommand parse(String... flags) {
+    String[] arguments = arguments(flags);
+    return (NodeCommand)
+        LeaseholdCommand.commandLineFor(arguments)
+            .parseArgs(arguments)
+            .subcommand()
+            .commandSpec()
+            .userObject();
+  }
+
+  private static String[] arguments(String... flags) {
+    return Stream.concat(
+            Stream.of("node", "--id=n1", "--members=n1=127.0.0.1:7101", "--dir=d", "--http=0"),
+            Stream.of(flags))
+        .toArray(String[]::new);
+  }
+}
