@@ -1,6 +1,7 @@
 package io.leasehold.raft.spring;
 
 import io.leasehold.LeaseProvider;
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RaftLeasesConfig;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -25,11 +26,18 @@ import org.springframework.core.env.Environment;
 @EnableConfigurationProperties({LeaseholdProperties.class, ClientPortProperties.class})
 public final class LeaseholdAutoConfiguration {
 
+  /** Applications may inject or replace this record, so the member's settings pass through it. */
   @Bean
-  @ConditionalOnMissingBean
+  @ConditionalOnMissingBean({RaftLeasesConfig.class, MemberConfig.class})
   RaftLeasesConfig raftLeasesConfig(
       LeaseholdProperties properties, ClientPortProperties clientPort, Environment environment) {
     return clientPort.applyTo(properties.config(MembersProperty.read(environment)), environment);
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  MemberConfig leaseholdMemberConfig(RaftLeasesConfig config, Environment environment) {
+    return LenientProperties.applyTo(MemberConfig.from(config), environment);
   }
 
   /**
@@ -39,9 +47,11 @@ public final class LeaseholdAutoConfiguration {
   @Bean(destroyMethod = "close")
   @Lazy(false)
   RaftLeases raftLeases(
-      RaftLeasesConfig config,
+      MemberConfig config,
       LeaseholdProperties properties,
-      ObjectProvider<MeterRegistry> meters) {
+      ObjectProvider<MeterRegistry> meters,
+      Environment environment) {
+    RoleProperty.log(environment);
     RaftLeases.Builder builder = RaftLeases.builder(config);
     meters.ifUnique(builder::meters);
     if (properties.metersByLease()) {

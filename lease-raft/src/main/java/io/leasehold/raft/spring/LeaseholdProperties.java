@@ -131,14 +131,18 @@ record LeaseholdProperties(
 
     private static Optional<TlsPassword> secret(
         String name, @Nullable String value, @Nullable String file) {
+      requireOnePassword(name, value, file);
+      return text(value)
+          .map(TlsPassword::of)
+          .or(() -> text(file).map(Path::of).map(TlsPassword::fromFile));
+    }
+
+    static void requireOnePassword(String name, @Nullable String value, @Nullable String file) {
       if (text(value).isPresent() && text(file).isPresent()) {
         throw new LeaseholdPropertyException(
             "Both leasehold.%s and leasehold.%s-file are set; remove one".formatted(name, name),
             null);
       }
-      return text(value)
-          .map(TlsPassword::of)
-          .or(() -> text(file).map(Path::of).map(TlsPassword::fromFile));
     }
 
     /** Omits the passwords. */
@@ -177,14 +181,14 @@ record LeaseholdProperties(
   /**
    * @throws LeaseholdPropertyException if a property is missing or invalid
    */
-  RemoteLeasesConfig remoteConfig(String seeds) {
+  RemoteLeasesConfig remoteConfig(String seeds, Tls clientTls) {
     String name = required("cluster", cluster, "the name of the cluster at leasehold.connect");
     RemoteLeasesConfig defaults =
         checked("leasehold.cluster or leasehold.connect", () -> RemoteLeasesConfig.of(name, seeds));
-    return checked("leasehold.*", () -> applyTo(defaults));
+    return checked("leasehold.*", () -> applyTo(defaults, clientTls));
   }
 
-  private RemoteLeasesConfig applyTo(RemoteLeasesConfig defaults) {
+  private RemoteLeasesConfig applyTo(RemoteLeasesConfig defaults, Tls clientTls) {
     RemoteLeasesConfig client =
         defaults
             .withMargin(margin)
@@ -196,7 +200,7 @@ record LeaseholdProperties(
     client = text(id).map(client::withName).orElse(client);
     client = discovery ? client : client.withoutDiscovery();
     client = insecureNetwork ? client.withInsecureNetwork() : client;
-    return tls.isSet() ? client.withTls(tls.files()) : client;
+    return clientTls.isSet() ? client.withTls(clientTls.files()) : client;
   }
 
   private RaftLeasesConfig applyTo(RaftLeasesConfig defaults) {
@@ -240,15 +244,16 @@ record LeaseholdProperties(
     return text(locks.owner()).or(() -> text(id)).orElseGet(() -> UUID.randomUUID().toString());
   }
 
-  /** Accepts Spring Boot's notation, in which a bare number is milliseconds, and Leasehold's. */
   private static Duration duration(String name, String value, Duration ifBlank) {
-    if (value.isBlank()) {
-      return ifBlank;
-    }
+    return value.isBlank() ? ifBlank : checked("leasehold." + name, () -> parseDuration(value));
+  }
+
+  /** Accepts Spring Boot's notation, in which a bare number is milliseconds, and Leasehold's. */
+  static Duration parseDuration(String value) {
     try {
       return DurationStyle.detectAndParse(value);
     } catch (IllegalArgumentException notBootNotation) {
-      return checked("leasehold." + name, () -> DurationText.parse(value));
+      return DurationText.parse(value);
     }
   }
 
@@ -256,7 +261,7 @@ record LeaseholdProperties(
     return Optional.ofNullable(value).filter(text -> !text.isBlank());
   }
 
-  private static String required(String name, @Nullable String value, String meaning) {
+  static String required(String name, @Nullable String value, String meaning) {
     return text(value)
         .orElseThrow(
             () ->

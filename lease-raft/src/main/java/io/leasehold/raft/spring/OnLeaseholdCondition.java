@@ -37,7 +37,7 @@ final class OnLeaseholdCondition extends SpringBootCondition {
     Binder binder = Binder.get(environment);
     return !MembersProperty.read(environment).isBlank()
         || ClientPortProperties.port(environment).isPresent()
-        || !OnConnectCondition.seeds(environment).isBlank()
+        || !OnRemoteClientCondition.seeds(environment).isBlank()
         || Stream.concat(
                 names("leasehold.", LeaseholdProperties.class),
                 names("leasehold.tls.", LeaseholdProperties.Tls.class))

@@ -13,7 +13,8 @@
  * </pre>
  *
  * <p>With {@code leasehold.connect} instead of the members and the directory, the bean is a {@link
- * io.leasehold.raft.RemoteLeases}.
+ * io.leasehold.raft.RemoteLeases}. With {@code leasehold.role=auto}, it is one on instances whose
+ * id is not a member's.
  *
  * <p>A health indicator, meters, a Spring Integration lock registry and a ShedLock provider are
  * added if their libraries are present. The application's own beans take precedence. See

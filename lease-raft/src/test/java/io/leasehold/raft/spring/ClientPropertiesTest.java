@@ -3,6 +3,7 @@ package io.leasehold.raft.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.store.ClientPortConfig;
@@ -86,6 +87,9 @@ final class ClientPropertiesTest {
     "cluster=shop, leasehold.connect",
     "connect=a:1, leasehold.cluster",
     "cluster=shop connect=a:b, leasehold.connect",
+    "cluster=shop role=client, leasehold.connect",
+    "cluster=shop role=client members=n1=a:2, leasehold.client-port",
+    "cluster=shop role=client connect=a:1 tls.client-password=p, leasehold.tls.client-key",
     "cluster=shop connect=a:1 members=n1=a:2, leasehold.members"
   })
   void badClientPropertyIsNamed(String text, String named) {
@@ -103,6 +107,47 @@ final class ClientPropertiesTest {
   void badNodePropertyIsNamed(String text, String named) {
     assertThatThrownBy(() -> RaftLeasesConfig.fromProperties(properties(NODE + text)))
         .hasMessageContaining(named);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "role=auto tls.client-key=c tls.client-password=p",
+    "role=client tls.client-key=c tls.client-certificates=d tls.client-password-file=f",
+    "role=client connect=b:2"
+  })
+  void clientRoleReadsTheSharedProperties(String role) {
+    Map<String, String> properties =
+        properties(NODE + "client-port=7201 tls.key=k tls.password=q tls.trusted=t " + role);
+
+    assertThat(client(environment(properties)))
+        .usingRecursiveComparison()
+        .isEqualTo(RemoteLeasesConfig.fromProperties(properties));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'client-admins=ops, backup'", "client-admins[0]=* role=auto connect=a:1"})
+  void memberConfigHasThePropertiesThatTheRecordLacks(String admins) {
+    Map<String, String> properties =
+        properties(
+            NODE
+                + "client-port=7201 bootstrap=false auto-replace-after=1m30s "
+                + admins.replace(", ", ",\t"));
+
+    assertThat(member(environment(properties))).isEqualTo(MemberConfig.fromProperties(properties));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "client-admins=ops",
+    "auto-replace-after=soon",
+    "auto-replace-after=30",
+    "bootstrap=a:1",
+    "bootstrap=",
+    "tls.client-key=c"
+  })
+  void unusablePropertyThatEarlierReleasesIgnoredHasNoEffect(String property) {
+    assertThat(member(environment(properties(NODE + property))))
+        .isEqualTo(MemberConfig.fromProperties(properties(NODE.strip())));
   }
 
   @Test
@@ -145,9 +190,16 @@ final class ClientPropertiesTest {
             environment);
   }
 
+  private static MemberConfig member(StandardEnvironment environment) {
+    return new LeaseholdAutoConfiguration().leaseholdMemberConfig(node(environment), environment);
+  }
+
   private static RemoteLeasesConfig client(StandardEnvironment environment) {
     return new LeaseholdRemoteAutoConfiguration()
-        .remoteLeasesConfig(bind(environment, LeaseholdProperties.class), environment);
+        .remoteLeasesConfig(
+            bind(environment, LeaseholdProperties.class),
+            Binder.get(environment).bindOrCreate("leasehold.tls", ClientKeyProperties.class),
+            environment);
   }
 
   private static <T> T bind(StandardEnvironment environment, Class<T> type) {

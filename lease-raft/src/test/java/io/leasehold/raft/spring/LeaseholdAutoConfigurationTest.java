@@ -20,6 +20,7 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -102,7 +103,12 @@ final class LeaseholdAutoConfigurationTest {
   void applicationWithoutNodePropertiesIsLeftAlone() {
     application
         .withPropertyValues(
-            "leasehold.port=tcp://127.0.0.1:80", "leasehold.locks.ttl=3s", "leasehold.members=")
+            "leasehold.port=tcp://127.0.0.1:80",
+            "leasehold.locks.ttl=3s",
+            "leasehold.members=",
+            "leasehold.role=auto",
+            "leasehold.bootstrap=false",
+            "leasehold.tls.client-key=k")
         .run(
             context ->
                 assertThat(context)
@@ -132,6 +138,28 @@ final class LeaseholdAutoConfigurationTest {
               assertThat(analysis.getDescription()).contains("must be set");
               assertThat(analysis.getAction()).contains("leasehold.enabled=false");
             });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "role=auto, id=, leasehold.id must be set",
+    "role=auto, members=n1, Invalid leasehold.members",
+    "role=member, id=n9, must be one of the members",
+    "role=atuo, id=n9, must be one of the members"
+  })
+  void mistakeNeverMakesAClient(String role, String mistake, String message) {
+    String[] more = {"leasehold." + role, "leasehold." + mistake, "leasehold.client-port=7201"};
+    application
+        .withPropertyValues(NODE)
+        .withPropertyValues(more)
+        .run(
+            context ->
+                assertThat(analysisOf(requireNonNull(context.getStartupFailure())).getDescription())
+                    .contains(message));
+    withLeases
+        .withPropertyValues(NODE)
+        .withPropertyValues(more)
+        .run(context -> assertThat(context).hasNotFailed());
   }
 
   @Test

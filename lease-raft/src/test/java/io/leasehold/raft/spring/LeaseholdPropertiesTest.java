@@ -218,6 +218,11 @@ final class LeaseholdPropertiesTest {
         .contains(
             "\"leasehold.enabled\"",
             "\"leasehold.members\"",
+            "\"leasehold.role\"",
+            "\"leasehold.client-admins\"",
+            "\"leasehold.auto-replace-after\"",
+            "\"leasehold.bootstrap\"",
+            "\"leasehold.tls.client-key\"",
             "\"leasehold.locks.ttl\"",
             "\"leasehold.tls.key\"",
             "Which of the members")

@@ -1,5 +1,6 @@
 package io.leasehold.raft.spring;
 
+import io.leasehold.raft.Role;
 import java.util.List;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
@@ -9,17 +10,24 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Matches if {@code leasehold.connect} is a string or a list, and is not empty. */
-final class OnConnectCondition extends SpringBootCondition {
+/** Matches if {@code leasehold.role} selects a client, or else if there are seeds. */
+final class OnRemoteClientCondition extends SpringBootCondition {
 
   @Override
   public ConditionOutcome getMatchOutcome(
       ConditionContext context, AnnotatedTypeMetadata annotated) {
-    return seeds(context.getEnvironment()).isBlank()
+    Environment environment = context.getEnvironment();
+    if (RoleProperty.read(environment).isPresent()) {
+      return RoleProperty.choice(environment).filter(it -> it.chosen() == Role.CLIENT).isPresent()
+          ? ConditionOutcome.match("leasehold.role selects a client")
+          : ConditionOutcome.noMatch("leasehold.role selects a member");
+    }
+    return seeds(environment).isBlank()
         ? ConditionOutcome.noMatch("leasehold.connect is not set")
         : ConditionOutcome.match("leasehold.connect is set");
   }
 
+  /** Returns {@code leasehold.connect}, which is a string or a list; empty if unset. */
   static String seeds(Environment environment) {
     return String.join(
         ",",
