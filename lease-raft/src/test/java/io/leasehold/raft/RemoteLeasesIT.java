@@ -306,8 +306,8 @@ final class RemoteLeasesIT {
       held(client, "tls");
 
       assertThat(join(node.inspector().find("tls")).orElseThrow().node()).isEqualTo("billing/c1");
-      assertUnavailable(config, "does not require TLS");
-      assertUnavailable(config.withTls(member), "trusts the other's certificate");
+      assertUnavailable(config, "give the client TLS files");
+      assertUnavailable(config.withTls(member), "rejected this client's certificate");
       assertUnavailable(
           RemoteLeasesConfig.of("other", "localhost:" + port).withTls(billing), "dev");
       assertUnavailable(via("n1").withTls(billing), "uses TLS");

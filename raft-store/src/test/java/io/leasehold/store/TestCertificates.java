@@ -28,9 +28,17 @@ public final class TestCertificates {
     this.folder = folder;
   }
 
-  /** Makes an authority of that name. */
-  public synchronized TestCertificates authority(String name) {
-    keytool(List.of("-alias", name, "-dname", "CN=" + name, "-ext", "bc:c"));
+  /**
+   * Makes an authority of that name.
+   *
+   * @param options further options of keytool
+   */
+  public synchronized TestCertificates authority(String name, String... options) {
+    keytool(
+        Stream.concat(
+                Stream.of("-alias", name, "-dname", "CN=" + name, "-ext", "bc:c"),
+                Stream.of(options))
+            .toList());
     write(folder.resolve(name + ".crt"), pem("CERTIFICATE", encoded(name)));
     return this;
   }

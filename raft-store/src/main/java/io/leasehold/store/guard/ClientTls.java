@@ -1,10 +1,15 @@
 package io.leasehold.store.guard;
 
 import io.leasehold.store.TlsFiles;
+import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.grpc.util.AdvancedTlsX509KeyManager;
@@ -22,44 +27,115 @@ public final class ClientTls {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientTls.class);
 
+  /** Long, because a JVM may have thousands of clients. */
+  private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
+
+  private static final Duration CHECK_INTERVAL_AFTER_WARNING = Duration.ofSeconds(5);
+
+  private final String name;
   private final String cluster;
   private final TlsFiles files;
-  private List<Object> stamps;
-  private SslContext context;
+  private final InstantSource wallClock;
+  private final DailyWarning expiryLog = new DailyWarning();
+  private final DailyWarning reloadLog = new DailyWarning();
+  private volatile Loaded loaded;
+
+  private record Loaded(List<Object> stamps, SslContext context, Validity validity) {}
+
+  /** Reads the files for a client without a name, on the system clock. */
+  public ClientTls(String cluster, TlsFiles files) throws IOException {
+    this("of " + cluster, cluster, files, Instant::now);
+  }
 
   /**
-   * Reads the files, which may block.
+   * Reads the files, which may block. An expired certificate is accepted, since it can be renewed
+   * while the client runs.
    *
+   * @param name the client's name in the log
    * @param files the client's key and certificate; its identity mapping recognizes the members
    * @throws IOException naming the file and the problem
    */
-  public ClientTls(String cluster, TlsFiles files) throws IOException {
+  public ClientTls(String name, String cluster, TlsFiles files, InstantSource wallClock)
+      throws IOException {
+    this.name = name;
     this.cluster = cluster;
     this.files = files;
-    this.stamps = FileWatch.stamps(MemberTls.watched(files));
-    this.context = load(cluster, files);
+    this.wallClock = wallClock;
+    this.loaded = load(cluster, files);
   }
 
   /**
    * Returns the context for a new connection, which may block. Parsing the key would slow a
    * failover, so the files are read again only after a change.
    */
-  public synchronized SslContext context() {
-    List<Object> now = FileWatch.stamps(MemberTls.watched(files));
-    if (!now.equals(stamps)) {
-      try {
-        context = load(cluster, files);
-        stamps = now;
-      } catch (IOException e) {
-        LOG.warn(
-            "The client's TLS files cannot be reloaded; using their previous contents: {}",
-            e.getMessage());
-      }
-    }
-    return context;
+  public SslContext context() {
+    var unused = refresh();
+    return loaded.context();
   }
 
-  private static SslContext load(String cluster, TlsFiles files) throws IOException {
+  /**
+   * Loads changed files and logs a warning that is due. May block.
+   *
+   * @return the time after which to call this again
+   */
+  public synchronized Duration refresh() {
+    Optional<String> failure =
+        FileWatch.stamps(MemberTls.watched(files)).equals(loaded.stamps())
+            ? Optional.empty()
+            : reload();
+    reloadLog
+        .due(failure, wallClock.instant())
+        .ifPresent(
+            text ->
+                LOG.warn(
+                    "Client {} cannot reload its TLS files and keeps the previous ones: {}",
+                    name,
+                    Quoted.line(text)));
+    Optional<String> warning = warning();
+    expiryLog
+        .due(warning, wallClock.instant())
+        .ifPresent(text -> LOG.warn("Client {}: {}", name, text));
+    return warning.isPresent() || failure.isPresent()
+        ? CHECK_INTERVAL_AFTER_WARNING
+        : CHECK_INTERVAL;
+  }
+
+  /** Returns why the files were not loaded. A valid certificate never yields to an invalid one. */
+  private Optional<String> reload() {
+    try {
+      Loaded next = load(cluster, files);
+      Optional<String> invalid = next.validity().problem(wallClock.instant());
+      if (invalid.isPresent() && problem().isEmpty()) {
+        return invalid;
+      }
+      loaded = next;
+      LOG.info(
+          "Client {} reloaded its TLS files: its certificate is valid until {}",
+          name,
+          next.validity().until());
+      return Optional.empty();
+    } catch (IOException | RuntimeException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Returns why members reject this client's certificate, if its dates say so. Does no I/O. */
+  public Optional<String> problem() {
+    return loaded.validity().problem(wallClock.instant());
+  }
+
+  /** Returns a warning about an expiring or invalid certificate or CA. Does no I/O. */
+  public Optional<String> warning() {
+    return loaded.validity().warning(wallClock.instant());
+  }
+
+  /** Returns the time to the first expiry of the certificate and its issuers. Does no I/O. */
+  public Duration timeToExpiry() {
+    return Duration.between(wallClock.instant(), loaded.validity().until());
+  }
+
+  private static Loaded load(String cluster, TlsFiles files) throws IOException {
+    List<Object> stamps = FileWatch.stamps(MemberTls.watched(files));
     PemFiles pem = PemFiles.read(files);
     AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
     keys.updateIdentityCredentials(pem.chain().toArray(X509Certificate[]::new), pem.key());
@@ -68,12 +144,15 @@ public final class ClientTls {
           @Override
           public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
               throws CertificateException {
-            authorities().checkServerTrusted(chain, authType);
+            requireTrustedServer(chain, authType);
             NodeNames.requireMember(chain[0], cluster, files.identity());
           }
         };
     SslContextBuilder builder =
         SslContextBuilder.forClient().keyManager(keys).trustManager(members);
-    return GrpcSslContexts.configure(builder, SslProvider.JDK).protocols("TLSv1.3").build();
+    return new Loaded(
+        stamps,
+        GrpcSslContexts.configure(builder, SslProvider.JDK).protocols("TLSv1.3").build(),
+        Validity.of(pem, files));
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.Subscription;
 import io.leasehold.store.PeerRefusal;
 import java.net.SocketAddress;
 import org.apache.ratis.thirdparty.io.grpc.Attributes;
@@ -66,6 +67,11 @@ final class Connection {
   /** Records the completion of the handshake. */
   void known() {
     isKnown = isKnown || limits.shown(this);
+  }
+
+  /** Closes the subscription when the connection ends. */
+  void closeAtEnd(Subscription subscription) {
+    var unused = channel.closeFuture().addListener(closed -> subscription.close());
   }
 
   void refused(PeerRefusal kind, String detail) {

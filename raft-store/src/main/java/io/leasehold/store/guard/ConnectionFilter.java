@@ -1,9 +1,12 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.Subscription;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import javax.net.ssl.SSLSession;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerStreamTracer;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -50,6 +53,7 @@ public final class ConnectionFilter {
   private static final int SPARE_CLIENT_CONNECTIONS = 200;
 
   private final Optional<SslContext> tls;
+  private final Function<SSLSession, Subscription> onSession;
   private final RefusalLog refusals;
   private final ConnectionLimits<Connection> limits;
   private final UnfinishedMessages<CallWatch> unfinished =
@@ -61,7 +65,13 @@ public final class ConnectionFilter {
    */
   public ConnectionFilter(
       String node, Optional<MemberTls> tls, RefusalLog refusals, Ticker ticker) {
-    this(node, tls.map(MemberTls::forBeingCalled), CONNECTIONS, refusals, ticker);
+    this(
+        node,
+        tls.map(MemberTls::forBeingCalled),
+        session -> () -> {},
+        CONNECTIONS,
+        refusals,
+        ticker);
   }
 
   /**
@@ -71,16 +81,24 @@ public final class ConnectionFilter {
       String node, Optional<MemberTls> tls, int clientsMax, RefusalLog refusals, Ticker ticker) {
     int all = clientsMax + SPARE_CLIENT_CONNECTIONS;
     var bounds = new ConnectionLimits.Bounds(all, CONNECTIONS.moment(), all, all);
-    return new ConnectionFilter(node, tls.map(MemberTls::forClients), bounds, refusals, ticker);
+    return new ConnectionFilter(
+        node,
+        tls.map(MemberTls::forClients),
+        session -> tls.orElseThrow().clientConnected(session),
+        bounds,
+        refusals,
+        ticker);
   }
 
   private ConnectionFilter(
       String node,
       Optional<SslContext> tls,
+      Function<SSLSession, Subscription> onSession,
       ConnectionLimits.Bounds bounds,
       RefusalLog refusals,
       Ticker ticker) {
     this.tls = tls;
+    this.onSession = onSession;
     this.refusals = refusals;
     this.limits = new ConnectionLimits<>(bounds, ticker);
     this.memory = new OutOfMemoryLog(node, ticker);
@@ -148,7 +166,7 @@ public final class ConnectionFilter {
       if (isTls) {
         context
             .pipeline()
-            .addBefore(context.name(), null, new HandshakeWatch.Beginning(connection))
+            .addBefore(context.name(), null, new HandshakeWatch.Beginning(connection, onSession))
             .addAfter(context.name(), null, new HandshakeWatch(connection)); // receives failures
       } else {
         context.pipeline().addBefore(context.name(), null, new PrefaceCheck(connection));

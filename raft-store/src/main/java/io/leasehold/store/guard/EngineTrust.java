@@ -1,6 +1,8 @@
 package io.leasehold.store.guard;
 
 import java.net.Socket;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.function.Supplier;
@@ -19,9 +21,45 @@ abstract class EngineTrust extends X509ExtendedTrustManager {
     this.authorities = authorities;
   }
 
-  /** Returns the currently trusted CAs. */
-  final X509TrustManager authorities() {
-    return authorities.get();
+  /** Checks a client's chain against the currently trusted CAs. */
+  final void requireTrustedClient(X509Certificate[] chain, String authType)
+      throws CertificateException {
+    try {
+      authorities.get().checkClientTrusted(chain, authType);
+    } catch (CertificateException e) {
+      throw withDates(e, chain[0]);
+    }
+  }
+
+  /** Checks a server's chain against the currently trusted CAs. */
+  final void requireTrustedServer(X509Certificate[] chain, String authType)
+      throws CertificateException {
+    try {
+      authorities.get().checkServerTrusted(chain, authType);
+    } catch (CertificateException e) {
+      throw withDates(e, chain[0]);
+    }
+  }
+
+  /** Replaces the JDK's "NotAfter: …" and "NotBefore: …", which name no certificate. */
+  private static CertificateException withDates(CertificateException e, X509Certificate peer) {
+    if (!(e.getCause() instanceof CertPathValidatorException invalid)
+        || invalid.getIndex() < 0
+        || !(invalid.getCertPath().getCertificates().get(invalid.getIndex())
+            instanceof X509Certificate certificate)) {
+      return e;
+    }
+    String kind =
+        certificate.equals(peer)
+            ? "the certificate"
+            : "the intermediate certificate " + NodeNames.subject(certificate);
+    var period = Validity.Period.of(kind + " of " + NodeNames.describe(peer), certificate);
+    if (invalid.getReason() == BasicReason.EXPIRED) {
+      return new RejectedCertificateException(period.expired());
+    }
+    return invalid.getReason() == BasicReason.NOT_YET_VALID
+        ? new RejectedCertificateException(period.notYetValid())
+        : e;
   }
 
   @Override
@@ -38,7 +76,7 @@ abstract class EngineTrust extends X509ExtendedTrustManager {
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return authorities().getAcceptedIssuers();
+    return authorities.get().getAcceptedIssuers();
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,7 @@ final class FileWatch implements AutoCloseable {
   private final Ticker ticker;
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile Look look = new Look(false, 0);
+  private final AtomicBoolean repeated = new AtomicBoolean();
   private List<Object> seen;
 
   /** Whether a poll is in progress, and since when. */
@@ -80,7 +82,7 @@ final class FileWatch implements AutoCloseable {
 
   private void lookOnce(Runnable changed) {
     List<Object> now = stamps(files);
-    if (!now.equals(seen)) {
+    if (repeated.getAndSet(false) || !now.equals(seen)) {
       seen = now;
       changed.run();
     }
@@ -100,6 +102,11 @@ final class FileWatch implements AutoCloseable {
       }
     }
     return stamps;
+  }
+
+  /** Makes the next poll report a change. */
+  void repeat() {
+    repeated.set(true);
   }
 
   boolean isStalled() {

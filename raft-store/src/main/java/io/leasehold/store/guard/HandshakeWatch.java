@@ -1,9 +1,12 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.Subscription;
 import io.leasehold.store.PeerRefusal;
 import java.security.cert.CertificateException;
 import java.util.Optional;
+import java.util.function.Function;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
@@ -24,9 +27,14 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
   static final class Beginning extends ChannelInboundHandlerAdapter {
 
     private final Connection connection;
+    private final Function<SSLSession, Subscription> onSession;
 
-    Beginning(Connection connection) {
+    /**
+     * @param onSession receives the established session; its result is closed with the connection
+     */
+    Beginning(Connection connection, Function<SSLSession, Subscription> onSession) {
       this.connection = connection;
+      this.onSession = onSession;
     }
 
     @Override
@@ -40,6 +48,7 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
                     handshake -> {
                       if (handshake.isSuccess()) {
                         connection.known();
+                        connection.closeAtEnd(onSession.apply(tls.engine().getSession()));
                       }
                     });
         context.pipeline().remove(this);
@@ -66,7 +75,7 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
       // Netty dumps the bytes in hex; these are "PRI" of the HTTP/2 preface.
       return Optional.of(
           message.contains(": 505249") ? PeerRefusal.PLAIN_TEXT : PeerRefusal.UNREADABLE);
-    } else if (message.startsWith("Received fatal alert")) {
+    } else if (message.contains(ConnectCause.ALERT)) {
       return Optional.empty();
     } else if (isOfCertificate(failure) || message.equals("Empty client certificate chain")) {
       return Optional.of(PeerRefusal.CERTIFICATE);

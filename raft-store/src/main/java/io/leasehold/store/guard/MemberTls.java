@@ -1,5 +1,6 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.Subscription;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.TlsFiles;
@@ -14,11 +15,15 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509TrustManager;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
@@ -39,19 +44,22 @@ public final class MemberTls implements AutoCloseable {
   /** Kept short because a resumed session skips certificate verification. */
   private static final int RESUMED_SECONDS_MAX = 60;
 
-  private static final Duration WARNED_BEFORE = Duration.ofDays(7);
-  private static final Duration WARNED_EVERY = Duration.ofDays(1);
+  /** Unchanged files become usable when their permissions are fixed or their validity begins. */
+  private static final long RELOAD_RETRY_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final StoreConfig config;
   private final TlsFiles files;
   private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
   private final MemberTrust trust;
+  private final Ticker ticker;
   private final Clock wallClock;
   private final FileWatch watch;
+  private final DailyWarning expiryLog = new DailyWarning();
+  private final DailyWarning reloadLog = new DailyWarning();
+  private final ExpiringClients clients;
   private volatile X509TrustManager authorities;
-  private volatile Instant expires;
-  private Instant warnedAt = Instant.MIN;
-  private Optional<String> warned = Optional.empty();
+  private volatile Validity validity;
+  private volatile OptionalLong reloadFailedNanos = OptionalLong.empty();
 
   private MemberTls(
       StoreConfig config,
@@ -62,7 +70,9 @@ public final class MemberTls implements AutoCloseable {
       Clock wallClock)
       throws IOException {
     this.config = config;
+    this.ticker = ticker;
     this.wallClock = wallClock;
+    this.clients = new ExpiringClients(config.nodeId());
     this.files = files;
     this.watch = new FileWatch("leasehold-" + config.nodeId() + "-tls", watched(files), ticker);
     PemFiles pem = PemFiles.read(files);
@@ -70,7 +80,7 @@ public final class MemberTls implements AutoCloseable {
     this.authorities = pem.authorities();
     this.trust = new MemberTrust(config, addresses, refusals, () -> authorities);
     keys.updateIdentityCredentials(pem.chain().toArray(X509Certificate[]::new), pem.key());
-    this.expires = expiry(pem);
+    this.validity = Validity.of(pem, files);
   }
 
   static List<Path> watched(TlsFiles files) {
@@ -80,14 +90,10 @@ public final class MemberTls implements AutoCloseable {
     return paths;
   }
 
-  private static Instant expiry(PemFiles pem) {
-    return pem.chain().get(0).getNotAfter().toInstant();
-  }
-
   /**
    * Loads the TLS files.
    *
-   * @param wallClock used only for expiry warnings
+   * @param wallClock for the dates of this node's certificates and for expiry warnings
    * @throws StoreStartException if the files are unusable
    */
   public static MemberTls open(
@@ -114,66 +120,85 @@ public final class MemberTls implements AutoCloseable {
               .formatted(
                   files.certificates(), NodeNames.mismatch(certificate, config, config.nodeId())));
     }
+    Instant now = wallClock.instant();
     try {
-      certificate.checkValidity();
-    } catch (CertificateException e) {
-      throw new IOException(
-          "the certificate in %s is not valid now (%s): renew it"
-              .formatted(files.certificates(), e.getMessage()),
-          e);
+      certificate.checkValidity(Date.from(now));
+      pem.requireTrusted(files);
+    } catch (CertificateException | IOException e) {
+      throw new IOException(Validity.of(pem, files).problem(now).orElse(e.getMessage()), e);
     }
-    pem.requireTrusted(files);
   }
 
-  /** Starts watching the files. An unusable update is logged once and ignored. */
+  /** Starts watching the files. An unusable update is logged, and retried by {@link #tick}. */
   public void start() {
     watch.start(this::reload);
   }
 
   private void reload() {
+    reloadFailedNanos = OptionalLong.empty();
+    Optional<String> failure = Optional.empty();
     try {
       PemFiles pem = PemFiles.read(files);
       requireOwn(pem);
       authorities = pem.authorities();
       keys.updateIdentityCredentials(pem.chain().toArray(X509Certificate[]::new), pem.key());
-      expires = expiry(pem);
+      validity = Validity.of(pem, files);
       LOG.info(
           "node {} reloaded its TLS files: its certificate is valid until {}",
           config.nodeId(),
-          expires);
+          validity.until());
     } catch (IOException | RuntimeException e) {
-      LOG.warn(
-          "node {} cannot reload its TLS files and keeps the previous ones: {}",
-          config.nodeId(),
-          Quoted.line(String.valueOf(e.getMessage())));
+      failure = Optional.of(Quoted.line(String.valueOf(e.getMessage())));
+      reloadFailedNanos = OptionalLong.of(ticker.nanos());
     }
+    reloadLog
+        .due(failure, wallClock.instant())
+        .ifPresent(
+            text ->
+                LOG.warn(
+                    "node {} cannot reload its TLS files and keeps the previous ones: {}",
+                    config.nodeId(),
+                    text));
   }
 
-  /** Returns a warning about stalled reloading or an expiring certificate. Does no I/O. */
+  /** Returns a warning about stalled reloading or an expiring certificate or CA. Does no I/O. */
   public Optional<String> warning() {
     if (watch.isStalled()) {
       return Optional.of(
           "reading the TLS files (%s, %s, %s) is stalled, so renewed files are not loaded: check their file system"
               .formatted(files.key(), files.certificates(), files.trusted()));
     }
-    Instant until = expires;
-    return wallClock.instant().isBefore(until.minus(WARNED_BEFORE))
-        ? Optional.empty()
-        : Optional.of(
-            "the certificate in %s is valid until %s, after which other members reject this node: renew it"
-                .formatted(files.certificates(), until));
+    return validity.warning(wallClock.instant());
   }
 
-  /** Logs a warning when it appears and then daily. Reads no file. */
-  public synchronized void tick() {
+  /** Returns the time to the first expiry of the certificate and its issuers. Does no I/O. */
+  public Duration timeToExpiry() {
+    return Duration.between(wallClock.instant(), validity.until());
+  }
+
+  /** Logs the warnings that are due, and has a failed reload retried. Reads no file. */
+  public void tick() {
     Instant now = wallClock.instant();
-    Optional<String> warning = warning();
-    if (warning.equals(warned) && !warnedAt.isBefore(now.minus(WARNED_EVERY))) {
-      return;
+    expiryLog.due(warning(), now).ifPresent(text -> LOG.warn("node {}: {}", config.nodeId(), text));
+    clients.tick(now);
+    OptionalLong failed = reloadFailedNanos;
+    if (failed.isPresent() && ticker.nanos() - failed.getAsLong() >= RELOAD_RETRY_NANOS) {
+      watch.repeat();
     }
-    warned = warning;
-    warnedAt = now;
-    warning.ifPresent(text -> LOG.warn("node {}: {}", config.nodeId(), text));
+  }
+
+  /** Watches the expiry of a client's certificate until the result is closed. */
+  Subscription clientConnected(SSLSession session) {
+    try {
+      List<X509Certificate> chain =
+          Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
+      String identity = NodeNames.requireClient(chain.get(0), config);
+      List<X509Certificate> trusted = List.of(authorities.getAcceptedIssuers());
+      return clients.connected(
+          identity, Validity.of(chain, "that it presented", trusted, files), wallClock.instant());
+    } catch (SSLException | CertificateException e) {
+      throw new IllegalStateException("the handshake accepted an invalid certificate", e);
+    }
   }
 
   @Override
@@ -211,7 +236,7 @@ public final class MemberTls implements AutoCloseable {
           @Override
           public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
               throws CertificateException {
-            authorities().checkClientTrusted(chain, authType);
+            requireTrustedClient(chain, authType);
             String unused = NodeNames.requireClient(chain[0], config);
           }
         });

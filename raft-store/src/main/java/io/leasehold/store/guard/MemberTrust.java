@@ -36,7 +36,7 @@ final class MemberTrust extends EngineTrust {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    authorities().checkClientTrusted(chain, authType);
+    requireTrustedClient(chain, authType);
     Set<String> unused = requireNodes(chain[0]);
   }
 
@@ -45,12 +45,12 @@ final class MemberTrust extends EngineTrust {
       throws CertificateException {
     String host = String.valueOf(engine.getPeerHost());
     try {
-      authorities().checkServerTrusted(chain, authType);
+      requireTrustedServer(chain, authType);
       Set<String> nodes = requireNodes(chain[0]);
       Set<String> expected = addresses.at(host, engine.getPeerPort());
       if (Collections.disjoint(nodes, expected)) {
-        throw new CertificateException(
-            "expected the node at %s:%s to be %s, but the certificate names %s"
+        throw new RejectedCertificateException(
+            "expected the node at %s:%s to be %s, but the certificate names %s: correct the address or the certificate"
                 .formatted(host, engine.getPeerPort(), expected, nodes));
       }
     } catch (CertificateException e) {
@@ -62,7 +62,7 @@ final class MemberTrust extends EngineTrust {
   private Set<String> requireNodes(X509Certificate certificate) throws CertificateException {
     Set<String> nodes = NodeNames.in(certificate, config);
     if (nodes.isEmpty()) {
-      throw new CertificateException(
+      throw new RejectedCertificateException(
           "the certificate " + NodeNames.mismatch(certificate, config, "ID"));
     }
     return nodes;

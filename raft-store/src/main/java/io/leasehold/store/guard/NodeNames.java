@@ -9,6 +9,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,7 +70,7 @@ public final class NodeNames {
     if (ids.size() != 1
         || !CLIENT_ID.matcher(ids.iterator().next()).matches()
         || !candidates(certificate, config).isEmpty()) {
-      throw new CertificateException(
+      throw new RejectedCertificateException(
           "the certificate names %s, but needs exactly one client identity and no member id: issue it for %s%s/NAME, or map its name with ClientPortConfig.withIdentity"
               .formatted(
                   Quoted.line(alternativeNames(certificate).toString()), CLIENT, config.cluster()));
@@ -83,10 +84,22 @@ public final class NodeNames {
       throws CertificateException {
     if (ids(certificate, MEMBER + cluster + "/", mapping).isEmpty()
         || !ids(certificate, CLIENT, Optional.empty()).isEmpty()) {
-      throw new CertificateException(
+      throw new RejectedCertificateException(
           "the server's certificate names %s, which is not a member of cluster %s: check the address and the cluster name, or give the client the members' identity mapping (TlsFiles.withIdentity)"
               .formatted(Quoted.line(alternativeNames(certificate).toString()), cluster));
     }
+  }
+
+  /** Names a peer in a message, although its certificate may be untrusted. */
+  static String describe(X509Certificate certificate) {
+    return alternativeNames(certificate).stream()
+        .min(Comparator.comparing(name -> !name.startsWith(MEMBER) && !name.startsWith(CLIENT)))
+        .map(Quoted::text)
+        .orElseGet(() -> subject(certificate));
+  }
+
+  static String subject(X509Certificate certificate) {
+    return Quoted.text(certificate.getSubjectX500Principal().getName());
   }
 
   private static Set<String> clientIds(X509Certificate certificate, StoreConfig config) {

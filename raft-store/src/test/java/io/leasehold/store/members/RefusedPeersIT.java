@@ -263,7 +263,8 @@ final class RefusedPeersIT {
                 "expired", "ca", "leasehold:test/n2", "-startdate", "-2d", "-validity", "1")));
 
     assertRefused(PeerRefusal.CERTIFICATE, 2);
-    assertThat(refusals().get(0)).contains("NotAfter");
+    assertThat(refusals().get(0))
+        .contains("the certificate of \"URI:leasehold:test/n2\" expired at 2");
   }
 
   @Test

@@ -1,22 +1,34 @@
 package io.leasehold.raft.internal.network;
 
-import io.leasehold.text.Quoted;
-import java.net.ConnectException;
-import java.util.Set;
+import io.leasehold.raft.internal.remote.Network;
+import io.leasehold.store.clients.ClientProtocol;
+import io.leasehold.store.guard.ClientTls;
+import io.leasehold.store.guard.ConnectCause;
+import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.jspecify.annotations.Nullable;
 
-/** Turns the status of a failed stream into a cause and a remedy. */
+/** Turns the status of a failed call into a cause and a remedy. */
 final class ConnectFailures {
 
   private static final String CHECK_PORT =
       "check that this is a member's client port, not its Raft or HTTP port";
-
-  private static final Set<Status.Code> MEMBER_CODES =
-      Set.of(
-          Status.Code.FAILED_PRECONDITION, Status.Code.RESOURCE_EXHAUSTED, Status.Code.UNAVAILABLE);
+  private static final String GIVE_TLS =
+      "give the client TLS files (withTls; --tls-key; leasehold.tls.key)";
 
   private ConnectFailures() {}
+
+  /**
+   * Explains a failure before the member's first response. The member's rejection of a certificate
+   * carries no reason, so this checks the dates of the client's own.
+   *
+   * @param fromServer whether a gRPC server has responded
+   */
+  static String explain(Status status, boolean fromServer, Optional<ClientTls> tls) {
+    ConnectCause cause = ConnectCause.of(status);
+    return tls.filter(any -> cause == ConnectCause.OWN_CERTIFICATE || cause == ConnectCause.CLOSED)
+        .flatMap(ClientTls::problem)
+        .orElseGet(() -> explain(status, fromServer, tls.isPresent()));
+  }
 
   /**
    * Explains a failure before the member's first response.
@@ -24,34 +36,54 @@ final class ConnectFailures {
    * @param fromServer whether a gRPC server has responded
    */
   static String explain(Status status, boolean fromServer, boolean tls) {
-    if (fromServer && MEMBER_CODES.contains(status.getCode())) {
-      return detail(status); // the member has given the remedy
-    }
-    if (rootCause(status) instanceof ConnectException) {
-      return detail(status)
-          + "; check that the member is running with a client port at this address";
-    }
-    return detail(status)
-        + "; "
-        + CHECK_PORT
-        + (tls
-            ? ", that it uses TLS, and that each side trusts the other's certificate for this cluster"
-            : ", and that it does not require TLS");
+    String detail = ConnectCause.detail(status);
+    return switch (ConnectCause.of(status)) {
+      case UNKNOWN_HOST -> Network.UNKNOWN_HOST;
+      case REFUSED ->
+          "nothing listens on this port; check that the member is running with a client port at this address";
+      case UNREACHABLE ->
+          "the host cannot be reached (%s); check the address, the network and firewalls"
+              .formatted(detail);
+      case SILENT -> Network.NO_RESPONSE;
+      case CLOSED -> closed(fromServer, tls);
+      case HTTP ->
+          (detail.startsWith("HTTP")
+                  ? "a web server or proxy responded with " + detail
+                  : "this is an HTTP port")
+              + "; "
+              + CHECK_PORT;
+      case PLAINTEXT ->
+          "this port uses plaintext, but the client uses TLS; configure TLS on the members, or remove the client's TLS files";
+      case TLS -> "this port uses TLS, but the client uses plaintext; " + GIVE_TLS;
+      case OTHER_PROTOCOL -> "this port uses another protocol; " + CHECK_PORT;
+      case OTHER_SERVICE ->
+          detail.contains(ClientProtocol.CONNECT.getFullMethodName())
+              ? "this port does not serve clients; " + CHECK_PORT
+              : "this port does not offer the request; %s, and that the member's version supports it"
+                  .formatted(CHECK_PORT);
+      case OWN_CERTIFICATE ->
+          "the server rejected this client's certificate, and its log says why; check that this is a client port, not a Raft port, and that the certificate names a client of this cluster and comes from a CA that the members trust";
+      case PEER_CERTIFICATE -> ConnectCause.certificateProblem(status);
+      case HANDSHAKE -> "the TLS handshake failed (%s); %s".formatted(detail, CHECK_PORT);
+      case OTHER -> fromServer ? detail : detail + "; " + CHECK_PORT; // a member gives the remedy
+    };
   }
 
+  private static String closed(boolean fromServer, boolean tls) {
+    if (fromServer) {
+      return "the connection was closed; check the member's log and the network";
+    }
+    return tls
+        ? "the server closed the connection without a response; see the member's log, and "
+            + CHECK_PORT
+        : "the server closed the connection without a response, as a TLS port does for a plaintext client; %s, or %s"
+            .formatted(GIVE_TLS, CHECK_PORT);
+  }
+
+  /** Explains the end of an established call. */
   static String detail(Status status) {
-    Throwable cause = rootCause(status);
-    String text =
-        cause == null || cause.getMessage() == null ? status.getDescription() : cause.getMessage();
-    return Quoted.line(
-        text == null ? status.getCode().name() : text.lines().findFirst().orElse(""));
-  }
-
-  private static @Nullable Throwable rootCause(Status status) {
-    Throwable cause = status.getCause();
-    while (cause != null && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return cause;
+    return ConnectCause.of(status) == ConnectCause.CLOSED
+        ? "the member or the network closed the connection"
+        : ConnectCause.detail(status);
   }
 }

@@ -17,8 +17,6 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  */
 final class Candidate implements MemberStream.Owner {
 
-  static final String NO_RESPONSE = "no response; check that this is a reachable client port";
-
   /** Long, since repeating slow handshakes would keep an overloaded member from recovering. */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -67,7 +65,7 @@ final class Candidate implements MemberStream.Owner {
 
   private void timeOut() {
     timedOut = true;
-    stream.fail(NO_RESPONSE);
+    stream.fail(Network.NO_RESPONSE);
   }
 
   /** Ends the test, and returns the stream to select or close. */

@@ -92,8 +92,7 @@ final class MemberAddresses {
   private void lookupEnded(
       Address name, @Nullable List<Address> found, BiConsumer<Address, String> onFailure) {
     if (found == null) {
-      onFailure.accept(
-          name, "the host name does not resolve; check its spelling and the name service");
+      onFailure.accept(name, Network.UNKNOWN_HOST);
     } else {
       resolved.put(name, found);
     }

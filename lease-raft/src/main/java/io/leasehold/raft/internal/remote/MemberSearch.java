@@ -155,7 +155,7 @@ final class MemberSearch implements Candidate.Observer {
     }
     open.stream()
         .filter(candidate -> !candidate.stream.isResponsive())
-        .forEach(candidate -> failures.add(candidate.stream.address(), Candidate.NO_RESPONSE));
+        .forEach(candidate -> failures.add(candidate.stream.address(), Network.NO_RESPONSE));
     boolean urgent = policy.isUrgent() && budget.isDeadlineNear();
     // A round after mere rejections does not widen, so that an outage does not use the widths up.
     boolean widens = urgent && !(open.isEmpty() && (firstRound || !rejected.isEmpty()));

@@ -8,6 +8,11 @@ import java.util.concurrent.CompletionStage;
 /** All I/O of a remote client. Methods must not block; results may arrive on any thread. */
 public interface Network {
 
+  String UNKNOWN_HOST = "the host name does not resolve; check its spelling and the name service";
+
+  String NO_RESPONSE =
+      "no response; check that this is a member's client port, that the member is not paused, and that no firewall drops the traffic";
+
   /** Looks up the IP addresses of a host; fails if there are none. */
   CompletionStage<List<Address>> resolve(Address address);
 

@@ -1,0 +1,126 @@
+package io.leasehold.store.guard;
+
+import io.leasehold.text.Quoted;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
+import java.security.GeneralSecurityException;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
+import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.netty.channel.unix.Errors;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2Exception;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.NotSslRecordException;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslClosedEngineException;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandshakeTimeoutException;
+
+/** Why an outgoing gRPC call failed. gRPC and Netty tell most of these apart only in their text. */
+public enum ConnectCause {
+  UNKNOWN_HOST,
+  /** Nothing listens on the port. */
+  REFUSED,
+  UNREACHABLE,
+  /** A timeout. */
+  SILENT,
+  /** The connection ended without a response, which is how a TLS port treats plaintext. */
+  CLOSED,
+  /** An HTTP server or proxy responded. */
+  HTTP,
+  /** A plaintext HTTP/2 server responded to a TLS handshake. */
+  PLAINTEXT,
+  /** A TLS server responded to plaintext. */
+  TLS,
+  OTHER_PROTOCOL,
+  /** A gRPC server without the requested method responded. */
+  OTHER_SERVICE,
+  OWN_CERTIFICATE,
+  PEER_CERTIFICATE,
+  /** The TLS handshake failed for a reason other than a certificate. */
+  HANDSHAKE,
+  OTHER;
+
+  static final String ALERT = "Received fatal alert";
+
+  private static final Pattern SYSTEM_CALL =
+      Pattern.compile("\\w+\\(\\.\\.\\) failed( with error\\(-?\\d+\\))?: ");
+  private static final Pattern CERTIFICATE_ALERT =
+      Pattern.compile(ALERT + ": (\\w*certificate|unknown_ca|access_denied)");
+
+  /** Netty dumps the first bytes in hex: "HTTP", an HTTP/2 SETTINGS frame, or a TLS alert. */
+  private static final Pattern HTTP_BYTES = Pattern.compile(": 48545450");
+
+  private static final Pattern SETTINGS_BYTES = Pattern.compile(": 0000\\p{XDigit}{2}04");
+  private static final Pattern ALERT_BYTES = Pattern.compile(": 1503");
+
+  public static ConnectCause of(Status status) {
+    String text = text(status);
+    if (status.getCause() != null) {
+      Throwable cause = Throwables.getRootCause(status.getCause());
+      return isClosed(cause) ? CLOSED : of(cause, text);
+    } else if (text.startsWith("HTTP status code")) {
+      return HTTP;
+    } else if (status.getCode() == Status.Code.UNIMPLEMENTED || text.endsWith("is not offered")) {
+      return OTHER_SERVICE;
+    } else if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+      return SILENT;
+    }
+    return text.matches("(Network|Connection) closed.*") ? CLOSED : OTHER;
+  }
+
+  /** NIO reports a broken pipe as a plain I/O exception. */
+  private static boolean isClosed(Throwable cause) {
+    return cause instanceof ClosedChannelException
+        || cause instanceof SslClosedEngineException
+        || cause instanceof Errors.NativeIoException
+        || String.valueOf(cause.getMessage()).matches("Broken pipe|Connection reset.*");
+  }
+
+  private static ConnectCause of(Throwable cause, String text) {
+    if (cause instanceof UnknownHostException) {
+      return UNKNOWN_HOST;
+    } else if (cause instanceof ConnectException || cause instanceof NoRouteToHostException) {
+      return text.contains("refused") ? REFUSED : UNREACHABLE;
+    } else if (cause instanceof NotSslRecordException || cause instanceof Http2Exception) {
+      return ofFirstBytes(text);
+    } else if (cause instanceof GeneralSecurityException) {
+      return PEER_CERTIFICATE;
+    } else if (cause instanceof SslHandshakeTimeoutException) {
+      return SILENT;
+    } else if (cause instanceof SSLException) {
+      return CERTIFICATE_ALERT.matcher(text).find() ? OWN_CERTIFICATE : HANDSHAKE;
+    }
+    return OTHER;
+  }
+
+  private static ConnectCause ofFirstBytes(String text) {
+    if (HTTP_BYTES.matcher(text).find()) {
+      return HTTP;
+    } else if (SETTINGS_BYTES.matcher(text).find()) {
+      return PLAINTEXT;
+    }
+    return ALERT_BYTES.matcher(text).find() ? TLS : OTHER_PROTOCOL;
+  }
+
+  /** Returns the first line of the root cause, escaped, and without system call and errno. */
+  public static String detail(Status status) {
+    return Quoted.line(SYSTEM_CALL.matcher(text(status)).replaceFirst(""));
+  }
+
+  /** Explains a {@link #PEER_CERTIFICATE} failure, with the remedy. */
+  public static String certificateProblem(Status status) {
+    Throwable cause = status.getCause();
+    return cause != null && Throwables.getRootCause(cause) instanceof RejectedCertificateException
+        ? detail(status)
+        : "the server's certificate is not trusted (%s): check that the trusted file contains the members' CA"
+            .formatted(detail(status));
+  }
+
+  private static String text(Status status) {
+    Throwable cause = status.getCause();
+    String message = cause == null ? null : Throwables.getRootCause(cause).getMessage();
+    String text = message == null ? status.getDescription() : message;
+    return text == null ? status.getCode().name() : text.lines().findFirst().orElse("");
+  }
+}

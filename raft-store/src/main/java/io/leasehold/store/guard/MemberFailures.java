@@ -1,0 +1,38 @@
+package io.leasehold.store.guard;
+
+import java.util.Optional;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/** Turns a failed request to another member into a cause and a remedy. */
+public final class MemberFailures {
+
+  private static final String CHECK_PORT = "check that its address names its Raft port";
+
+  private MemberFailures() {}
+
+  /** Returns a clause about the member; empty if the failure looks like a member that is down. */
+  public static Optional<String> explain(Throwable failure) {
+    Status status = Status.fromThrowable(failure);
+    String detail = ConnectCause.detail(status);
+    return Optional.ofNullable(
+        switch (ConnectCause.of(status)) {
+          case UNREACHABLE, SILENT, OTHER -> null;
+          case UNKNOWN_HOST ->
+              "its host name does not resolve: check that it is running, and the spelling";
+          case REFUSED ->
+              "nothing listens on its port: check that it is running and reachable at that address";
+          case CLOSED ->
+              "it closes the connection without a response: %s, and that both nodes use TLS or neither"
+                  .formatted(CHECK_PORT);
+          case HTTP -> "its address is an HTTP port: " + CHECK_PORT;
+          case OTHER_PROTOCOL -> "its port uses another protocol: " + CHECK_PORT;
+          case OTHER_SERVICE -> "its address is a client port or another service: " + CHECK_PORT;
+          case PLAINTEXT -> "it uses plaintext: configure its TLS files";
+          case TLS -> "its port uses TLS and this node does not: " + CHECK_PORT;
+          case HANDSHAKE -> "the TLS handshake fails (%s): %s".formatted(detail, CHECK_PORT);
+          case OWN_CERTIFICATE ->
+              "it rejects this node's certificate, and its log says why: check the TLS files of both nodes, and that its address is not a client port";
+          case PEER_CERTIFICATE -> ConnectCause.certificateProblem(status);
+        });
+  }
+}

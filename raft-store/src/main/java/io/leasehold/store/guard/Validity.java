@@ -1,0 +1,148 @@
+package io.leasehold.store.guard;
+
+import static java.util.Comparator.comparing;
+
+import io.leasehold.store.TlsFiles;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The validity periods of a certificate, its intermediates and its CA. Other certificates in the
+ * files are ignored, because trust bundles often contain expired CAs. Immutable.
+ */
+final class Validity {
+
+  private static final Duration WARNED_BEFORE = Duration.ofDays(7);
+
+  private final List<Period> chain;
+  private final Period firstToEnd;
+
+  /**
+   * One certificate's validity.
+   *
+   * @param name the subject of a sentence about the certificate
+   */
+  record Period(String name, Instant from, Instant until) {
+
+    static Period of(String name, X509Certificate certificate) {
+      return new Period(
+          name, certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
+    }
+
+    String expired() {
+      return "%s expired at %s: renew it".formatted(name, until);
+    }
+
+    String notYetValid() {
+      return "%s is not valid before %s: check the clocks of the hosts and the CA"
+          .formatted(name, from);
+    }
+
+    private Optional<String> problem(Instant now) {
+      if (now.isAfter(until)) {
+        return Optional.of(expired());
+      }
+      return now.isBefore(from) ? Optional.of(notYetValid()) : Optional.empty();
+    }
+  }
+
+  private Validity(List<Period> chain, Period authority) {
+    this.chain = List.copyOf(chain);
+    this.firstToEnd =
+        Stream.concat(chain.stream(), Stream.of(authority))
+            .min(comparing(Period::until))
+            .orElseThrow();
+  }
+
+  /** Returns the validity of this process' own files. */
+  static Validity of(PemFiles pem, TlsFiles files) {
+    return of(
+        pem.chain(),
+        "in " + files.certificates(),
+        List.of(pem.authorities().getAcceptedIssuers()),
+        files);
+  }
+
+  /**
+   * Follows the issuers from the first certificate to a trusted CA. A client may trust only another
+   * CA than its own; then the trusted CA that expires last counts.
+   *
+   * @param where follows the word "certificate" in messages
+   */
+  static Validity of(
+      List<X509Certificate> certificates,
+      String where,
+      List<X509Certificate> trusted,
+      TlsFiles files) {
+    List<X509Certificate> rest = new ArrayList<>(certificates);
+    X509Certificate last = rest.remove(0);
+    List<Period> chain = new ArrayList<>(List.of(Period.of("the certificate " + where, last)));
+    Optional<X509Certificate> authority = issuer(last, trusted);
+    while (authority.isEmpty()) {
+      Optional<X509Certificate> intermediate = issuer(last, rest);
+      if (intermediate.isEmpty()) {
+        authority = Optional.of(Collections.max(trusted, comparing(X509Certificate::getNotAfter)));
+      } else {
+        last = intermediate.get();
+        rest.remove(last);
+        chain.add(Period.of(name("the intermediate certificate", last, where), last));
+        authority = issuer(last, trusted);
+      }
+    }
+    X509Certificate ca = authority.get();
+    return new Validity(
+        chain, Period.of(name("the CA certificate", ca, "in " + files.trusted()), ca));
+  }
+
+  private static String name(String kind, X509Certificate certificate, String where) {
+    return kind + " " + NodeNames.subject(certificate) + " " + where;
+  }
+
+  /** Of several certificates for the issuer's key, returns the one that expires last. */
+  private static Optional<X509Certificate> issuer(
+      X509Certificate certificate, List<X509Certificate> candidates) {
+    return candidates.stream()
+        .filter(each -> each.getSubjectX500Principal().equals(certificate.getIssuerX500Principal()))
+        .filter(each -> signs(each, certificate))
+        .max(comparing(X509Certificate::getNotAfter));
+  }
+
+  private static boolean signs(X509Certificate issuer, X509Certificate certificate) {
+    try {
+      certificate.verify(issuer.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+
+  /** Returns the first expiry. */
+  Instant until() {
+    return firstToEnd.until();
+  }
+
+  /** Returns why peers reject the certificate. The JDK ignores the dates of a trusted CA. */
+  Optional<String> problem(Instant now) {
+    return chain.stream().flatMap(period -> period.problem(now).stream()).findFirst();
+  }
+
+  /** Returns the problem, or a warning from seven days before the first expiry. */
+  Optional<String> warning(Instant now) {
+    return problem(now)
+        .or(() -> now.isAfter(until()) ? Optional.of(firstToEnd.expired()) : upcoming(now));
+  }
+
+  /** Returns a warning only during the seven days before the first expiry. */
+  Optional<String> upcoming(Instant now) {
+    return now.isBefore(until().minus(WARNED_BEFORE)) || now.isAfter(until())
+        ? Optional.empty()
+        : Optional.of("%s is valid until %s: renew it".formatted(firstToEnd.name(), until()));
+  }
+}

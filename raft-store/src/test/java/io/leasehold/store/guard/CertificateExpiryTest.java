@@ -1,0 +1,293 @@
+package io.leasehold.store.guard;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import io.leasehold.Subscription;
+import io.leasehold.store.Member;
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.TestCertificates;
+import io.leasehold.store.TlsFiles;
+import io.leasehold.time.VirtualTime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** The expiry warnings of members and clients, on a wall clock that the test sets. */
+final class CertificateExpiryTest {
+
+  private static final Duration DAY = Duration.ofDays(1);
+  private static final Duration WEEK = Duration.ofDays(7);
+  private static final Logger GUARD = (Logger) LoggerFactory.getLogger("io.leasehold.store.guard");
+
+  private static TestCertificates certificates;
+  private static TlsFiles tenDays;
+  private static TlsFiles renewed;
+  private static TlsFiles behindIntermediate;
+
+  @TempDir Path directory;
+
+  private volatile Instant now = Instant.now();
+  private final InstantSource wallClock = () -> now;
+  private final VirtualTime time = new VirtualTime();
+  private final List<String> warnings = new CopyOnWriteArrayList<>();
+  private final AppenderBase<ILoggingEvent> appender =
+      new AppenderBase<>() {
+        @Override
+        protected void append(ILoggingEvent event) {
+          if (event.getFormattedMessage().contains("expiry-test")) {
+            warnings.add(event.getFormattedMessage());
+          }
+        }
+      };
+
+  @BeforeAll
+  static void issue(@TempDir Path issued) {
+    certificates =
+        new TestCertificates(issued)
+            .authority("ca", "-validity", "100")
+            .authority("middle", "-signer", "ca", "-validity", "20");
+    String name = "leasehold:test/expiry-test";
+    tenDays = certificates.certificate("short", "ca", name, "-validity", "10");
+    renewed = certificates.certificate("renewed", "ca", name, "-validity", "365");
+    behindIntermediate = certificates.certificate("leaf", "middle", name, "-validity", "365");
+  }
+
+  @BeforeEach
+  void recordWarnings() {
+    appender.start();
+    GUARD.setLevel(Level.WARN);
+    GUARD.addAppender(appender);
+  }
+
+  @AfterEach
+  void stopRecording() {
+    GUARD.detachAppender(appender);
+    GUARD.setLevel(null);
+  }
+
+  @Test
+  void warningBeginsSevenDaysAheadAndThenNamesTheExpiry() throws IOException {
+    Validity validity = validity(tenDays);
+    Instant end = leaf(tenDays).getNotAfter().toInstant();
+    String subject = "the certificate in " + tenDays.certificates();
+
+    assertThat(validity.warning(end.minus(WEEK).minusSeconds(1))).isEmpty();
+    assertThat(validity.warning(end.minus(WEEK)))
+        .hasValue(subject + " is valid until " + end + ": renew it");
+    assertThat(validity.problem(end)).isEmpty();
+    assertThat(validity.warning(end.plusSeconds(1)))
+        .isEqualTo(validity.problem(end.plusSeconds(1)))
+        .hasValue(subject + " expired at " + end + ": renew it");
+  }
+
+  @Test
+  void intermediateOrCaThatExpiresFirstIsNamedWithItsFile() throws IOException {
+    Path chain = certificates.together("leaf", "middle");
+    Validity viaMiddle = validity(new TlsFiles(behindIntermediate.key(), chain, renewed.trusted()));
+    Validity direct = validity(renewed);
+
+    assertThat(viaMiddle.warning(now.plus(Duration.ofDays(14))).orElseThrow())
+        .startsWith("the intermediate certificate \"CN=middle\" in " + chain + " is valid until");
+    assertThat(viaMiddle.problem(now.plus(Duration.ofDays(21)))).isPresent();
+    assertThat(direct.warning(now.plus(Duration.ofDays(94))).orElseThrow())
+        .startsWith("the CA certificate \"CN=ca\" in " + renewed.trusted() + " is valid until");
+    assertThat(direct.warning(now.plus(Duration.ofDays(101))).orElseThrow()).contains("expired at");
+    assertThat(direct.problem(now.plus(Duration.ofDays(101)))).isEmpty();
+  }
+
+  @Test
+  void unusedCertificatesInABundleAreIgnored() throws IOException {
+    TlsFiles bundles =
+        new TlsFiles(
+            renewed.key(),
+            certificates.together("renewed", "middle"),
+            certificates.together("middle", "ca"));
+
+    assertThat(validity(bundles).until()).isEqualTo(validity(renewed).until());
+  }
+
+  @Test
+  void clientOfAnotherCaIsWarnedAboutTheMembersCa() throws IOException {
+    TlsFiles files =
+        new TlsFiles(renewed.key(), renewed.certificates(), behindIntermediate.trusted());
+
+    assertThat(validity(files).warning(now.plus(Duration.ofDays(14))).orElseThrow())
+        .startsWith("the CA certificate \"CN=middle\"");
+  }
+
+  @Test
+  void clientLogsDailyUntilItsFilesAreRenewed() throws IOException {
+    ClientTls client = new ClientTls("expiry-test", "test", install(tenDays), wallClock);
+    assertThat(client.refresh()).isEqualTo(Duration.ofMinutes(1));
+
+    assertLogsDaily(client::refresh);
+    assertThat(client.refresh()).isEqualTo(Duration.ofSeconds(5));
+    assertThat(client.timeToExpiry()).isEqualTo(Duration.ofDays(6));
+
+    install(renewed);
+    now = now.plus(DAY);
+    assertThat(client.refresh()).isEqualTo(Duration.ofMinutes(1));
+    assertThat(client.warning()).isEmpty();
+    assertThat(client.timeToExpiry()).isGreaterThan(Duration.ofDays(90));
+    assertThat(warnings).hasSize(2);
+  }
+
+  @Test
+  void memberLogsDailyUntilItsFilesAreRenewed() throws IOException {
+    try (MemberTls member = member(install(tenDays))) {
+      member.start();
+      assertLogsDaily(member::tick);
+      assertThat(member.timeToExpiry()).isEqualTo(Duration.ofDays(6));
+
+      install(renewed);
+      await().until(() -> member.warning().isEmpty());
+      assertThat(member.timeToExpiry()).isGreaterThan(Duration.ofDays(90));
+    }
+  }
+
+  private void assertLogsDaily(Runnable check) throws IOException {
+    check.run();
+    assertThat(warnings).isEmpty();
+    now = validity(tenDays).until().minus(WEEK);
+    check.run();
+    now = now.plus(DAY).minusSeconds(1);
+    check.run();
+    assertThat(warnings).singleElement().asString().contains("tls.crt is valid until");
+    now = now.plusSeconds(1);
+    check.run();
+    assertThat(warnings).hasSize(2);
+  }
+
+  @Test
+  void clientKeepsItsCertificateUntilTheRenewedOneIsValid() throws IOException {
+    now = leaf(tenDays).getNotBefore().toInstant();
+    ClientTls client = new ClientTls("expiry-test", "test", install(tenDays), wallClock);
+    var before = client.context();
+
+    install(future());
+    assertThat(client.context()).isSameAs(before);
+    assertThat(client.context()).isSameAs(before);
+    assertThat(warnings).singleElement().asString().contains("tls.crt is not valid before");
+
+    now = now.plus(Duration.ofDays(2));
+    assertThat(client.context()).isNotSameAs(before);
+  }
+
+  /** The JDK validates against the system clock, so the test's clock starts in the past. */
+  @Test
+  void memberLoadsARenewedCertificateOnceItIsValid() throws IOException {
+    TlsFiles old =
+        certificates.certificate(
+            "old", "ca", "leasehold:test/expiry-test", "-startdate", "-2d", "-validity", "20");
+    now = now.minus(DAY);
+    try (MemberTls member = member(install(old))) {
+      member.start();
+      install(renewed);
+      await().until(() -> warnings.stream().anyMatch(line -> line.contains("is not valid before")));
+
+      now = Instant.now();
+      time.advance(Duration.ofSeconds(5));
+      member.tick();
+      await().until(() -> member.timeToExpiry().toDays() > 90);
+    }
+  }
+
+  @Test
+  void memberDoesNotStartWithAnExpiredCertificateButAClientDoes() throws IOException {
+    Instant end = validity(tenDays).until();
+    now = end.plusSeconds(1);
+    String expired = tenDays.certificates() + " expired at " + end;
+
+    assertThatThrownBy(() -> member(tenDays)).hasMessageContaining(expired);
+    ClientTls client = new ClientTls("expiry-test", "test", tenDays, wallClock);
+    assertThat(client.problem().orElseThrow()).contains(expired);
+    assertThat(client.timeToExpiry()).isEqualTo(Duration.ofSeconds(-1));
+  }
+
+  @Test
+  void connectedClientIsReportedDailyPerIdentityDuringItsLastWeek() throws IOException {
+    ExpiringClients clients = new ExpiringClients("expiry-test");
+    Validity validity = validity(tenDays);
+    Instant first = validity.until().minus(WEEK);
+    var unused = clients.connected("billing", validity, now);
+    unused = clients.connected("billing", validity, now);
+    Subscription leaving = clients.connected("reports", validity, now);
+    leaving.close();
+
+    clients.tick(first.minus(DAY));
+    assertThat(warnings).isEmpty();
+    clients.tick(first);
+    clients.tick(first.plus(Duration.ofHours(23)));
+    assertThat(warnings)
+        .singleElement()
+        .asString()
+        .contains("client billing is connected", "is valid until " + validity.until());
+    clients.tick(first.plus(DAY));
+    clients.tick(validity.until().plusSeconds(1));
+    assertThat(warnings).hasSize(2);
+  }
+
+  @Test
+  void warningsAboutClientsAreBounded() throws IOException {
+    ExpiringClients clients = new ExpiringClients("expiry-test");
+    Validity validity = validity(tenDays);
+
+    for (int i = 0; i < 2 * ExpiringClients.IDENTITIES_MAX; i++) {
+      clients.connected("client-" + i, validity, validity.until()).close();
+    }
+
+    assertThat(warnings).hasSize(ExpiringClients.IDENTITIES_MAX);
+  }
+
+  private static TlsFiles future() {
+    return certificates.certificate("future", "ca", "leasehold-client:test/a", "-startdate", "+1d");
+  }
+
+  private MemberTls member(TlsFiles files) {
+    List<Member> members = List.of(new Member("expiry-test", "127.0.0.1", 1));
+    return MemberTls.open(
+        StoreConfig.of("test", "expiry-test", members, directory).withTls(files),
+        files,
+        new AddressBook(() -> members),
+        new RefusalLog("expiry-test", time),
+        time,
+        wallClock.withZone(ZoneOffset.UTC));
+  }
+
+  /** Replaces the key and the certificate together, by one rename. */
+  private TlsFiles install(TlsFiles issued) throws IOException {
+    Path next = directory.resolve("next");
+    Files.writeString(
+        next, Files.readString(issued.key()) + Files.readString(issued.certificates()));
+    Path file = Files.move(next, directory.resolve("tls.crt"), ATOMIC_MOVE);
+    return new TlsFiles(file, file, issued.trusted());
+  }
+
+  private static Validity validity(TlsFiles files) throws IOException {
+    return Validity.of(PemFiles.read(files), files);
+  }
+
+  private static X509Certificate leaf(TlsFiles files) throws IOException {
+    return PemFiles.read(files).chain().get(0);
+  }
+}

@@ -1,0 +1,93 @@
+package io.leasehold.store.guard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
+import java.security.cert.CertificateException;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2Error;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2Exception;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.NotSslRecordException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Failures in the words of gRPC, Netty and the JDK, and their explanations. */
+final class MemberFailuresTest {
+
+  private static Status io(Throwable cause) {
+    return Status.UNAVAILABLE.withDescription("io exception").withCause(cause);
+  }
+
+  private static Status notSettings(String hex) {
+    return io(
+        new Http2Exception(
+            Http2Error.PROTOCOL_ERROR,
+            "First received frame was not SETTINGS. Hex dump for first 5 bytes: " + hex));
+  }
+
+  private static Status notTls(String hex) {
+    return io(new NotSslRecordException("not an SSL/TLS record: " + hex));
+  }
+
+  static Stream<Arguments> failures() {
+    return Stream.of(
+        arguments(
+            io(
+                new ConnectException(
+                    "finishConnect(..) failed with error(-111): Connection refused")),
+            "nothing listens"),
+        arguments(io(new UnknownHostException("n2")), "does not resolve"),
+        arguments(notSettings("485454502f"), "is an HTTP port"),
+        arguments(notTls("485454502f312e31"), "is an HTTP port"),
+        arguments(Status.UNIMPLEMENTED.withDescription("HTTP status code 404"), "is an HTTP port"),
+        arguments(notSettings("5353482d32"), "another protocol"),
+        arguments(notSettings("1503030002"), "its port uses TLS"),
+        arguments(notTls("000012040000000000"), "it uses plaintext"),
+        arguments(
+            Status.UNAVAILABLE.withDescription("Network closed for unknown reason"),
+            "both nodes use TLS or neither"),
+        arguments(io(new ClosedChannelException()), "closes the connection"),
+        arguments(io(new IOException("Broken pipe")), "closes the connection"),
+        arguments(Status.UNIMPLEMENTED.withDescription("there is no such method"), "a client port"),
+        arguments(
+            io(new SSLException("(certificate_unknown) Received fatal alert: certificate_unknown")),
+            "rejects this node's certificate"),
+        arguments(
+            io(new SSLException("Received fatal alert: protocol_version")), "handshake fails"),
+        arguments(io(new CertificateException("no path\u202e")), "not trusted (no path\\u202e)"),
+        arguments(io(new RejectedCertificateException("it expired")), "it expired"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("failures")
+  void explainsInPlainWords(Status status, String expected) {
+    assertThat(MemberFailures.explain(new CompletionException(status.asException())).orElseThrow())
+        .contains(expected)
+        .doesNotContain("error(", "Hex dump", "unknown reason", "SSL/TLS record");
+  }
+
+  @Test
+  void silenceHasNoExplanation() {
+    assertThat(MemberFailures.explain(Status.DEADLINE_EXCEEDED.asException())).isEmpty();
+    assertThat(MemberFailures.explain(new IllegalStateException())).isEmpty();
+  }
+
+  @Test
+  void detailOmitsTheSystemCallAndErrno() {
+    Status status =
+        io(new NoRouteToHostException("connect(..) failed with error(-113): No route to host"));
+
+    assertThat(ConnectCause.of(status)).isEqualTo(ConnectCause.UNREACHABLE);
+    assertThat(ConnectCause.detail(status)).isEqualTo("No route to host");
+  }
+}
