@@ -25,6 +25,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -221,6 +222,7 @@ public final class LogAppenders {
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(
         long callId, boolean heartbeat) throws RaftLogIOException {
+      endListenerStaging();
       if (!heartbeat && pace.delayNanos() > 0 && getHeartbeatWaitTimeMs() > 0) {
         return null;
       }
@@ -235,6 +237,18 @@ public final class LogAppenders {
         notice.sent(Math.min(request.getLeaderCommit(), AtomicAppends.lastEntry(request)));
       }
       return request;
+    }
+
+    /**
+     * Ratis treats a listener as still catching up for as long as the leader that added it leads.
+     * If the listener is down, the next addition fails, even that of its replacement. Any failed
+     * addition ends replication to it.
+     */
+    private void endListenerStaging() {
+      if (getLeaderState().isFollowerBootstrapping(getFollower())
+          && getServer().getRaftConf().getPeer(getFollowerId(), RaftPeerRole.LISTENER) != null) {
+        RatisInternals.markCaughtUp(getFollower());
+      }
     }
 
     /**

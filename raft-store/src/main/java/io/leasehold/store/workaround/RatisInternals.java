@@ -13,10 +13,16 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ServerImplUtils;
+import java.lang.reflect.Method;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 
 /** Calls that rely on Ratis' implementation rather than its API. Review each on an upgrade. */
 public final class RatisInternals {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RatisInternals.class);
 
   private RatisInternals() {}
 
@@ -52,6 +58,17 @@ public final class RatisInternals {
           .handleException(peer, new IOException("the member is unresponsive"), true);
     } finally {
       boolean unused = Thread.interrupted();
+    }
+  }
+
+  /** Gives a follower the state that a new leader gives to every configured member. */
+  static void markCaughtUp(FollowerInfo follower) {
+    try {
+      Method catchUp = follower.getClass().getDeclaredMethod("catchUp");
+      catchUp.setAccessible(true);
+      catchUp.invoke(follower);
+    } catch (ReflectiveOperationException | RuntimeException e) {
+      LOG.debug("Cannot mark {} as caught up; the next leader will", follower.getName(), e);
     }
   }
 
