@@ -38,6 +38,7 @@ final class StoreCluster implements AutoCloseable {
   private final String name;
   private final Path root;
   private final UnaryOperator<StoreConfig> settings;
+  private StoreOptions options = StoreOptions.DEFAULT;
   private final List<Member> members;
   private final Map<String, StoreNode> running = new TreeMap<>();
 
@@ -69,6 +70,13 @@ final class StoreCluster implements AutoCloseable {
     return cluster;
   }
 
+  static StoreCluster start(Path root, List<Member> members, StoreOptions options) {
+    StoreCluster cluster = new StoreCluster("test", root, members, config -> config);
+    cluster.options = options;
+    cluster.startAll();
+    return cluster;
+  }
+
   List<Member> members() {
     return members;
   }
@@ -95,7 +103,11 @@ final class StoreCluster implements AutoCloseable {
   }
 
   StoreNode start(String id) {
-    StoreNode node = StoreNode.start(config(id));
+    return start(id, options);
+  }
+
+  StoreNode start(String id, StoreOptions own) {
+    StoreNode node = StoreNode.start(config(id), own);
     running.put(id, node);
     return node;
   }

@@ -45,6 +45,7 @@ public final class Watchdog {
   private final Duration newLimit;
   private final Map<String, Silence> silences = new HashMap<>();
   private final PeerLivenessLog livenessLog;
+  private final LeaderlessLog leaderlessLog;
   private final AtomicBoolean reconnecting = new AtomicBoolean();
 
   private boolean suspectsItself;
@@ -58,6 +59,9 @@ public final class Watchdog {
 
     /** Empty unless this node is the leader. */
     Optional<LeaderView> lead();
+
+    /** Returns the time since the leader's last request: zero on the leader, empty without one. */
+    Optional<Duration> leaderSilence();
 
     /** Steps down without naming a successor. */
     CompletableFuture<Boolean> stepDown(Duration limit);
@@ -102,6 +106,7 @@ public final class Watchdog {
     this.timer = timer;
     this.livenessLog = new PeerLivenessLog(pauses);
     this.majorityLimit = config.electionTimeoutMax();
+    this.leaderlessLog = new LeaderlessLog(majorityLimit, pauses, ticker);
     this.newLimit = majorityLimit.multipliedBy(2);
     this.leaderSeenNanos = ticker.nanos();
   }
@@ -115,6 +120,11 @@ public final class Watchdog {
   }
 
   private void tell(Optional<LeaderView> lead) {
+    if (roster.isMember()) { // Other nodes report why they wait.
+      leaderlessLog
+          .check(server.leaderSilence())
+          .ifPresent(warning -> LOG.warn("node {} {}", config.nodeId(), warning));
+    }
     for (PeerLivenessLog.Item news : livenessLog.since(lead)) {
       if (news.isGood()) {
         LOG.info("node {}: {}", config.nodeId(), news.text());

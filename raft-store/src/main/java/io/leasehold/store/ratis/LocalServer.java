@@ -203,6 +203,20 @@ final class LocalServer
         : Optional.empty();
   }
 
+  @Override
+  public Optional<Duration> leaderSilence() {
+    if (leader().isEmpty()) {
+      return Optional.empty();
+    } else if (info().isLeader()) {
+      return Optional.of(Duration.ZERO);
+    }
+    RoleInfoProto role = info().getRoleInfoProto();
+    return role.hasFollowerInfo()
+        ? Optional.of(
+            Duration.ofMillis(role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs()))
+        : Optional.empty();
+  }
+
   StoreStatus.Role role() {
     if (!isBound()) {
       return StoreStatus.Role.FOLLOWER;

@@ -1,0 +1,85 @@
+package io.leasehold.store;
+
+import static io.leasehold.store.StoreCluster.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leasehold.store.members.Watchdog;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Every survivor of a lost quorum logs a warning, whatever its role. */
+@Execution(ExecutionMode.CONCURRENT)
+final class LostQuorumIT {
+
+  private static RecordedLog log;
+
+  @TempDir Path root;
+
+  @BeforeAll
+  static void record() {
+    log = RecordedLog.of(Watchdog.class);
+  }
+
+  @AfterAll
+  static void stopRecording() {
+    log.close();
+  }
+
+  /** The names are unique, because concurrent tests share the log. */
+  private StoreCluster start(String prefix) {
+    return StoreCluster.start(
+        root,
+        Stream.of("1", "2", "3").map(number -> FreeMembers.named(prefix + number)).toList(),
+        StoreOptions.DEFAULT);
+  }
+
+  private static void awaitWarning(String node) {
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> assertThat(log.linesWith("WARN node " + node + " has had no leader")).hasSize(1));
+  }
+
+  @Test
+  void followerAndListenerWarn() throws Exception {
+    try (StoreCluster cluster = start("quorum-a")) {
+      Member extra = FreeMembers.named("quorum-listener");
+      List<Member> all = Stream.concat(cluster.members().stream(), Stream.of(extra)).toList();
+      try (StoreNode listener =
+          StoreNode.start(
+              StoreConfig.of("test", extra.id(), all, root.resolve(extra.id())).asListener())) {
+        StoreCluster.get(cluster.leader().addMember(extra), LIMIT);
+        await().atMost(LIMIT).until(() -> listener.status().waitsFor().isEmpty());
+        String leader = cluster.leader().node();
+
+        cluster.stop(cluster.follower().node());
+        cluster.stop(leader);
+
+        awaitWarning(cluster.nodes().get(0).node());
+        awaitWarning(listener.node());
+      }
+    }
+  }
+
+  @Test
+  void leaderThatLostItsFollowersWarns() {
+    try (StoreCluster cluster = start("quorum-b")) {
+      StoreNode leader = cluster.leader();
+
+      cluster.nodes().stream()
+          .map(StoreNode::node)
+          .filter(id -> !id.equals(leader.node()))
+          .forEach(cluster::stop);
+
+      awaitWarning(leader.node());
+    }
+  }
+}
