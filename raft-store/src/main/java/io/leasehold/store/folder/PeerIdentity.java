@@ -44,7 +44,10 @@ public record PeerIdentity(String name, String cluster, String beginning, String
   }
 
   public static PeerIdentity of(RaftPeerId peer) {
-    String text = peer.toString();
+    return of(peer.toString());
+  }
+
+  public static PeerIdentity of(String text) {
     Matcher matcher = FORM.matcher(text);
     return matcher.matches()
         ? new PeerIdentity(

@@ -29,6 +29,10 @@ import org.apache.ratis.protocol.RaftPeerId;
  */
 final class ClusterBootstrap {
 
+  static final Wait NO_BOOTSTRAP =
+      new Wait(
+          "its data directory is empty, no reachable member has the cluster's data, and bootstrap=false: start a member with its original data directory, or restore a backup; to create a new cluster, start all members once with bootstrap=true");
+
   private ClusterBootstrap() {}
 
   sealed interface Step {}
@@ -46,10 +50,12 @@ final class ClusterBootstrap {
   /**
    * Returns the next step.
    *
+   * @param mayBootstrap whether this node may help to form a new cluster
    * @param members the configured members, including this node
    * @param answers the peers' responses by name
    */
-  static Step next(RaftPeerId self, List<Member> members, Map<String, PeerInfo> answers) {
+  static Step next(
+      RaftPeerId self, boolean mayBootstrap, List<Member> members, Map<String, PeerInfo> answers) {
     PeerIdentity own = PeerIdentity.of(self);
     List<Member> others = members.stream().filter(each -> !each.id().equals(own.name())).toList();
     for (Member other : others) {
@@ -70,9 +76,10 @@ final class ClusterBootstrap {
     answers
         .values()
         .forEach(each -> each.group().ifPresent(group -> groups.put(group.getGroupId(), group)));
-    return groups.isEmpty()
-        ? found(self, members, others, answers)
-        : enter(self, List.copyOf(groups.values()));
+    if (!groups.isEmpty()) {
+      return enter(self, List.copyOf(groups.values()));
+    }
+    return mayBootstrap ? found(self, members, others, answers) : NO_BOOTSTRAP;
   }
 
   private static Step enter(RaftPeerId self, List<RaftGroup> groups) {
@@ -87,6 +94,12 @@ final class ClusterBootstrap {
 
   private static Step found(
       RaftPeerId self, List<Member> members, List<Member> others, Map<String, PeerInfo> answers) {
+    String refusing = namesOf(answers, answer -> !answer.mayBootstrap());
+    if (!refusing.isEmpty()) {
+      return new Wait(
+          "bootstrapping a new cluster needs bootstrap=true on every member, and it is false on %s: start a member with its original data directory, restore a backup, or change the setting"
+              .formatted(refusing));
+    }
     String missing =
         others.stream()
             .filter(other -> !answers.containsKey(other.id()))

@@ -219,8 +219,12 @@ public final class MemberLink implements AutoCloseable {
   }
 
   CompletableFuture<PeerInfo> fetchInfo(Duration limit) {
+    return fetchInfo(PeerQuestion.PLAIN, limit);
+  }
+
+  CompletableFuture<PeerInfo> fetchInfo(PeerQuestion question, Duration limit) {
     return channel()
-        .map(current -> PeerInfoService.ask(current, limit))
+        .map(current -> PeerInfoService.ask(current, question, limit))
         .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException(CLOSED)));
   }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -35,6 +36,7 @@ final class MemberWatch {
   private final PauseDetector pauses;
   private final Ticker ticker;
   private final Function<String, RaftPeerId> peers;
+  private final BiFunction<String, PeerInfo, String> otherDirectory;
   private final Map<String, Heard> heard = new ConcurrentHashMap<>();
 
   /**
@@ -55,11 +57,17 @@ final class MemberWatch {
 
   /**
    * @param peers maps member names to peer ids
+   * @param otherDirectory gives the warning for a member that responds with another peer id
    */
-  MemberWatch(PauseDetector pauses, Ticker ticker, Function<String, RaftPeerId> peers) {
+  MemberWatch(
+      PauseDetector pauses,
+      Ticker ticker,
+      Function<String, RaftPeerId> peers,
+      BiFunction<String, PeerInfo, String> otherDirectory) {
     this.pauses = pauses;
     this.ticker = ticker;
     this.peers = peers;
+    this.otherDirectory = otherDirectory;
   }
 
   /** Starts a poll and forgets former members. */
@@ -109,8 +117,7 @@ final class MemberWatch {
       return Optional.of(
           "belongs to another cluster: start it with this cluster's data directory and members");
     } else if (!answer.peer().equals(peers.apply(member))) {
-      return Optional.of(
-          "runs with a different data directory: reattach the original one, or add the node again (docs/operations.md, A lost disk)");
+      return Optional.of(otherDirectory.apply(member, answer));
     } else if (its.isEmpty()) {
       return Optional.of("is not in the cluster yet: see its own status for the reason");
     }

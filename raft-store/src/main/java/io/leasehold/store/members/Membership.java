@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.leasehold.concurrent.Threads;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreOptions;
 import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.FormatsFile;
@@ -24,7 +25,9 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
@@ -47,6 +50,9 @@ public final class Membership implements AutoCloseable {
   private final Ticker ticker;
   private final PeerDiscovery search;
   private final MemberWatch watch;
+  private final boolean mayBootstrap;
+  private final ReplacementLimit replacementLimit;
+  private final ReplacementAdvice advice;
   private final EntryFormats formats;
   private final FormatsFile formatsFile;
   private final Map<String, Optional<String>> clientAddresses = new ConcurrentHashMap<>();
@@ -85,6 +91,7 @@ public final class Membership implements AutoCloseable {
    */
   public Membership(
       StoreConfig config,
+      StoreOptions options,
       DataDirectory folder,
       Server local,
       Roster roster,
@@ -103,8 +110,13 @@ public final class Membership implements AutoCloseable {
     this.formats =
         new EntryFormats(
             () -> roster.others().stream().map(roster::peer).toList(), formatsFile.saved());
-    this.watch = new MemberWatch(pauses, ticker, roster::peer);
-    this.search = new PeerDiscovery(config, folder.identity().peer(), roster, timer);
+    this.replacementLimit =
+        new ReplacementLimit(ticker, name -> roster.configured(name).isPresent());
+    this.advice = new ReplacementAdvice(options.autoReplaceAfter(), replacementLimit);
+    this.watch = new MemberWatch(pauses, ticker, roster::peer, this::otherDirectory);
+    // A restore or recovery is an explicit request for a new cluster.
+    this.mayBootstrap = options.bootstrap() || !folder.identity().origin().backup().isEmpty();
+    this.search = new PeerDiscovery(config, folder.identity().peer(), mayBootstrap, roster, timer);
   }
 
   PeerInfo peerInfo() {
@@ -114,7 +126,19 @@ public final class Membership implements AutoCloseable {
   }
 
   public ServerServiceDefinition peerInfoService() {
-    return PeerInfoService.service(this::peerInfo);
+    return PeerInfoService.service(
+        question -> {
+          replacementLimit.merge(question.replacements());
+          return peerInfo();
+        });
+  }
+
+  RaftGroupId groupId() {
+    return folder.identity().groupId();
+  }
+
+  ReplacementLimit replacementLimit() {
+    return replacementLimit;
   }
 
   private PeerInfo peerInfo(long changedAt, Optional<RaftGroup> group) {
@@ -125,7 +149,31 @@ public final class Membership implements AutoCloseable {
         changedAt,
         group,
         formats.upgraded(),
-        ownClientAddress());
+        ownClientAddress(),
+        mayBootstrap,
+        group.isPresent() && predecessor().isPresent(),
+        replacementLimit.ages());
+  }
+
+  /**
+   * Returns the peer of this node's name that it could replace; empty if its own data directory is
+   * or was a member's. The last configuration that a former member received names that member or,
+   * if it removed itself as the leader, nobody of its name.
+   */
+  private Optional<ConfiguredMember> predecessor() {
+    RaftPeerId self = folder.identity().peer();
+    RaftConfiguration known = members();
+    boolean isLogged =
+        known.getLogEntryIndex() >= 0
+            && known.getPeer(self, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;
+    return isLogged || folder.identity().isNamed()
+        ? Optional.empty()
+        : roster.configured(config.nodeId()).filter(member -> !member.peer().equals(self));
+  }
+
+  private String otherDirectory(String name, PeerInfo answer) {
+    return advice.aboutOther(
+        roster.configured(name).filter(member -> member.isReplaceableBy(answer, groupId())));
   }
 
   private Optional<String> ownClientAddress() {
@@ -199,7 +247,7 @@ public final class Membership implements AutoCloseable {
 
     @Override
     public void answered(PeerInfo answer) {
-      formats.record(answer);
+      remember(answer);
     }
 
     @Override
@@ -294,7 +342,7 @@ public final class Membership implements AutoCloseable {
     formatPoll =
         CompletableFuture.allOf(
             roster.links().values().stream()
-                .map(link -> link.fetchInfo(ANSWER_LIMIT).thenAccept(formats::record))
+                .map(link -> link.fetchInfo(ANSWER_LIMIT).thenAccept(this::remember))
                 .toArray(CompletableFuture[]::new));
   }
 
@@ -304,21 +352,32 @@ public final class Membership implements AutoCloseable {
    * @return completes after all responses or timeouts, and after any removal has been reported
    */
   public CompletableFuture<Void> ask() {
+    return poll().thenAccept(answers -> {});
+  }
+
+  /** Like {@link #ask()}, but completes with the responses by member name. */
+  CompletableFuture<Map<String, PeerInfo>> poll() {
     askedNanos = ticker.nanos();
     formats.forgetNonMembers();
     clientAddresses.keySet().retainAll(roster.others());
     watch.asked(roster.others());
+    PeerQuestion question = new PeerQuestion(true, replacementLimit.ages());
+    Map<String, PeerInfo> answers = new ConcurrentHashMap<>();
     return CompletableFuture.allOf(
-        roster.links().entrySet().stream()
-            .map(each -> ask(each.getKey(), each.getValue()))
-            .toArray(CompletableFuture[]::new));
+            roster.links().values().stream()
+                .map(link -> ask(link, question, answers))
+                .toArray(CompletableFuture[]::new))
+        .thenApply(done -> answers);
   }
 
-  private CompletableFuture<Void> ask(String member, MemberLink link) {
-    return link.fetchInfo(ANSWER_LIMIT)
+  private CompletableFuture<Void> ask(
+      MemberLink link, PeerQuestion question, Map<String, PeerInfo> answers) {
+    String member = link.member().id();
+    return link.fetchInfo(question, ANSWER_LIMIT)
         .handle(
             (answer, failure) -> {
               if (failure == null) {
+                answers.put(member, answer);
                 hear(member, answer);
               } else {
                 watch.unanswered(member, failure);
@@ -327,8 +386,13 @@ public final class Membership implements AutoCloseable {
             });
   }
 
-  private void hear(String member, PeerInfo answer) {
+  private void remember(PeerInfo answer) {
     formats.record(answer);
+    replacementLimit.merge(answer.replacements());
+  }
+
+  private void hear(String member, PeerInfo answer) {
+    remember(answer);
     clientAddresses.put(member, answer.clientAddress());
     watch.answered(member, answer, folder.identity().groupId());
     boolean isOurs = answer.groupId().equals(Optional.of(folder.identity().groupId()));
@@ -354,8 +418,7 @@ public final class Membership implements AutoCloseable {
   }
 
   private String notAMember() {
-    return "this node is not a member, because its data directory is new or it was removed: add it on another member with 'members add %s=%s --http …' (docs/operations.md, A lost disk)"
-        .formatted(config.nodeId(), config.self().address());
+    return advice.aboutSelf(config.self(), predecessor());
   }
 
   /** Returns health warnings about other members, by name. */

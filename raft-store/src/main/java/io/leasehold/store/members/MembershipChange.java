@@ -13,6 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -86,8 +87,35 @@ public final class MembershipChange {
 
   /** See {@link io.leasehold.store.LeaseStore#addMember}. */
   public CompletableFuture<Void> add(Member member) {
-    return admission
-        .of(member)
+    return add(member, admission.of(member), Change::adding);
+  }
+
+  /**
+   * Like {@link #add(Member)}, but admits only the given successor, and only while the former peer
+   * is a member.
+   */
+  CompletableFuture<Void> replace(ConfiguredMember former, RaftPeerId successor) {
+    CompletableFuture<PeerInfo> admitted =
+        admission
+            .of(former.member())
+            .thenApply(
+                info -> {
+                  if (!info.peer().equals(successor)
+                      || !former.isReplaceableBy(info, membership.groupId())) {
+                    throw refused(
+                        "the node at %s has changed".formatted(former.member().address()));
+                  }
+                  return info;
+                });
+    return add(
+        former.member(), admitted, (peer, votes) -> Change.replacing(former.peer(), peer, votes));
+  }
+
+  private CompletableFuture<Void> add(
+      Member member,
+      CompletableFuture<PeerInfo> admitted,
+      BiFunction<RaftPeer, Boolean, Change> adding) {
+    return admitted
         .thenCompose(info -> requireFormerGone(member, info))
         .thenCompose(
             info -> {
@@ -104,7 +132,7 @@ public final class MembershipChange {
                             member.id(), votes ? "is already a listener" : "is already a voter"));
               }
               requireSameAddress(member, info);
-              return change(Change.adding(peer, votes));
+              return change(adding.apply(peer, votes));
             });
   }
 
@@ -208,6 +236,21 @@ public final class MembershipChange {
       return new Change(
           members -> members.has(peer.getId(), votes),
           members -> members.without(PeerIdentity.nameOf(peer.getId())).with(peer, votes));
+    }
+
+    /** Fails in any membership that lacks the former peer in the same role. */
+    static Change replacing(RaftPeerId former, RaftPeer peer, boolean votes) {
+      Change adding = adding(peer, votes);
+      return new Change(
+          adding.goal(),
+          members -> {
+            if (!members.has(former, votes)) {
+              throw refused(
+                  "%s has been removed or replaced meanwhile"
+                      .formatted(PeerIdentity.nameOf(former)));
+            }
+            return adding.from(members);
+          });
     }
 
     static Change removing(String name) {

@@ -23,6 +23,7 @@ final class PeerDiscovery implements AutoCloseable {
 
   private final StoreConfig config;
   private final RaftPeerId self;
+  private final boolean mayBootstrap;
   private final Roster roster;
   private final Timer timer;
   private volatile String waitsFor;
@@ -45,9 +46,11 @@ final class PeerDiscovery implements AutoCloseable {
     void failed(Exception cause);
   }
 
-  PeerDiscovery(StoreConfig config, RaftPeerId self, Roster roster, Timer timer) {
+  PeerDiscovery(
+      StoreConfig config, RaftPeerId self, boolean mayBootstrap, Roster roster, Timer timer) {
     this.config = config;
     this.self = self;
+    this.mayBootstrap = mayBootstrap;
     this.roster = roster;
     this.timer = timer;
     this.waitsFor =
@@ -62,9 +65,12 @@ final class PeerDiscovery implements AutoCloseable {
   /** Starts discovery. A single-node cluster has its group when this returns. */
   void start(Found found) throws IOException {
     if (roster.others().isEmpty() && !config.listener()) {
-      ClusterBootstrap.Step step = ClusterBootstrap.next(self, config.members(), Map.of());
+      ClusterBootstrap.Step step =
+          ClusterBootstrap.next(self, mayBootstrap, config.members(), Map.of());
       if (step instanceof ClusterBootstrap.Enter enter) {
         found.enter(enter.group(), enter.founds());
+      } else if (step instanceof ClusterBootstrap.Wait wait) {
+        report(wait);
       }
     } else {
       ask(found);
@@ -101,7 +107,8 @@ final class PeerDiscovery implements AutoCloseable {
     if (closed) {
       return;
     }
-    ClusterBootstrap.Step step = ClusterBootstrap.next(self, config.members(), answers);
+    ClusterBootstrap.Step step =
+        ClusterBootstrap.next(self, mayBootstrap, config.members(), answers);
     if (config.listener() && step instanceof ClusterBootstrap.Enter enter && enter.founds()) {
       step =
           new ClusterBootstrap.Wait(
@@ -112,11 +119,20 @@ final class PeerDiscovery implements AutoCloseable {
       // Entering writes to disk, which must not block this network thread.
       Threads.named("leasehold-" + config.nodeId() + "-enter", () -> enter(enter, found)).start();
     } else if (step instanceof ClusterBootstrap.Wait wait) {
-      if (!wait.why().equals(waitsFor)) {
-        waitsFor = wait.why();
-        LOG.info("node {} is waiting: {}", config.nodeId(), waitsFor);
-      }
+      report(wait);
       again(found);
+    }
+  }
+
+  private void report(ClusterBootstrap.Wait wait) {
+    if (wait.why().equals(waitsFor)) {
+      return;
+    }
+    waitsFor = wait.why();
+    if (wait.equals(ClusterBootstrap.NO_BOOTSTRAP)) {
+      LOG.warn("node {} is waiting: {}", config.nodeId(), waitsFor);
+    } else {
+      LOG.info("node {} is waiting: {}", config.nodeId(), waitsFor);
     }
   }
 

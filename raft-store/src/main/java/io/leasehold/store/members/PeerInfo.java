@@ -1,5 +1,6 @@
 package io.leasehold.store.members;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.ratis.protocol.RaftGroup;
@@ -15,6 +16,10 @@ import org.apache.ratis.protocol.RaftPeerId;
  * @param group its Raft group and known members; empty during discovery
  * @param memberFormats the entry formats above 1 that other members are known to read, by peer id
  * @param clientAddress the advertised address of its client port, if it has one
+ * @param mayBootstrap whether it may become an initial member of a new cluster
+ * @param newcomer whether its data directory has never been a member's, and its group has another
+ *     peer of its name; older versions never report this
+ * @param replacements its {@link ReplacementLimit#ages}
  */
 record PeerInfo(
     RaftPeerId peer,
@@ -23,7 +28,10 @@ record PeerInfo(
     long changedAt,
     Optional<RaftGroup> group,
     Map<String, Integer> memberFormats,
-    Optional<String> clientAddress) {
+    Optional<String> clientAddress,
+    boolean mayBootstrap,
+    boolean newcomer,
+    Map<String, Duration> replacements) {
 
   PeerInfo(
       RaftPeerId peer,
@@ -31,7 +39,17 @@ record PeerInfo(
       boolean listener,
       long changedAt,
       Optional<RaftGroup> group) {
-    this(peer, entryFormat, listener, changedAt, group, Map.of(), Optional.empty());
+    this(
+        peer,
+        entryFormat,
+        listener,
+        changedAt,
+        group,
+        Map.of(),
+        Optional.empty(),
+        true,
+        false,
+        Map.of());
   }
 
   Optional<RaftGroupId> groupId() {

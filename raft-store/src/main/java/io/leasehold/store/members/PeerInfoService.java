@@ -10,11 +10,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -25,6 +27,7 @@ import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
@@ -65,16 +68,46 @@ final class PeerInfoService {
     }
   }
 
-  static ServerServiceDefinition service(Supplier<PeerInfo> self) {
+  static ServerServiceDefinition service(Function<PeerQuestion, PeerInfo> self) {
     return ServerServiceDefinition.builder(SERVICE)
         .addMethod(
             INTRODUCE,
             ServerCalls.asyncUnaryCall(
-                (question, answer) -> {
-                  answer.onNext(proto(self.get()));
-                  answer.onCompleted();
-                }))
+                (question, answer) -> respond(question(question), self, answer)))
         .build();
+  }
+
+  private static void respond(
+      PeerQuestion question,
+      Function<PeerQuestion, PeerInfo> self,
+      StreamObserver<IntroductionProto> answer) {
+    PeerInfo info = self.apply(question);
+    if (info.group().isEmpty() && !info.mayBootstrap() && !question.heedsBootstrap()) {
+      // An older version would take any response as consent to bootstrap.
+      answer.onError(
+          Status.FAILED_PRECONDITION
+              .withDescription("this node is empty and has bootstrap=false")
+              .asRuntimeException());
+    } else {
+      answer.onNext(proto(info));
+      answer.onCompleted();
+    }
+  }
+
+  private static PeerQuestion question(IntroductionQuestionProto proto) {
+    return new PeerQuestion(proto.getHeedsBootstrap(), ages(proto.getReplacementAgesMap()));
+  }
+
+  private static Map<String, Duration> ages(Map<String, Integer> millis) {
+    Map<String, Duration> ages = new HashMap<>();
+    millis.forEach((peer, age) -> ages.put(peer, Duration.ofMillis(age)));
+    return ages;
+  }
+
+  private static Map<String, Integer> millis(Map<String, Duration> ages) {
+    Map<String, Integer> millis = new HashMap<>();
+    ages.forEach((peer, age) -> millis.put(peer, Math.toIntExact(age.toMillis())));
+    return millis;
   }
 
   private static IntroductionProto proto(PeerInfo peerInfo) {
@@ -84,6 +117,9 @@ final class PeerInfoService {
             .setEntryFormat(peerInfo.entryFormat())
             .putAllMemberFormats(peerInfo.memberFormats())
             .setListener(peerInfo.listener())
+            .setRefusesBootstrap(!peerInfo.mayBootstrap())
+            .setNewcomer(peerInfo.newcomer())
+            .putAllReplacementAges(millis(peerInfo.replacements()))
             .setChangedAt(peerInfo.changedAt());
     peerInfo
         .group()
@@ -101,13 +137,16 @@ final class PeerInfoService {
     return proto.build();
   }
 
-  static CompletableFuture<PeerInfo> ask(Channel channel, Duration limit) {
+  static CompletableFuture<PeerInfo> ask(Channel channel, PeerQuestion question, Duration limit) {
     CompletableFuture<PeerInfo> info = new CompletableFuture<>();
     ClientCalls.asyncUnaryCall(
         channel.newCall(
             INTRODUCE,
             CallOptions.DEFAULT.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS)),
-        IntroductionQuestionProto.getDefaultInstance(),
+        IntroductionQuestionProto.newBuilder()
+            .setHeedsBootstrap(question.heedsBootstrap())
+            .putAllReplacementAges(millis(question.replacements()))
+            .build(),
         new StreamObserver<IntroductionProto>() {
           @Override
           public void onNext(IntroductionProto reply) {
@@ -142,7 +181,10 @@ final class PeerInfoService {
         proto.getMemberFormatsMap(),
         proto.hasClientAddress()
             ? Optional.of(Member.at("any", proto.getClientAddress()).address())
-            : Optional.empty());
+            : Optional.empty(),
+        !proto.getRefusesBootstrap(),
+        proto.getNewcomer(),
+        ages(proto.getReplacementAgesMap()));
   }
 
   /** Rejects invalid member names, so that they never reach a log or terminal. */

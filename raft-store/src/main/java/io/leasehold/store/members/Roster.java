@@ -36,15 +36,13 @@ public final class Roster implements AutoCloseable {
 
   private @Nullable RaftConfiguration configuration;
 
-  private record Entry(Member member, RaftPeerId peer, boolean votes) {}
-
   /**
    * @param isGroup whether the entries come from the group rather than the configuration
    * @param entries sorted by name
    * @param links to all other members
    */
   private record Content(
-      boolean isGroup, Map<String, Entry> entries, Map<String, MemberLink> links) {}
+      boolean isGroup, Map<String, ConfiguredMember> entries, Map<String, MemberLink> links) {}
 
   public Roster(
       StoreConfig config,
@@ -59,7 +57,7 @@ public final class Roster implements AutoCloseable {
     set(
         false,
         config.members().stream()
-            .map(member -> new Entry(member, RaftPeerId.valueOf(member.id()), true))
+            .map(member -> new ConfiguredMember(member, RaftPeerId.valueOf(member.id()), true))
             .toList());
   }
 
@@ -76,7 +74,7 @@ public final class Roster implements AutoCloseable {
       }
       configuration = group;
     }
-    List<Entry> entries = entries(group);
+    List<ConfiguredMember> entries = entries(group);
     if (outside) {
       entries.removeIf(entry -> entry.peer().equals(self));
     }
@@ -86,11 +84,11 @@ public final class Roster implements AutoCloseable {
 
   /** Returns a configuration's members, including the old ones during joint consensus. */
   public List<Member> membersOf(RaftConfiguration group) {
-    return entries(group).stream().map(Entry::member).toList();
+    return entries(group).stream().map(ConfiguredMember::member).toList();
   }
 
-  private List<Entry> entries(RaftConfiguration group) {
-    List<Entry> entries = new ArrayList<>();
+  private List<ConfiguredMember> entries(RaftConfiguration group) {
+    List<ConfiguredMember> entries = new ArrayList<>();
     // Later entries override earlier ones of the same name.
     entries.addAll(entries(group.getPreviousPeers(RaftPeerRole.LISTENER), false));
     entries.addAll(entries(group.getPreviousPeers(RaftPeerRole.FOLLOWER), true));
@@ -99,22 +97,24 @@ public final class Roster implements AutoCloseable {
     return entries;
   }
 
-  private List<Entry> entries(Collection<RaftPeer> peers, boolean vote) {
-    return peers.stream().map(peer -> new Entry(member(peer), peer.getId(), vote)).toList();
+  private List<ConfiguredMember> entries(Collection<RaftPeer> peers, boolean vote) {
+    return peers.stream()
+        .map(peer -> new ConfiguredMember(member(peer), peer.getId(), vote))
+        .toList();
   }
 
   private Member member(RaftPeer peer) {
     return Member.at(PeerIdentity.nameOf(peer.getId()), addressOf.apply(peer));
   }
 
-  private void set(boolean isGroup, List<Entry> entries) {
-    Map<String, Entry> byName = new TreeMap<>();
+  private void set(boolean isGroup, List<ConfiguredMember> entries) {
+    Map<String, ConfiguredMember> byName = new TreeMap<>();
     entries.forEach(entry -> byName.put(entry.member().id(), entry));
     List<MemberLink> unused = new ArrayList<>();
     synchronized (lock) {
       Map<String, MemberLink> links = new HashMap<>();
       Map<String, MemberLink> before = new HashMap<>(content.links());
-      for (Entry entry : byName.values()) {
+      for (ConfiguredMember entry : byName.values()) {
         Member member = entry.member();
         if (member.id().equals(config.nodeId())) {
           continue;
@@ -138,18 +138,21 @@ public final class Roster implements AutoCloseable {
 
   boolean isMember() {
     Content now = content;
-    Entry own = now.entries().get(config.nodeId());
+    ConfiguredMember own = now.entries().get(config.nodeId());
     return now.isGroup() && own != null && own.peer().equals(self);
   }
 
   /** Returns all members, sorted by name. */
   public List<Member> members() {
-    return content.entries().values().stream().map(Entry::member).toList();
+    return content.entries().values().stream().map(ConfiguredMember::member).toList();
   }
 
   /** Returns the voters, sorted by name. */
   public List<Member> voters() {
-    return content.entries().values().stream().filter(Entry::votes).map(Entry::member).toList();
+    return content.entries().values().stream()
+        .filter(ConfiguredMember::votes)
+        .map(ConfiguredMember::member)
+        .toList();
   }
 
   /** Returns the sorted names of the listeners. */
@@ -157,6 +160,17 @@ public final class Roster implements AutoCloseable {
     return content.entries().values().stream()
         .filter(entry -> !entry.votes())
         .map(entry -> entry.member().id())
+        .toList();
+  }
+
+  Optional<ConfiguredMember> configured(String name) {
+    return Optional.ofNullable(content.entries().get(name));
+  }
+
+  /** Returns the other members, sorted by name. */
+  List<ConfiguredMember> configuredOthers() {
+    return content.entries().values().stream()
+        .filter(entry -> !entry.member().id().equals(config.nodeId()))
         .toList();
   }
 
@@ -176,7 +190,7 @@ public final class Roster implements AutoCloseable {
   }
 
   public RaftPeerId peer(String name) {
-    Entry entry = content.entries().get(name);
+    ConfiguredMember entry = content.entries().get(name);
     if (name.equals(config.nodeId())) {
       return self;
     }

@@ -1,6 +1,7 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.store.guard.MemberTls;
+import io.leasehold.store.members.AutoReplacement;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -65,6 +66,7 @@ final class ReplicaMonitor {
       parts.diskStalls.tick();
       parts.corruptionStepDown.tick();
       parts.membership.tick();
+      parts.autoReplacement.ifPresent(AutoReplacement::tick);
       parts.snapshots.tick();
     } else if (askedWhyDead == null) {
       // A disk error may be about to be reported. Ratis also stops a removed member silently.

@@ -20,6 +20,7 @@ import io.leasehold.store.guard.ConnectionFilter;
 import io.leasehold.store.guard.MemberTls;
 import io.leasehold.store.guard.RefusalLog;
 import io.leasehold.store.members.Admission;
+import io.leasehold.store.members.AutoReplacement;
 import io.leasehold.store.members.LeaderView;
 import io.leasehold.store.members.MemberChannels;
 import io.leasehold.store.members.MemberLink;
@@ -81,6 +82,7 @@ final class ReplicaParts {
   final Proposer proposer;
   final Operations operations;
   final MembershipChange membershipChange;
+  final Optional<AutoReplacement> autoReplacement;
   final SnapshotSchedule snapshotSchedule;
   final SnapshotTaker snapshots;
   final PauseDetector pauses;
@@ -139,7 +141,7 @@ final class ReplicaParts {
     this.ratisThreads = new RatisThreads(local);
     this.pauses = new PauseDetector(config.nodeId(), ticker);
     this.membership =
-        new Membership(config, folder, local, roster, pauses, ticker, timer, memberEvents);
+        new Membership(config, options, folder, local, roster, pauses, ticker, timer, memberEvents);
     Limits limits = Limits.DEFAULT;
     BatchCodec batches = new BatchCodec(limits);
     this.stateMachine =
@@ -165,6 +167,20 @@ final class ReplicaParts {
             new Admission(config, membership, connect, timer),
             ticker,
             timer);
+    this.autoReplacement =
+        options
+            .autoReplaceAfter()
+            .map(
+                delay ->
+                    new AutoReplacement(
+                        config.nodeId(),
+                        delay,
+                        membership,
+                        local,
+                        roster,
+                        membershipChange,
+                        ticker,
+                        timer));
     this.reads = new ReplicaReads(config, stateMachine::reader, timer);
     this.snapshots =
         new SnapshotTaker(

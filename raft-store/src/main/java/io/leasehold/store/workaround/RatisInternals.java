@@ -2,6 +2,7 @@ package io.leasehold.store.workaround;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -13,11 +14,10 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.ServerImplUtils;
-import java.lang.reflect.Method;
 import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 
 /** Calls that rely on Ratis' implementation rather than its API. Review each on an upgrade. */
 public final class RatisInternals {

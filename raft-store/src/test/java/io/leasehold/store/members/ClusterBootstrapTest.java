@@ -48,6 +48,10 @@ final class ClusterBootstrapTest {
     return new PeerInfo(peer, 1, false, -1, Optional.empty());
   }
 
+  private static Step next(RaftPeerId self, List<Member> members, Map<String, PeerInfo> answers) {
+    return ClusterBootstrap.next(self, true, members, answers);
+  }
+
   private static RaftGroup group(Step step) {
     return ((Enter) step).group();
   }
@@ -61,7 +65,7 @@ final class ClusterBootstrapTest {
     List<Member> alone = MEMBERS.subList(0, 1);
     RaftPeerId self = peer("shop", "n1", alone, "");
 
-    Step step = ClusterBootstrap.next(self, alone, Map.of());
+    Step step = next(self, alone, Map.of());
 
     assertThat(group(step).getPeers()).extracting(each -> each.getId()).containsExactly(self);
   }
@@ -72,10 +76,10 @@ final class ClusterBootstrapTest {
     RaftPeerId n2 = peer("n2");
     RaftPeerId n3 = peer("n3");
 
-    Step first = ClusterBootstrap.next(n1, MEMBERS, answers(groupless(n2), groupless(n3)));
-    Step second = ClusterBootstrap.next(n2, MEMBERS, answers(groupless(n1), groupless(n3)));
+    Step first = next(n1, MEMBERS, answers(groupless(n2), groupless(n3)));
+    Step second = next(n2, MEMBERS, answers(groupless(n1), groupless(n3)));
     Step third =
-        ClusterBootstrap.next(
+        next(
             n3,
             MEMBERS,
             answers(groupless(n1), new PeerInfo(n2, 1, false, 7, Optional.of(group(second)))));
@@ -89,7 +93,7 @@ final class ClusterBootstrapTest {
 
   @Test
   void nobodyBeginsBeforeEverybodyWasThere() {
-    Step step = ClusterBootstrap.next(peer("n1"), MEMBERS, answers(groupless(peer("n3"))));
+    Step step = next(peer("n1"), MEMBERS, answers(groupless(peer("n3"))));
 
     assertThat(why(step)).contains("not yet reachable: n2 (h:2)").doesNotContain("n3");
   }
@@ -99,11 +103,10 @@ final class ClusterBootstrapTest {
   void anotherFolderOfAMemberIsInTheGroupWithoutAVote() {
     RaftPeerId n2 = peer("n2");
     RaftPeerId n3 = peer("n3");
-    RaftGroup group =
-        group(ClusterBootstrap.next(peer("n1"), MEMBERS, answers(groupless(n2), groupless(n3))));
+    RaftGroup group = group(next(peer("n1"), MEMBERS, answers(groupless(n2), groupless(n3))));
 
     Step step =
-        ClusterBootstrap.next(
+        next(
             peer("n1"),
             MEMBERS,
             answers(new PeerInfo(n2, 1, false, 7, Optional.of(group)), groupless(n3)));
@@ -116,16 +119,14 @@ final class ClusterBootstrapTest {
     Map<String, PeerInfo> answers =
         answers(groupless(RaftPeerId.valueOf("n2")), groupless(peer("n3")));
 
-    assertThat(why(ClusterBootstrap.next(peer("n1"), MEMBERS, answers))).contains("n2");
+    assertThat(why(next(peer("n1"), MEMBERS, answers))).contains("n2");
   }
 
   @Test
   void nodesOfOtherClustersAreNoMembers() {
     RaftPeerId foreign = peer("mill", "n2", MEMBERS, "");
 
-    Step step =
-        ClusterBootstrap.next(
-            peer("n1"), MEMBERS, answers(groupless(foreign), groupless(peer("n3"))));
+    Step step = next(peer("n1"), MEMBERS, answers(groupless(foreign), groupless(peer("n3"))));
 
     assertThat(why(step)).contains("n2", "h:2", "another cluster");
   }
@@ -135,7 +136,7 @@ final class ClusterBootstrapTest {
     Map<String, PeerInfo> swapped =
         Map.of("n2", groupless(peer("n3")), "n3", groupless(peer("n2")));
 
-    assertThat(why(ClusterBootstrap.next(peer("n1"), MEMBERS, swapped)))
+    assertThat(why(next(peer("n1"), MEMBERS, swapped)))
         .contains("expected n2 at h:2, but the node there is n3");
   }
 
@@ -144,9 +145,7 @@ final class ClusterBootstrapTest {
   void membersWithAnotherListDoNotBeginTogether(String list) {
     RaftPeerId other = peer("shop", "n2", Member.parseAll(list), "");
 
-    Step step =
-        ClusterBootstrap.next(
-            peer("n1"), MEMBERS, answers(groupless(other), groupless(peer("n3"))));
+    Step step = next(peer("n1"), MEMBERS, answers(groupless(other), groupless(peer("n3"))));
 
     assertThat(why(step)).contains("same list of members").endsWith("differ from this node: n2");
   }
@@ -155,9 +154,7 @@ final class ClusterBootstrapTest {
   void membersWithAnotherBackupDoNotBeginTogether() {
     RaftPeerId other = peer("shop", "n3", MEMBERS, "b");
 
-    Step step =
-        ClusterBootstrap.next(
-            peer("n1"), MEMBERS, answers(groupless(peer("n2")), groupless(other)));
+    Step step = next(peer("n1"), MEMBERS, answers(groupless(peer("n2")), groupless(other)));
 
     assertThat(why(step)).contains("same backup").endsWith("differ from this node: n3");
   }
@@ -166,8 +163,7 @@ final class ClusterBootstrapTest {
   void listenersAreAddedLater() {
     PeerInfo listener = new PeerInfo(peer("n3"), 1, true, -1, Optional.empty());
 
-    Step step =
-        ClusterBootstrap.next(peer("n1"), MEMBERS, answers(groupless(peer("n2")), listener));
+    Step step = next(peer("n1"), MEMBERS, answers(groupless(peer("n2")), listener));
 
     assertThat(why(step)).contains("bootstraps without listeners", "without n3");
   }
@@ -176,17 +172,12 @@ final class ClusterBootstrapTest {
   void twoGroupsOfOneNameAreLeftToTheOperator() {
     RaftPeerId n2 = peer("n2");
     RaftPeerId n3 = peer("n3");
-    RaftGroup one =
-        group(
-            ClusterBootstrap.next(
-                peer("n1"), MEMBERS, answers(groupless(n2), groupless(peer("n3")))));
+    RaftGroup one = group(next(peer("n1"), MEMBERS, answers(groupless(n2), groupless(peer("n3")))));
     RaftGroup other =
-        group(
-            ClusterBootstrap.next(
-                peer("n1"), MEMBERS, answers(groupless(peer("n2")), groupless(n3))));
+        group(next(peer("n1"), MEMBERS, answers(groupless(peer("n2")), groupless(n3))));
 
     Step step =
-        ClusterBootstrap.next(
+        next(
             peer("n1"),
             MEMBERS,
             answers(
@@ -250,7 +241,7 @@ final class ClusterBootstrapTest {
           heard.put(other.name, other.self);
         }
       } else if (self.group().isEmpty()
-          && ClusterBootstrap.next(self.peer(), MEMBERS, heard) instanceof Enter enter) {
+          && next(self.peer(), MEMBERS, heard) instanceof Enter enter) {
         self = new PeerInfo(self.peer(), 1, false, 7, Optional.of(enter.group()));
       }
     }

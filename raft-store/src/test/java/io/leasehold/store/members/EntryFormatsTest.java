@@ -81,7 +81,10 @@ final class EntryFormatsTest {
             -1,
             Optional.empty(),
             Map.of("n3", 2),
-            Optional.empty());
+            Optional.empty(),
+            true,
+            false,
+            Map.of());
     formats.record(relaying);
     assertThat(formats.shared()).isEqualTo(2);
 

@@ -4,12 +4,14 @@ import static io.leasehold.store.members.FakeGroup.listener;
 import static io.leasehold.store.members.FakeGroup.peer;
 import static io.leasehold.store.members.FakeGroup.voters;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.leasehold.store.members.MembershipChange.Change;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,6 +22,8 @@ final class MembershipChangeTest {
   private static final String N1 = "n1@000011110000000000aa";
   private static final String N2 = "n2@000011110000000000bb";
   private static final String NEW_N2 = "n2@000011110000000000cc";
+  private static final Change REPLACING =
+      Change.replacing(RaftPeerId.valueOf(N2), peer(NEW_N2), true);
 
   static Stream<Arguments> changes() {
     List<RaftPeer> withListener = List.of(peer(N1), listener(N2));
@@ -32,7 +36,22 @@ final class MembershipChangeTest {
             "a voter is replaced",
             Change.adding(peer(NEW_N2), true),
             voters(N1, N2),
-            voters(N1, NEW_N2)));
+            voters(N1, NEW_N2)),
+        arguments(
+            "a voter is replaced automatically", REPLACING, voters(N1, N2), voters(N1, NEW_N2)));
+  }
+
+  static Stream<List<RaftPeer>> withoutTheFormerVoter() {
+    return Stream.of(
+        voters(N1), voters(N1, "n2@000011110000000000dd"), List.of(peer(N1), listener(N2)));
+  }
+
+  /** Each attempt derives its compare-and-set from the membership that this check has seen. */
+  @ParameterizedTest
+  @MethodSource("withoutTheFormerVoter")
+  void automaticReplacementYieldsToAnEarlierChange(List<RaftPeer> now) {
+    assertThatThrownBy(() -> REPLACING.from(Members.of(new FakeGroup(now, voters()))))
+        .hasMessage("n2 has been removed or replaced meanwhile");
   }
 
   @ParameterizedTest(name = "{0}")

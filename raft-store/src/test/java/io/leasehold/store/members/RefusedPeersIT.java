@@ -209,7 +209,9 @@ final class RefusedPeersIT {
       ManagedChannel channel = channel(tls);
       try {
         assertThatThrownBy(
-                () -> PeerInfoService.ask(channel, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS))
+                () ->
+                    PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5))
+                        .get(10, TimeUnit.SECONDS))
             .hasCauseInstanceOf(StatusRuntimeException.class);
       } finally {
         close(channel);
@@ -294,7 +296,8 @@ final class RefusedPeersIT {
     ManagedChannel channel = channel(tls(second));
     try {
       PeerInfo asked =
-          PeerInfoService.ask(channel, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS);
+          PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5))
+              .get(10, TimeUnit.SECONDS);
       PeerIdentity own = PeerIdentity.of(asked.peer());
       String third =
           new PeerIdentity("n3", own.cluster(), own.beginning(), own.incarnation())
@@ -368,7 +371,8 @@ final class RefusedPeersIT {
     ManagedChannel channel = channel(Optional.empty());
     try {
       PeerInfo asked =
-          PeerInfoService.ask(channel, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS);
+          PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5))
+              .get(10, TimeUnit.SECONDS);
       String self = asked.peer().toString();
       RaftGroupId group = asked.group().orElseThrow().getGroupId();
       var votes = RaftServerProtocolServiceGrpc.newBlockingStub(channel);
@@ -460,7 +464,8 @@ final class RefusedPeersIT {
     List<ManagedChannel> channels =
         Stream.generate(() -> channel(Optional.empty())).limit(5).toList();
     for (ManagedChannel channel : channels) { // a call that waits for one writes on gRPC's threads
-      PeerInfoService.ask(channel, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS);
+      PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5))
+          .get(10, TimeUnit.SECONDS);
     }
     AtomicInteger unfinished = new AtomicInteger();
     try (BeginningsOfMessages beginnings = new BeginningsOfMessages()) {
@@ -471,7 +476,7 @@ final class RefusedPeersIT {
 
       await("all have begun").atMost(Duration.ofSeconds(10)).until(() -> beginnings.sent() == 60);
       for (ManagedChannel channel : channels) { // what has been written goes out with the next call
-        var unused = PeerInfoService.ask(channel, Duration.ofSeconds(5));
+        var unused = PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5));
       }
 
       await("what is left of them is little for a small JVM")

@@ -130,7 +130,9 @@ final class SilentConnectionsIT {
     ManagedChannel channel = new MemberChannels("n2", tls).open(member);
     try {
       return PeerIdentity.of(
-              PeerInfoService.ask(channel, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS).peer())
+              PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5))
+                  .get(10, TimeUnit.SECONDS)
+                  .peer())
           .name()
           .equals("n1");
     } finally {

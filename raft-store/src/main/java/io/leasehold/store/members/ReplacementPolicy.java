@@ -1,0 +1,180 @@
+package io.leasehold.store.members;
+
+import io.leasehold.time.Ticker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when the leader replaces a member that has lost its data directory (correctness.md, P21).
+ * Does no I/O. Not thread-safe.
+ */
+final class ReplacementPolicy {
+
+  /** A longer time between polls, as after a local pause, restarts every wait. */
+  static final Duration GAP_MAX = Duration.ofSeconds(4);
+
+  static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
+
+  private final Duration delay;
+  private final ReplacementLimit limit;
+  private final Ticker ticker;
+  private final Map<String, Wait> waits = new HashMap<>();
+  private long polledNanos;
+  private boolean changing;
+
+  /**
+   * The result of one poll by the leader, which must have sent {@link ReplacementLimit#ages} as of
+   * the previous decision.
+   *
+   * @param others the configuration without the leader
+   * @param answers the responses by member name
+   */
+  record Poll(
+      RaftGroupId group,
+      List<ConfiguredMember> others,
+      Map<String, PeerInfo> answers,
+      LeaderView lead) {
+
+    /** Counts only voters that respond with their configured data directories. */
+    boolean reachedMajority() {
+      List<ConfiguredMember> voters = others.stream().filter(ConfiguredMember::votes).toList();
+      long intact = voters.stream().filter(this::isIntact).count();
+      return 1 + intact > (1 + voters.size()) / 2;
+    }
+
+    private boolean isIntact(ConfiguredMember voter) {
+      PeerInfo answer = answers.get(voter.member().id());
+      return answer != null
+          && answer.peer().equals(voter.peer())
+          && answer.groupId().equals(Optional.of(group));
+    }
+  }
+
+  sealed interface Step {}
+
+  /** The wait for a member has started. */
+  record Waiting(ConfiguredMember former) implements Step {}
+
+  /** The hourly limit postpones a replacement. */
+  record Limited(ConfiguredMember former, Duration remaining) implements Step {}
+
+  /** Replace a member, and then call {@link #finished}. */
+  record Replace(ConfiguredMember former, RaftPeerId successor) implements Step {}
+
+  private enum Phase {
+    NEW,
+    WAITING,
+    LIMITED,
+    /** The limit has a record, which the next poll carries to the other members. */
+    ANNOUNCED
+  }
+
+  /** An uninterrupted series of responses from one new data directory. */
+  private static final class Wait {
+    final ConfiguredMember former;
+    final RaftPeerId successor;
+    final long sinceNanos;
+    long dueNanos;
+    Phase phase = Phase.NEW;
+
+    Wait(ConfiguredMember former, RaftPeerId successor, long sinceNanos, Duration delay) {
+      this.former = former;
+      this.successor = successor;
+      this.sinceNanos = sinceNanos;
+      this.dueNanos = sinceNanos + delay.toNanos();
+    }
+  }
+
+  ReplacementPolicy(Duration delay, ReplacementLimit limit, Ticker ticker) {
+    this.delay = delay;
+    this.limit = limit;
+    this.ticker = ticker;
+  }
+
+  /** Returns the steps that a poll leads to, with at most one replacement at a time. */
+  List<Step> decide(Poll poll) {
+    long now = ticker.nanos();
+    Map<String, Wait> before = now - polledNanos > GAP_MAX.toNanos() ? Map.of() : Map.copyOf(waits);
+    polledNanos = now;
+    waits.clear();
+    List<Step> steps = new ArrayList<>();
+    for (ConfiguredMember member : poll.others()) {
+      String name = member.member().id();
+      PeerInfo answer = poll.answers().get(name);
+      if (answer != null && member.isReplaceableBy(answer, poll.group())) {
+        Wait wait = continued(before.get(name), member, answer.peer(), poll.lead(), now);
+        waits.put(name, wait);
+        advance(wait, poll, now).ifPresent(steps::add);
+      }
+    }
+    return steps;
+  }
+
+  /**
+   * Restarts the wait if anything has changed. The former peer may still acknowledge entries over
+   * an old connection while its address already leads to the new node.
+   */
+  private Wait continued(
+      @Nullable Wait wait,
+      ConfiguredMember member,
+      RaftPeerId successor,
+      LeaderView lead,
+      long now) {
+    if (wait == null || !wait.former.equals(member) || !wait.successor.equals(successor)) {
+      return new Wait(member, successor, now, delay);
+    }
+    if (lead.silentFor(Duration.ofNanos(now - wait.sinceNanos)).contains(member.member().id())) {
+      return wait;
+    }
+    Wait restarted = new Wait(member, successor, now, delay);
+    restarted.phase = wait.phase == Phase.LIMITED ? Phase.LIMITED : Phase.WAITING;
+    return restarted;
+  }
+
+  private Optional<Step> advance(Wait wait, Poll poll, long now) {
+    Phase previous = wait.phase;
+    Optional<Duration> remaining = limit.remaining(wait.former.peer());
+    if (remaining.isPresent()) {
+      wait.phase = Phase.LIMITED;
+      return previous == Phase.LIMITED
+          ? Optional.empty()
+          : Optional.of(new Limited(wait.former, remaining.get()));
+    }
+    wait.phase = Phase.WAITING;
+    if (previous == Phase.NEW) {
+      return Optional.of(new Waiting(wait.former));
+    }
+    if (changing || now - wait.dueNanos < 0 || !poll.reachedMajority()) {
+      return Optional.empty();
+    }
+    limit.starting(wait.former.peer());
+    if (previous != Phase.ANNOUNCED) {
+      wait.phase = Phase.ANNOUNCED;
+      return Optional.empty();
+    }
+    changing = true;
+    return Optional.of(new Replace(wait.former, wait.successor));
+  }
+
+  /** Notes that a replacement has ended. One that failed is retried after a pause. */
+  void finished(Replace change) {
+    changing = false;
+    Wait wait = waits.get(change.former().member().id());
+    if (wait != null && wait.successor.equals(change.successor())) {
+      long retryNanos = ticker.nanos() + RETRY_PAUSE.toNanos();
+      wait.dueNanos = retryNanos - wait.dueNanos > 0 ? retryNanos : wait.dueNanos;
+    }
+  }
+
+  /** Ends all waits, because this node is not the leader or has stopped polling. */
+  void reset() {
+    waits.clear();
+  }
+}

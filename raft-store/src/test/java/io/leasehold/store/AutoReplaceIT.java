@@ -1,0 +1,257 @@
+package io.leasehold.store;
+
+import static io.leasehold.store.StoreCluster.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Reply;
+import io.leasehold.store.members.AutoReplacement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** The leader replaces members that have lost their data directories, and no others. */
+@Execution(ExecutionMode.CONCURRENT)
+final class AutoReplaceIT {
+
+  private static final Duration TTL = Duration.ofMinutes(5);
+  private static final Duration DELAY = Duration.ofSeconds(1);
+  private static final StoreOptions ON = StoreOptions.DEFAULT.withAutoReplaceAfter(DELAY);
+  private static final Duration PROMISED = DELAY.plusSeconds(15);
+
+  /** Longer than a replacement takes. */
+  private static final Duration OBSERVED = Duration.ofSeconds(6);
+
+  private static RecordedLog log;
+
+  @TempDir Path root;
+  private StoreCluster cluster;
+  private final Client client = new Client(1);
+  private BatchReply granted;
+
+  @BeforeAll
+  static void record() {
+    log = RecordedLog.of(AutoReplacement.class);
+  }
+
+  @AfterAll
+  static void stopRecording() {
+    log.close();
+  }
+
+  /** The names are unique, because concurrent tests share the log. */
+  private void start(String prefix, StoreOptions options) {
+    cluster =
+        StoreCluster.start(
+            root,
+            Stream.of("1", "2", "3").map(number -> FreeMembers.named(prefix + number)).toList(),
+            options);
+    client.open(cluster.leader(), TTL);
+    granted = client.call(cluster.leader(), StoreCluster.acquire("held", TTL, 1));
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private StoreNode wipe(String id) throws IOException {
+    cluster.stop(id);
+    StoreCluster.delete(cluster.folder(id));
+    return cluster.start(id);
+  }
+
+  private static void awaitMember(StoreNode node) {
+    await(node.node() + " is a member")
+        .atMost(PROMISED)
+        .until(() -> node.status().waitsFor().isEmpty());
+  }
+
+  private static void awaitWaiting(StoreNode node, String why) {
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(() -> assertThat(node.status().waitsFor()).get().asString().contains(why));
+  }
+
+  private static void assertStaysOutside(StoreNode... nodes) {
+    await()
+        .during(OBSERVED)
+        .atMost(LIMIT)
+        .until(() -> Stream.of(nodes).allMatch(node -> node.status().waitsFor().isPresent()));
+  }
+
+  private void assertStillHeldOn(StoreNode node) throws Exception {
+    long index = client.call(node).index();
+    assertThat(StoreCluster.get(node.readAt(index), LIMIT).find("held").leases())
+        .singleElement()
+        .extracting(held -> held.lease().token())
+        .isEqualTo(((Reply.Granted) granted.replies().get(0)).token());
+  }
+
+  @Test
+  void wipedMemberVotesAgainAndKeepsTheLeases() throws Exception {
+    start("votes", ON);
+    String id = cluster.leader().node();
+
+    StoreNode wiped = wipe(id);
+
+    awaitMember(wiped);
+    await().atMost(LIMIT).until(() -> !log.linesWith(id + " has been replaced").isEmpty());
+    String leader = cluster.leader().node();
+    assertThat(log.linesWith(id + " has a new, empty data directory")).isNotEmpty();
+    assertThat(log.linesWith("replacing member " + id))
+        .singleElement()
+        .asString()
+        .contains("WARN", "caller: leader " + leader);
+    cluster.stop(leader);
+    assertStillHeldOn(wiped);
+  }
+
+  @Test
+  void hourlyLimitSurvivesARollingRestart() throws Exception {
+    start("limit", ON);
+    String id = cluster.follower().node();
+    awaitMember(wipe(id));
+    await().atMost(LIMIT).until(() -> !log.linesWith(id + " has been replaced").isEmpty());
+    for (Member member : cluster.members()) {
+      if (!member.id().equals(id)) {
+        cluster.stop(member.id());
+        cluster.start(member.id());
+        client.call(cluster.leader());
+      }
+    }
+    // Lets both poll the replaced member, which is now the only one that knows of the limit.
+    await()
+        .during(OBSERVED)
+        .atMost(LIMIT)
+        .until(() -> cluster.node(id).status().leader().isPresent());
+
+    StoreNode again = wipe(id);
+
+    awaitWaiting(again, "at most once an hour");
+    await()
+        .atMost(LIMIT)
+        .until(() -> !log.linesWith(id + " has a new, empty data directory, but").isEmpty());
+    StoreNode other =
+        cluster.nodes().stream().filter(node -> !node.node().equals(id)).findFirst().orElseThrow();
+    await()
+        .atMost(LIMIT)
+        .until(() -> other.status().memberWarnings().getOrDefault(id, "").contains("once an hour"));
+    assertThat(log.linesWith("replacing member " + id)).hasSize(1);
+    StoreCluster.get(other.addMember(cluster.member(id)), LIMIT);
+    assertStillHeldOn(again);
+  }
+
+  @Test
+  void wipingTwoOfThreeChangesNothingAndGrantsNothing() throws Exception {
+    start("two", ON);
+    StoreNode survivor = cluster.leader();
+    List<String> lost =
+        cluster.members().stream()
+            .map(Member::id)
+            .filter(id -> !id.equals(survivor.node()))
+            .toList();
+    lost.forEach(cluster::stop);
+    Path original = Files.move(cluster.folder(lost.get(0)), root.resolve("original"));
+
+    StoreNode[] empty = {cluster.start(lost.get(0)), wipe(lost.get(1))};
+
+    assertStaysOutside(empty);
+    for (StoreNode node : cluster.nodes()) {
+      assertThat(StoreCluster.attempt(node, new Client(2).batch(), 0)).isEmpty();
+      assertThat(node.status().leader()).isEmpty();
+    }
+    assertThat(log.linesWith("replacing member two")).isEmpty();
+
+    cluster.stop(lost.get(0));
+    StoreCluster.delete(cluster.folder(lost.get(0)));
+    Files.move(original, cluster.folder(lost.get(0)));
+    cluster.start(lost.get(0));
+    awaitMember(empty[1]);
+    assertStillHeldOn(empty[1]);
+  }
+
+  @Test
+  void removedMemberThatReturnsEmptyIsNotAdded() throws Exception {
+    start("removed", ON);
+    String id = cluster.follower().node();
+    StoreNode leader = cluster.leader();
+    cluster.stop(id);
+    StoreCluster.get(leader.removeMember(id), LIMIT);
+
+    StoreNode returned = wipe(id);
+
+    assertStaysOutside(returned);
+    assertThat(leader.status().members()).extracting(Member::id).doesNotContain(id);
+    assertThat(returned.status().waitsFor().orElseThrow()).contains("members add " + id);
+  }
+
+  @Test
+  void directoryOfAFormerMemberIsNotAdded() throws Exception {
+    start("former", ON);
+    String id = cluster.follower().node();
+    cluster.stop(id);
+    Path original = Files.move(cluster.folder(id), root.resolve("original"));
+    StoreNode leader = cluster.leader();
+    cluster.start(id);
+    StoreCluster.get(leader.addMember(cluster.member(id)), LIMIT);
+    cluster.stop(id);
+    StoreCluster.delete(cluster.folder(id));
+    Files.move(original, cluster.folder(id));
+    int logged = log.linesWith(id + " has a new").size();
+
+    StoreNode former = cluster.start(id);
+
+    await().atMost(LIMIT).until(() -> former.status().dismissed());
+    assertThat(log.linesWith(id + " has a new")).hasSize(logged);
+  }
+
+  @Test
+  void listenerReturnsOnlyAsAListener() throws Exception {
+    start("role", ON);
+    Member extra = FreeMembers.named("role4");
+    List<Member> all = Stream.concat(cluster.members().stream(), Stream.of(extra)).toList();
+    StoreConfig voter = StoreConfig.of("test", extra.id(), all, root.resolve(extra.id()));
+    try (StoreNode listener = StoreNode.start(voter.asListener(), ON)) {
+      StoreCluster.get(cluster.leader().addMember(extra), LIMIT);
+      awaitMember(listener);
+    }
+
+    StoreCluster.delete(voter.folder());
+    try (StoreNode wrongRole = StoreNode.start(voter, ON)) {
+      assertStaysOutside(wrongRole);
+    }
+    StoreCluster.delete(voter.folder());
+    try (StoreNode listener = StoreNode.start(voter.asListener(), ON)) {
+      awaitMember(listener);
+
+      assertStillHeldOn(listener);
+      assertThat(listener.status().role()).isEqualTo(StoreStatus.Role.LISTENER);
+      assertThat(cluster.leader().status().listeners()).containsExactly(extra.id());
+    }
+  }
+
+  @Test
+  void isOffByDefault() throws Exception {
+    start("off", StoreOptions.DEFAULT);
+
+    StoreNode wiped = wipe(cluster.follower().node());
+
+    assertStaysOutside(wiped);
+    assertThat(wiped.status().waitsFor().orElseThrow())
+        .contains("members add")
+        .doesNotContain("auto-replace-after");
+  }
+}

@@ -1,0 +1,105 @@
+package io.leasehold.store;
+
+import static io.leasehold.store.StoreCluster.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leasehold.store.StoreCluster.Client;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** With {@code bootstrap=false}, only existing data forms a cluster. */
+@Execution(ExecutionMode.CONCURRENT)
+final class NoBootstrapIT {
+
+  private static final StoreOptions OFF = StoreOptions.DEFAULT.withBootstrap(false);
+  private static final Duration TTL = Duration.ofMinutes(5);
+
+  @TempDir Path root;
+
+  private static void assertKeepsWaiting(StoreNode node, String why) {
+    await()
+        .during(Duration.ofSeconds(1))
+        .atMost(LIMIT)
+        .untilAsserted(() -> assertThat(node.status().waitsFor()).get().asString().contains(why));
+    assertThat(node.status().leader()).isEmpty();
+  }
+
+  @Test
+  void emptyMembersWaitUntilAllOfThemMayBootstrap() {
+    try (StoreCluster cluster = StoreCluster.start(root, FreeMembers.three(), OFF)) {
+      cluster.nodes().forEach(node -> assertKeepsWaiting(node, "bootstrap=false"));
+
+      for (String id : List.of("n1", "n2")) {
+        cluster.stop(id);
+        cluster.start(id, StoreOptions.DEFAULT);
+      }
+      assertKeepsWaiting(cluster.node("n1"), "it is false on n3");
+      assertKeepsWaiting(cluster.node("n2"), "it is false on n3");
+
+      cluster.stop("n3");
+      cluster.start("n3", StoreOptions.DEFAULT);
+      assertThat(cluster.leader().status().members()).hasSize(3);
+    }
+  }
+
+  @Test
+  void singleEmptyMemberWaits() {
+    try (StoreCluster cluster = StoreCluster.start(root, List.of(FreeMembers.named("n1")), OFF)) {
+      assertKeepsWaiting(cluster.node("n1"), "bootstrap=false");
+    }
+  }
+
+  @Test
+  void existingClusterRestartsAndReplacesAWipedMember() throws Exception {
+    try (StoreCluster cluster = StoreCluster.start(root)) {
+      Client client = new Client(1);
+      client.open(cluster.leader(), TTL);
+      long index = client.call(cluster.leader(), StoreCluster.acquire("held", TTL, 1)).index();
+      cluster.stopAll();
+      StoreCluster.delete(cluster.folder("n1"));
+
+      for (Member member : cluster.members()) {
+        cluster.start(member.id(), OFF.withAutoReplaceAfter(Duration.ofSeconds(1)));
+      }
+
+      await().atMost(LIMIT).until(() -> cluster.node("n1").status().waitsFor().isEmpty());
+      assertHeld(cluster.node("n1"), index);
+    }
+  }
+
+  @Test
+  void restoredAndRecoveredDirectoriesBootstrap() throws Exception {
+    Path backup = root.resolve("leases.zip");
+    long index;
+    try (StoreCluster old = StoreCluster.start("old", root, List.of(FreeMembers.named("old")))) {
+      Client client = new Client(1);
+      client.open(old.leader(), TTL);
+      index = client.call(old.leader(), StoreCluster.acquire("held", TTL, 1)).index();
+      StoreCluster.get(old.leader().backup(backup), LIMIT);
+    }
+    List<Member> three = FreeMembers.three();
+    for (Member member : three) {
+      StoreNode.restore(
+          backup, StoreConfig.of("test", member.id(), three, root.resolve(member.id())));
+    }
+    List<Member> one = List.of(FreeMembers.named("alone"));
+    StoreNode.recover(
+        root.resolve("old"), StoreConfig.of("test", "alone", one, root.resolve("alone")));
+
+    for (List<Member> members : List.of(three, one)) {
+      try (StoreCluster cluster = StoreCluster.start(root, members, OFF)) {
+        assertHeld(cluster.leader(), index);
+      }
+    }
+  }
+
+  private static void assertHeld(StoreNode node, long index) throws Exception {
+    assertThat(StoreCluster.get(node.readAt(index), LIMIT).find("held").leases()).hasSize(1);
+  }
+}

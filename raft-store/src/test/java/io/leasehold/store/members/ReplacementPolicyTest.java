@@ -1,0 +1,258 @@
+package io.leasehold.store.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.store.Member;
+import io.leasehold.store.members.ReplacementPolicy.Limited;
+import io.leasehold.store.members.ReplacementPolicy.Poll;
+import io.leasehold.store.members.ReplacementPolicy.Replace;
+import io.leasehold.store.members.ReplacementPolicy.Step;
+import io.leasehold.store.members.ReplacementPolicy.Waiting;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** n1 is the leader, and n3 has lost its data directory. */
+final class ReplacementPolicyTest {
+
+  private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 1));
+  private static final int DELAY_SECONDS = 30;
+
+  /** The first poll, one for each second of the delay, and one that carries the announcement. */
+  private static final int POLLS_TO_REPLACE = DELAY_SECONDS + 2;
+
+  private static final Duration LONG = Duration.ofDays(1);
+
+  private final VirtualTime time = new VirtualTime();
+  private final ReplacementLimit limit = new ReplacementLimit(time, name -> true);
+  private final ReplacementPolicy policy =
+      new ReplacementPolicy(Duration.ofSeconds(DELAY_SECONDS), limit, time);
+  private final Map<String, ConfiguredMember> others = new TreeMap<>();
+  private final Map<String, PeerInfo> answers = new HashMap<>();
+  private final Set<String> acknowledging = new HashSet<>();
+
+  @BeforeEach
+  void wipeOneOfThree() {
+    configure("n2", 0, true);
+    configure("n3", 0, true);
+    wipe("n3", 1);
+  }
+
+  private static RaftPeerId peer(String name, int directory) {
+    return RaftPeerId.valueOf(name + "@0000111100000000000" + directory);
+  }
+
+  private static PeerInfo info(
+      RaftPeerId peer, boolean listener, boolean newcomer, RaftGroupId group) {
+    return new PeerInfo(
+        peer,
+        2,
+        listener,
+        -1,
+        Optional.of(RaftGroup.valueOf(group)),
+        Map.of(),
+        Optional.empty(),
+        true,
+        newcomer,
+        Map.of());
+  }
+
+  private void configure(String name, int directory, boolean votes) {
+    RaftPeerId peer = peer(name, directory);
+    others.put(name, new ConfiguredMember(new Member(name, "host", 1), peer, votes));
+    answers.put(name, info(peer, !votes, false, GROUP));
+  }
+
+  private void wipe(String name, int directory) {
+    answers.put(name, info(peer(name, directory), !others.get(name).votes(), true, GROUP));
+  }
+
+  /** Polls once a second. */
+  private List<Step> poll(int times) {
+    List<Step> steps = new ArrayList<>();
+    for (int i = 0; i < times; i++) {
+      time.advance(Duration.ofSeconds(1));
+      List<LeaderView.Follower> followers =
+          others.keySet().stream()
+              .map(
+                  id ->
+                      new LeaderView.Follower(
+                          id, true, acknowledging.contains(id) ? Duration.ZERO : LONG, 0))
+              .toList();
+      steps.addAll(
+          policy.decide(
+              new Poll(
+                  GROUP, List.copyOf(others.values()), answers, new LeaderView(LONG, followers))));
+    }
+    return steps;
+  }
+
+  private Replace replacement(String name, int directory) {
+    return new Replace(others.get(name), peer(name, directory));
+  }
+
+  @Test
+  void replacesOnceAfterTheDelay() {
+    assertThat(poll(POLLS_TO_REPLACE - 1)).containsExactly(new Waiting(others.get("n3")));
+    assertThat(poll(1)).containsExactly(replacement("n3", 1));
+    assertThat(poll(100)).isEmpty();
+  }
+
+  @Test
+  void announcesTheReplacementOnePollEarlier() {
+    poll(POLLS_TO_REPLACE - 2);
+    assertThat(limit.ages()).isEmpty();
+
+    assertThat(poll(1)).isEmpty();
+    assertThat(limit.ages()).containsOnlyKeys(peer("n3", 0).toString());
+  }
+
+  @Test
+  void replacesAListenerByAListener() {
+    configure("n3", 0, false);
+    wipe("n3", 1);
+
+    assertThat(poll(POLLS_TO_REPLACE)).endsWith(replacement("n3", 1));
+  }
+
+  private static Named<Consumer<ReplacementPolicyTest>> when(
+      String what, Consumer<ReplacementPolicyTest> change) {
+    return Named.of(what, change);
+  }
+
+  private static Named<Consumer<ReplacementPolicyTest>> answering(String what, PeerInfo answer) {
+    return when(what, test -> test.answers.put("n3", answer));
+  }
+
+  static Stream<Named<Consumer<ReplacementPolicyTest>>> obstacles() {
+    RaftPeerId fresh = peer("n3", 1);
+    return Stream.of(
+        when("no response", test -> test.answers.remove("n3")),
+        when("removed", test -> test.others.remove("n3")),
+        when("the former peer acknowledges entries", test -> test.acknowledging.add("n3")),
+        answering("the original directory", info(peer("n3", 0), false, false, GROUP)),
+        answering("a former member or an older version", info(fresh, false, false, GROUP)),
+        answering("another role", info(fresh, true, true, GROUP)),
+        answering("another name", info(peer("n4", 1), false, true, GROUP)),
+        answering("another group", info(fresh, false, true, RaftGroupId.valueOf(new UUID(2, 2)))),
+        answering("no group", new PeerInfo(fresh, 2, false, -1, Optional.empty())));
+  }
+
+  @ParameterizedTest
+  @MethodSource("obstacles")
+  void obstaclePreventsTheReplacement(Consumer<ReplacementPolicyTest> obstacle) {
+    obstacle.accept(this);
+
+    assertThat(poll(200)).noneMatch(Replace.class::isInstance).hasSizeLessThan(2);
+  }
+
+  static Stream<Named<Consumer<ReplacementPolicyTest>>> interruptions() {
+    return Stream.concat(
+        obstacles(),
+        Stream.of(
+            answering("another new directory", info(peer("n3", 2), false, true, GROUP)),
+            when("a local pause", test -> test.time.advance(ReplacementPolicy.GAP_MAX)),
+            when("a leader change", test -> test.policy.reset())));
+  }
+
+  @ParameterizedTest
+  @MethodSource("interruptions")
+  void interruptionRestartsTheWait(Consumer<ReplacementPolicyTest> interruption) {
+    poll(POLLS_TO_REPLACE - 1);
+
+    interruption.accept(this);
+    List<Step> steps = poll(1);
+    acknowledging.clear();
+    wipeOneOfThree();
+    steps.addAll(poll(DELAY_SECONDS));
+
+    assertThat(steps).noneMatch(Replace.class::isInstance);
+    assertThat(poll(2)).containsExactly(replacement("n3", 1));
+  }
+
+  @Test
+  void wipedVotersAndListenersAreNoMajority() {
+    wipe("n2", 1);
+    configure("n4", 0, false);
+    assertThat(poll(200)).hasSize(2).allMatch(Waiting.class::isInstance);
+    assertThat(limit.ages()).isEmpty();
+
+    configure("n2", 0, true);
+
+    assertThat(poll(2)).containsExactly(replacement("n3", 1));
+  }
+
+  @Test
+  void halfOfTheVotersAreNoMajority() {
+    configure("n4", 0, true);
+    answers.remove("n4");
+
+    assertThat(poll(200)).noneMatch(Replace.class::isInstance);
+  }
+
+  @Test
+  void replacesTwoOfFiveInTurn() {
+    configure("n4", 0, true);
+    configure("n5", 0, true);
+    wipe("n5", 1);
+    Replace first = replacement("n3", 1);
+    assertThat(poll(100)).filteredOn(Replace.class::isInstance).containsExactly(first);
+
+    configure("n3", 1, true);
+    policy.finished(first);
+
+    assertThat(poll(2)).containsExactly(replacement("n5", 1));
+  }
+
+  @Test
+  void failedReplacementIsRetriedAfterAPause() {
+    poll(POLLS_TO_REPLACE);
+
+    policy.finished(replacement("n3", 1));
+
+    assertThat(poll((int) ReplacementPolicy.RETRY_PAUSE.toSeconds())).isEmpty();
+    assertThat(poll(1)).containsExactly(replacement("n3", 1));
+  }
+
+  @Test
+  void secondReplacementOfAMemberWaitsForAnHour() {
+    poll(POLLS_TO_REPLACE);
+    policy.finished(replacement("n3", 1));
+    configure("n3", 1, true);
+
+    wipe("n3", 2);
+
+    assertThat(poll(3_600))
+        .containsExactly(new Limited(others.get("n3"), Duration.ofSeconds(3_599)));
+    assertThat(poll(1)).containsExactly(replacement("n3", 2));
+  }
+
+  @Test
+  void limitOfOneMemberDoesNotDelayAnother() {
+    poll(POLLS_TO_REPLACE);
+    policy.finished(replacement("n3", 1));
+    configure("n3", 1, true);
+
+    wipe("n2", 1);
+
+    assertThat(poll(POLLS_TO_REPLACE)).endsWith(replacement("n2", 1));
+  }
+}
