@@ -2,6 +2,7 @@ package io.leasehold.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.store.core.Placeholders;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -41,7 +42,7 @@ final class LargeSessionTest {
 
     assertThat(queued).allMatch(stage::result);
     assertThat(held).allMatch(Lease::checkAlive);
-    assertThat(sent()).doesNotContain(new Command.Reconcile(), PendingCommand.BARRIER);
+    assertThat(sent()).doesNotContain(new Command.Reconcile(), Placeholders.BARRIER);
     stage.assertNothingLost();
   }
 

@@ -1,5 +1,7 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.store.core.CommandKind;
+import io.leasehold.store.core.ReplyKind;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
@@ -57,8 +59,9 @@ final class ClientQuota {
       int sessions = 0;
       int claims = 0;
       for (Command command : batch.commands()) {
-        sessions += command instanceof Command.OpenSession open && open.ttlNanos() > 0 ? 1 : 0;
-        claims += command instanceof Command.Acquire ? 1 : 0;
+        CommandKind<?> kind = CommandKind.of(command);
+        sessions += kind.usage() == CommandKind.Usage.ADDS_SESSION && kind.ttlNanos(command) > 0 ? 1 : 0;
+        claims += kind.usage() == CommandKind.Usage.ADDS_CLAIM ? 1 : 0;
       }
       return new Use(sessions, claims);
     }
@@ -123,7 +126,7 @@ final class ClientQuota {
     }
     int releases = 0;
     for (Command command : batch.commands()) {
-      releases += command instanceof Command.Release || command instanceof Command.Leave ? 1 : 0;
+      releases += CommandKind.of(command).usage() == CommandKind.Usage.ENDS_CLAIM ? 1 : 0;
     }
     return releases;
   }
@@ -166,11 +169,11 @@ final class ClientQuota {
   private static int unusedClaims(BatchReply reply) {
     int unused = 0;
     for (Reply each : reply.replies()) {
-      if (each instanceof Reply.Released
-          || each instanceof Reply.Left
-          || each instanceof Reply.HeldByOther) {
-        unused++;
-      }
+      unused +=
+          switch (ReplyKind.of(each)) {
+            case RELEASED, CLAIM_UNUSED -> 1;
+            case GRANTED, LISTED, CLOSED, NO_CHANGE -> 0;
+          };
     }
     return unused;
   }

@@ -1,5 +1,7 @@
 package io.leasehold.store.clients;
 
+import io.leasehold.store.core.CommandKind;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
@@ -21,24 +23,6 @@ import java.util.function.Consumer;
 record CommandPolicy(
     SessionRange sessions, String identity, String name, boolean mayRevoke, int leasesMax) {
 
-  private static final Command SUBSTITUTE = new Command.ExpireSession(new SessionId(0, 0));
-
-  /** Reasons are replicated data, so this text never changes. */
-  private static final Reply SUBSTITUTE_REPLY =
-      new Reply.Refused("only the store itself may expire");
-
-  private static final Set<Class<?>> ALLOWED =
-      Set.of(
-          Command.OpenSession.class,
-          Command.CloseSession.class,
-          Command.AbandonSession.class,
-          Command.Acquire.class,
-          Command.Confirm.class,
-          Command.Release.class,
-          Command.Leave.class,
-          Command.Reconcile.class,
-          Command.Revoke.class);
-
   String node() {
     return ClientProtocol.node(identity, name);
   }
@@ -50,7 +34,7 @@ record CommandPolicy(
     }
     int reconciles = 0;
     for (Command command : batch.commands()) {
-      if (!ALLOWED.contains(command.getClass())) {
+      if (CommandKind.of(command).sender() == CommandKind.Sender.LEADER) {
         return Optional.of("a client may not send " + command.getClass().getSimpleName());
       }
       if (command instanceof Command.Reconcile && ++reconciles > 1) {
@@ -70,11 +54,11 @@ record CommandPolicy(
     int acquires = 0;
     for (Command command : batch.commands()) {
       if (command instanceof Command.Acquire acquire) {
-        commands.add(++acquires <= claimsLeft ? scoped(acquire) : SUBSTITUTE);
+        commands.add(++acquires <= claimsLeft ? scoped(acquire) : Placeholders.DENIED);
       } else if (command instanceof Command.OpenSession open) {
         commands.add(new Command.OpenSession(node(), mayOpen ? open.ttlNanos() : 0));
       } else {
-        commands.add(command instanceof Command.Revoke && !mayRevoke ? SUBSTITUTE : command);
+        commands.add(needsRight(command) && !mayRevoke ? Placeholders.DENIED : command);
       }
     }
     return new Batch(batch.origin(), commands);
@@ -89,14 +73,14 @@ record CommandPolicy(
 
   /** Replaces the replies to substitutes with the actual reasons, and reports each. */
   BatchReply explain(Batch requested, BatchReply reply, Consumer<String> rejected) {
-    if (!reply.replies().contains(SUBSTITUTE_REPLY)) {
+    if (!reply.replies().contains(Placeholders.DENIED_REPLY)) {
       return reply;
     }
     // A retry without commands gets the stored reply, but does not show what was refused.
     boolean hasCommands = reply.replies().size() == requested.commands().size();
     List<Reply> replies = new ArrayList<>(reply.replies());
     for (int i = 0; i < replies.size(); i++) {
-      if (replies.get(i).equals(SUBSTITUTE_REPLY)) {
+      if (replies.get(i).equals(Placeholders.DENIED_REPLY)) {
         String reason =
             hasCommands ? reason(requested.commands().get(i)) : overLimit() + "; or " + noRight();
         replies.set(i, new Reply.Refused(reason));
@@ -108,11 +92,15 @@ record CommandPolicy(
   }
 
   private String reason(Command command) {
-    return command instanceof Command.Revoke ? noRight() : overLimit();
+    return needsRight(command) ? noRight() : overLimit();
+  }
+
+  private static boolean needsRight(Command command) {
+    return CommandKind.of(command).sender() == CommandKind.Sender.REVOKER;
   }
 
   private String noRight() {
-    return "client %s has no right to revoke; add its identity, or * without TLS, to the client port's revokers"
+    return "client %s has no right to revoke; add its identity, or * without TLS, to the members' client-revokers or client-admins"
         .formatted(node());
   }
 

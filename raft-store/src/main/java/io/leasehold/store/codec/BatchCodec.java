@@ -1,5 +1,6 @@
 package io.leasehold.store.codec;
 
+import io.leasehold.store.core.CommandKind;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.store.codec.proto.BatchProto;
@@ -35,7 +36,7 @@ public final class BatchCodec {
 
   /** Returns the lowest entry format that supports all commands of a batch. */
   public int format(Batch batch) {
-    return batch.commands().stream().mapToInt(CommandFields::format).reduce(1, Math::max);
+    return batch.commands().stream().mapToInt(each -> CommandKind.of(each).format(each)).reduce(1, Math::max);
   }
 
   public byte[] encode(Batch batch) {

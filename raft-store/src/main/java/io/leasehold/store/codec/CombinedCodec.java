@@ -1,5 +1,6 @@
 package io.leasehold.store.codec;
 
+import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.codec.proto.CombinedProto;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
@@ -41,7 +42,7 @@ public final class CombinedCodec {
    */
   public static boolean isCombinable(Batch batch) {
     for (Command command : batch.commands()) {
-      if (command instanceof Command.Reconcile || command instanceof Command.CloseSession) {
+      if (CommandKind.of(command).cost() == CommandKind.Cost.WHOLE_SESSION) {
         return false;
       }
     }

@@ -23,18 +23,6 @@ final class CommandFields {
 
   private CommandFields() {}
 
-  /**
-   * Returns the entry format that introduced a command. A new command must raise {@link
-   * EntryCodec#FORMAT}; the leader appends it only once all members read that format.
-   */
-  static int format(Command command) {
-    requireNonNull(command, "command");
-    if (command instanceof Command.Acquire acquire) {
-      return acquire.value().isEmpty() && acquire.reclaimFrom().isEmpty() ? 1 : 2;
-    }
-    return command instanceof Command.AbandonSession ? 2 : 1;
-  }
-
   static CommandProto toProto(Command command) {
     CommandProto.Builder proto = CommandProto.newBuilder();
     if (command instanceof Command.Acquire acquire) {

@@ -232,7 +232,7 @@ public final class LeaseMachine {
     } else if (command instanceof Command.OpenSession) {
       return new Reply.Refused("the session is open already");
     } else if (command instanceof Command.Expire || command instanceof Command.ExpireSession) {
-      return new Reply.Refused("only the store itself may expire");
+      return Placeholders.DENIED_REPLY;
     }
     throw new IllegalStateException("unknown command: " + command);
   }

@@ -1,5 +1,6 @@
 package io.leasehold.store.folder;
 
+import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.codec.StampedBatch;
@@ -64,8 +65,9 @@ final class LogReplay implements AutoCloseable {
       table.write(outcome.changes(), term, index);
       for (Batch batch : stamped.batches()) {
         for (Command command : batch.commands()) {
-          if (command instanceof Command.Acquire acquire) {
-            longestTtlNanos = Math.max(longestTtlNanos, acquire.ttlNanos());
+          CommandKind<?> kind = CommandKind.of(command);
+          if (kind.usage() == CommandKind.Usage.ADDS_CLAIM) {
+            longestTtlNanos = Math.max(longestTtlNanos, kind.ttlNanos(command));
           }
         }
       }

@@ -1,5 +1,6 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.CombinedCodec;
 import io.leasehold.store.codec.EntryCodec;
@@ -73,8 +74,8 @@ record LeaderStamp(
     int format = entries.format(contents);
     if (format > sharedFormat.getAsInt()) {
       throw new RefusedBatchException(
-          "not every member supports this batch (it needs format %s, and one reads %s): upgrade all nodes, or retry once the leader has learned their versions"
-              .formatted(format, sharedFormat.getAsInt()));
+          "%s this batch (it needs format %s, and one reads %s): upgrade all nodes, or retry once the leader has learned their versions"
+              .formatted(Placeholders.FORMAT_REJECTION, format, sharedFormat.getAsInt()));
     }
     return format;
   }

@@ -1,5 +1,7 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.store.core.CommandKind;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.core.Batch;
@@ -37,27 +39,21 @@ final class ValueFallback {
     return reply;
   }
 
+  /** Only a claim can be reported as unsupported; other commands fail with their batch. */
   private static boolean needsFormat2(Command command) {
-    return command instanceof Command.Acquire acquire
-        && !(acquire.value().isEmpty() && acquire.reclaimFrom().isEmpty());
+    CommandKind<?> kind = CommandKind.of(command);
+    return kind.usage() == CommandKind.Usage.ADDS_CLAIM && kind.format(command) > 1;
   }
 
-  /**
-   * Only the message identifies the cause. The second one comes from a leader that runs b6c38a8.
-   */
   private static boolean isFormatRejection(Throwable failure) {
-    Throwable cause = Futures.unwrap(failure);
-    String message = String.valueOf(cause.getMessage());
-    return cause instanceof ProposeException rejection
+    return Futures.unwrap(failure) instanceof ProposeException rejection
         && rejection.certainlyNotApplied()
-        && (message.contains("not every member supports")
-            || message.contains("has fields unknown to this version"));
+        && Placeholders.isFormatRejection(String.valueOf(rejection.getMessage()));
   }
 
   private static Batch inFormat1(Batch batch) {
-    Command noOp = new Command.Confirm("unsupported", 0); // no grant has token 0
     return new Batch(
         batch.origin(),
-        batch.commands().stream().map(each -> needsFormat2(each) ? noOp : each).toList());
+        batch.commands().stream().map(each -> needsFormat2(each) ? Placeholders.UNSUPPORTED : each).toList());
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.lease;
 
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.Lease;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseLimits;
@@ -192,7 +193,7 @@ public final class LeaseClient {
     if (keepSession) { // closing the session would free the leases that must expire
       releases.forEachRemaining(session::send);
       session.send(
-          PendingCommand.BARRIER,
+          Placeholders.BARRIER,
           answer -> done.accept(!(answer instanceof CommandResult.Stopped)));
     } else {
       session.closeSession(releases, done);

@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.lease;
 
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.LeaseException;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.CommandResult;
@@ -98,7 +99,7 @@ final class QueuedAcquire {
   /** Refuses the caller if a round trip brings no grant, which proves that the lease is taken. */
   private void answerOnceStillQueued(AcquireCaller caller) {
     client.send(
-        PendingCommand.BARRIER,
+        Placeholders.BARRIER,
         answer -> {
           if (answer instanceof CommandResult.Applied
               && state == State.WAITING

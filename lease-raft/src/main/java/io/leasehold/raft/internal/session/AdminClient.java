@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.session;
 
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
@@ -46,7 +47,7 @@ public final class AdminClient {
    * linearizable reads have returned stale data on a newly partitioned leader.
    */
   public CompletableFuture<Transport.View> read(String what) {
-    return request(PendingCommand.BARRIER, what, false)
+    return request(Placeholders.BARRIER, what, false)
         .thenCompose(applied -> transport.readAt(applied.index()));
   }
 

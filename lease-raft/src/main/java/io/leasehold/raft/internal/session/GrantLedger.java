@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.session;
 
+import io.leasehold.store.core.ReplyKind;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.Session;
@@ -33,15 +34,15 @@ final class GrantLedger {
   }
 
   void note(Reply reply) {
-    if (reply instanceof Reply.Granted granted) {
-      add(granted.token());
-    } else if (reply instanceof Reply.Released released) {
-      remove(released.token());
-    } else if (reply instanceof Reply.Held held) {
-      clear();
-      held.holds().forEach(grant -> add(grant.token()));
-    } else if (reply instanceof Reply.SessionClosed) {
-      clear();
+    switch (ReplyKind.of(reply)) {
+      case GRANTED -> add(((Reply.Granted) reply).token());
+      case RELEASED -> remove(((Reply.Released) reply).token());
+      case LISTED -> {
+        clear();
+        ((Reply.Held) reply).holds().forEach(grant -> add(grant.token()));
+      }
+      case CLOSED -> clear();
+      case CLAIM_UNUSED, NO_CHANGE -> {}
     }
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.session;
 
+import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.core.Command;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -36,12 +37,7 @@ final class Outbox {
   }
 
   void add(PendingCommand call) {
-    (isLast(call.command()) ? last : first).add(call);
-  }
-
-  /** Closing the session must follow all its other commands. */
-  private static boolean isLast(Command command) {
-    return command instanceof Command.Acquire || command instanceof Command.CloseSession;
+    (CommandKind.of(call.command()).order() == CommandKind.Order.LAST ? last : first).add(call);
   }
 
   /** Requeues the commands of a batch that was definitely rejected. */
@@ -71,22 +67,11 @@ final class Outbox {
   }
 
   private static int textBytes(Command command) {
-    if (command instanceof Command.Acquire acquire) {
-      return utf8Bytes(acquire.name()) + utf8Bytes(acquire.owner()) + utf8Bytes(acquire.value());
-    } else if (command instanceof Command.Release release) {
-      return utf8Bytes(release.name());
-    } else if (command instanceof Command.Confirm confirm) {
-      return utf8Bytes(confirm.name());
-    } else if (command instanceof Command.Leave leave) {
-      return utf8Bytes(leave.name());
-    } else if (command instanceof Command.Revoke revoke) {
-      return utf8Bytes(revoke.name()) + utf8Bytes(revoke.reason());
+    int bytes = 0;
+    for (String text : CommandKind.of(command).texts(command)) {
+      bytes += text.getBytes(StandardCharsets.UTF_8).length;
     }
-    return 0; // a session's other queued commands have no text
-  }
-
-  private static int utf8Bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8).length;
+    return bytes;
   }
 
   /** Removes all commands in order, including those added meanwhile. */

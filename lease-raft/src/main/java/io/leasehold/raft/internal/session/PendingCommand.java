@@ -6,9 +6,6 @@ import java.util.function.Consumer;
 /** A command and the callback for its result. Confined to the strand. */
 public final class PendingCommand {
 
-  /** A no-op, since no grant has token 0. Reading at its log index is linearizable. */
-  public static final Command BARRIER = new Command.Confirm("barrier", 0);
-
   private final Command command;
   private final Consumer<CommandResult> onResult;
   private State state = State.WAITING;

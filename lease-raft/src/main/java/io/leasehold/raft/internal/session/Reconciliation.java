@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.session;
 
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.raft.meters.ClientMetrics;
@@ -227,7 +228,7 @@ final class Reconciliation {
       ledger.note(held);
       listener.held(held, index + 1); // the scan also covers acquires queued by that entry
       eventsMissing = false;
-      sender.send(new PendingCommand(PendingCommand.BARRIER, answer -> {}));
+      sender.send(new PendingCommand(Placeholders.BARRIER, answer -> {}));
     } finally {
       scan = null;
       sender.resume();

@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.session;
 
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.Subscription;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
@@ -502,7 +503,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
       runtime.run(
           () -> {
             reconciliation.journal().snapshotInstalled(index);
-            send(PendingCommand.BARRIER, answer -> {}); // its response has the skipped events
+            send(Placeholders.BARRIER, answer -> {}); // its response has the skipped events
           });
     }
 

@@ -1,0 +1,124 @@
+package io.leasehold.store.core;
+
+import io.leasehold.Internal;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
+
+/**
+ * The properties of a type of command, for the code that carries commands without applying them.
+ * A row has no defaults, so a new command must answer every question.
+ */
+@Internal
+public final class CommandKind<C extends Command> {
+
+  /** Who may send a command. */
+  public enum Sender {
+    SESSION,
+    /** A member, or a client with the right to revoke. */
+    REVOKER,
+    LEADER
+  }
+
+  /** What a command is expected to do to the rows that count against a client's limits. */
+  public enum Usage {
+    NONE,
+    ADDS_SESSION,
+    ADDS_CLAIM,
+    ENDS_CLAIM
+  }
+
+  /** When a client sends a command. Under load, leases must be freed before new ones are taken. */
+  public enum Order {
+    FIRST,
+    LAST
+  }
+
+  /** What the time to apply a command depends on. */
+  public enum Cost {
+    CONSTANT,
+    /** Grows with the session's claims, so the batch gets a log entry of its own. */
+    WHOLE_SESSION
+  }
+
+  private static final List<CommandKind<?>> ROWS =
+      List.of(
+          new CommandKind<>(Command.Acquire.class, Sender.SESSION, Usage.ADDS_CLAIM, Order.LAST, Cost.CONSTANT,
+              c -> c.value().isEmpty() && c.reclaimFrom().isEmpty() ? 1 : 2, c -> c.ttlNanos(), c -> List.of(c.name(), c.owner(), c.value(), c.reclaimFrom())),
+          new CommandKind<>(Command.Release.class, Sender.SESSION, Usage.ENDS_CLAIM, Order.FIRST, Cost.CONSTANT, c -> 1, c -> 0, c -> List.of(c.name())),
+          new CommandKind<>(Command.Confirm.class, Sender.SESSION, Usage.NONE, Order.FIRST, Cost.CONSTANT, c -> 1, c -> 0, c -> List.of(c.name())),
+          new CommandKind<>(Command.Leave.class, Sender.SESSION, Usage.ENDS_CLAIM, Order.FIRST, Cost.CONSTANT, c -> 1, c -> 0, c -> List.of(c.name())),
+          new CommandKind<>(Command.Expire.class, Sender.LEADER, Usage.NONE, Order.FIRST, Cost.CONSTANT, c -> 1, c -> 0, c -> List.of(c.name())),
+          new CommandKind<>(Command.ExpireSession.class, Sender.LEADER, Usage.NONE, Order.FIRST, Cost.CONSTANT, c -> 1, c -> 0, c -> List.of()),
+          new CommandKind<>(Command.Revoke.class, Sender.REVOKER, Usage.NONE, Order.FIRST, Cost.CONSTANT, c -> 1, c -> 0, c -> List.of(c.name(), c.reason())),
+          new CommandKind<>(Command.OpenSession.class, Sender.SESSION, Usage.ADDS_SESSION, Order.FIRST, Cost.CONSTANT, c -> 1, c -> c.ttlNanos(), c -> List.of(c.node())),
+          new CommandKind<>(Command.CloseSession.class, Sender.SESSION, Usage.NONE, Order.LAST, Cost.WHOLE_SESSION, c -> 1, c -> 0, c -> List.of()),
+          new CommandKind<>(Command.AbandonSession.class, Sender.SESSION, Usage.NONE, Order.FIRST, Cost.CONSTANT, c -> 2, c -> 0, c -> List.of()),
+          new CommandKind<>(Command.Reconcile.class, Sender.SESSION, Usage.NONE, Order.FIRST, Cost.WHOLE_SESSION, c -> 1, c -> 0, c -> List.of()));
+
+  private final Class<C> type;
+  private final Sender sender;
+  private final Usage usage;
+  private final Order order;
+  private final Cost cost;
+  private final ToIntFunction<C> format;
+  private final ToLongFunction<C> ttlNanos;
+  private final Function<C, List<String>> texts;
+
+  private CommandKind(Class<C> type, Sender sender, Usage usage, Order order, Cost cost,
+      ToIntFunction<C> format, ToLongFunction<C> ttlNanos, Function<C, List<String>> texts) {
+    this.type = type;
+    this.sender = sender;
+    this.usage = usage;
+    this.order = order;
+    this.cost = cost;
+    this.format = format;
+    this.ttlNanos = ttlNanos;
+    this.texts = texts;
+  }
+
+  /** Returns a command's row. */
+  public static CommandKind<?> of(Command command) {
+    for (int i = 0; i < ROWS.size(); i++) {
+      if (ROWS.get(i).type == command.getClass()) {
+        return ROWS.get(i);
+      }
+    }
+    throw new IllegalStateException("no row for " + command.getClass());
+  }
+
+  public Sender sender() {
+    return sender;
+  }
+
+  public Usage usage() {
+    return usage;
+  }
+
+  public Order order() {
+    return order;
+  }
+
+  public Cost cost() {
+    return cost;
+  }
+
+  /**
+   * Returns the oldest entry format that can carry the command. A new command must raise the
+   * format; the leader appends it only once all members read that format.
+   */
+  public int format(Command command) {
+    return format.applyAsInt(type.cast(command));
+  }
+
+  /** Returns the TTL of the session or claim that the command adds, or 0. */
+  public long ttlNanos(Command command) {
+    return ttlNanos.applyAsLong(type.cast(command));
+  }
+
+  /** Returns the command's strings, which determine its encoded size. */
+  public List<String> texts(Command command) {
+    return texts.apply(type.cast(command));
+  }
+}

@@ -1,0 +1,37 @@
+package io.leasehold.store.core;
+
+import io.leasehold.Internal;
+
+/**
+ * Commands without effect that stand for something else. Released members and clients recognise
+ * their wire forms and replies, so none of these may change.
+ */
+@Internal
+public final class Placeholders {
+
+  /** A read barrier: reading at its log index is linearizable. No grant has token 0. */
+  public static final Command BARRIER = new Command.Confirm("barrier", 0);
+
+  /**
+   * Replaces an acquire that some member could not read. Its reply is {@link Reply.NotHeld}, which
+   * no acquire gets.
+   */
+  public static final Command UNSUPPORTED = new Command.Confirm("unsupported", 0);
+
+  /** Replaces a command beyond a client's rights or limits. Its reply is {@link #DENIED_REPLY}. */
+  public static final Command DENIED = new Command.ExpireSession(new SessionId(0, 0));
+
+  /** The reply to any expiry command that a session sends. */
+  public static final Reply DENIED_REPLY = new Reply.Refused("only the store itself may expire");
+
+  /** Starts the leader's rejection of a batch in a format that some member cannot read. */
+  public static final String FORMAT_REJECTION = "not every member supports";
+
+  private Placeholders() {}
+
+  /** Whether a leader's rejection calls for {@link #UNSUPPORTED}; only its text tells. */
+  public static boolean isFormatRejection(String message) {
+    return message.contains(FORMAT_REJECTION)
+        || message.contains("has fields unknown to this version"); // from release b6c38a8
+  }
+}
