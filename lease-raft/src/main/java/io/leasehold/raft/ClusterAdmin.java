@@ -3,10 +3,14 @@ package io.leasehold.raft;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
+import io.leasehold.raft.internal.network.GrpcNetwork;
+import io.leasehold.raft.internal.network.RemoteAdmin;
+import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.Member;
 import io.leasehold.store.TableDigest;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -20,6 +24,22 @@ import java.util.concurrent.CompletionStage;
  * and with {@link InvalidLeaseArgumentException} if an argument is invalid, such as an unknown id.
  */
 public interface ClusterAdmin {
+
+  /**
+   * Returns an admin for a tool that needs no leases. It connects for each request, so there is
+   * nothing to close. Applications use {@link RaftLeases#admin} or {@link RemoteLeases#admin}.
+   *
+   * @throws IllegalArgumentException if the TLS files cannot be used
+   */
+  static ClusterAdmin connect(RemoteLeasesConfig config) {
+    String name = config.name().orElse("");
+    GrpcNetwork network =
+        new GrpcNetwork("admin", config.cluster(), config.tls(), config.insecureNetwork());
+    List<Address> seeds = config.remoteSettings(name).seeds();
+    return new EndpointAdmin(
+        new RemoteAdmin(network, config.cluster(), name, () -> seeds, config.requestTimeout()),
+        null);
+  }
 
   /**
    * Returns the status of every member. Needs no quorum: a member that does not respond within

@@ -195,6 +195,14 @@ public final class RaftLeases implements LeaseProvider {
     return provider.beforeClose(stop);
   }
 
+  /**
+   * Returns the administration of the whole cluster, which reaches the other members through their
+   * Raft ports. It needs no client port and no right.
+   */
+  public ClusterAdmin admin() {
+    return new EndpointAdmin(((StoreNode) store).adminEndpoint(), runtime);
+  }
+
   /** Returns the local replica's view of itself and the cluster. Never blocks. */
   public StoreStatus status() {
     return store.status();

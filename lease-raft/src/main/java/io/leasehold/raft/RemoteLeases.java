@@ -9,6 +9,8 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
 import io.leasehold.raft.internal.network.GrpcNetwork;
+import io.leasehold.raft.internal.network.RemoteAdmin;
+import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.ConnectionStatus;
 import io.leasehold.raft.internal.remote.RemoteTransport;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
@@ -16,9 +18,11 @@ import io.leasehold.raft.internal.runtime.SharedTimer;
 import io.leasehold.raft.internal.runtime.SystemClocks;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.raft.meters.RemoteMeters;
+import io.leasehold.store.admin.AdminEndpoint;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -26,6 +30,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +48,10 @@ public final class RemoteLeases implements LeaseProvider {
   private final RemoteTransport transport;
   private final ClientProvider provider;
   private final QuorumProbe quorum;
+  private final ClusterAdmin admin;
 
-  RemoteLeases(RemoteTransport transport, ClientProvider provider) {
+  RemoteLeases(RemoteTransport transport, ClientProvider provider, AdminEndpoint endpoint) {
+    this.admin = new EndpointAdmin(endpoint, provider.runtime());
     this.transport = transport;
     this.provider = provider;
     this.quorum =
@@ -108,6 +115,14 @@ public final class RemoteLeases implements LeaseProvider {
         status.member(),
         status.leader(),
         probeFailure.map(failure -> transport.notReadyReason().orElse(failure)));
+  }
+
+  /**
+   * Returns the administration of the cluster. Its requests fail unless this client's identity is
+   * in the members' {@code client-admins}.
+   */
+  public ClusterAdmin admin() {
+    return admin;
   }
 
   ClientRuntime runtime() {
@@ -186,7 +201,13 @@ public final class RemoteLeases implements LeaseProvider {
               metrics,
               shutdownHook);
       timer.onSuspend(provider.client()::distrustClock);
-      return new RemoteLeases(transport, provider);
+      List<Address> seeds = config.remoteSettings(name).seeds();
+      Supplier<List<Address>> addresses =
+          () -> Stream.concat(transport.status().address().stream(), seeds.stream()).toList();
+      return new RemoteLeases(
+          transport,
+          provider,
+          new RemoteAdmin(network, config.cluster(), name, addresses, config.requestTimeout()));
     }
 
     private ClientMetrics measure(RemoteTransport transport, ProviderAssembly assembly) {

@@ -3,6 +3,8 @@ package io.leasehold.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Subscription;
+import io.leasehold.raft.internal.network.GrpcNetwork;
+import io.leasehold.raft.internal.network.RemoteAdmin;
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.raft.internal.remote.RemoteTransport;
@@ -32,6 +34,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -101,7 +104,13 @@ final class FakeMembers implements Network {
             transport::newSessionId,
             config.clientSettings(),
             ClientMetrics.NONE,
-            List.of()));
+            List.of()),
+        new RemoteAdmin(
+            new GrpcNetwork("unused", "shop", Optional.empty(), false),
+            "shop",
+            "",
+            List::of, // the fakes have no ports
+            config.requestTimeout()));
   }
 
   ClientRuntime runtime() {

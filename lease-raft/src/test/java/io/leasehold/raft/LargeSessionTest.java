@@ -2,7 +2,6 @@ package io.leasehold.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.store.core.Placeholders;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -11,9 +10,9 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseLost;
 import io.leasehold.raft.internal.lease.HolderSide;
-import io.leasehold.raft.internal.session.PendingCommand;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Reply;
 import java.time.Duration;
 import java.util.ArrayList;

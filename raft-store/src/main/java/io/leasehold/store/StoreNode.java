@@ -3,6 +3,9 @@ package io.leasehold.store;
 import io.leasehold.Subscription;
 import io.leasehold.store.LeaseStore.Reading;
 import io.leasehold.store.LeaseStore.Watcher;
+import io.leasehold.store.admin.AdminEndpoint;
+import io.leasehold.store.admin.Administration;
+import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.folder.BackupFile;
@@ -28,9 +31,13 @@ import java.util.concurrent.CompletionStage;
 public final class StoreNode implements LeaseStore, AutoCloseable {
 
   private final Replica replica;
+  private final AuditLog audit;
+  private final Administration.Session admin;
 
   private StoreNode(Replica replica) {
     this.replica = replica;
+    this.audit = AuditLog.ofProcess(replica.node());
+    this.admin = replica.administration().as(audit);
   }
 
   /**
@@ -77,11 +84,13 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
 
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
+    audit.revocations(batch);
     return replica.propose(batch, attempt);
   }
 
   @Override
   public CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt, Duration maxDelay) {
+    audit.revocations(batch);
     return replica.proposeCombined(batch, attempt, maxDelay);
   }
 
@@ -112,22 +121,22 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
 
   @Override
   public CompletionStage<Boolean> transferLeadership(String to) {
-    return replica.transferLeadership(to);
+    return admin.transferLeadership(to);
   }
 
   @Override
   public CompletionStage<Void> addMember(Member member) {
-    return replica.addMember(member);
+    return admin.addMember(member);
   }
 
   @Override
   public CompletionStage<Void> removeMember(String id) {
-    return replica.removeMember(id);
+    return admin.removeMember(id);
   }
 
   @Override
   public CompletionStage<Long> snapshot() {
-    return replica.snapshot();
+    return admin.snapshot();
   }
 
   @Override
@@ -137,12 +146,21 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
 
   @Override
   public CompletionStage<Long> backup(Path file) {
-    return replica.backup(file);
+    return admin.backup(file, false);
   }
 
   @Override
   public CompletionStage<Long> backupConfirmed(Path file) {
-    return replica.backup(file, true);
+    return admin.backup(file, true);
+  }
+
+  /**
+   * Returns the endpoint behind {@code RaftLeases.admin()}.
+   *
+   * @hidden
+   */
+  public AdminEndpoint adminEndpoint() {
+    return admin;
   }
 
   @Override

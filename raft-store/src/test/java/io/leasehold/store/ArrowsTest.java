@@ -140,6 +140,7 @@ final class ArrowsTest {
         Stream.of(
                 "ratis",
                 "clients",
+                "admin",
                 "members",
                 "guard",
                 "folder",

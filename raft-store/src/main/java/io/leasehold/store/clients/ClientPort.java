@@ -54,6 +54,7 @@ public final class ClientPort implements AutoCloseable {
       StoreConfig store,
       InetSocketAddress address,
       Backend backend,
+      ServerServiceDefinition admin,
       Optional<MemberTls> tls,
       Ticker ticker) {
     ClientPortConfig config = store.clientPort().orElseThrow();
@@ -95,6 +96,7 @@ public final class ClientPort implements AutoCloseable {
             .keepAliveTimeout(IDLE_SECONDS, TimeUnit.SECONDS)
             .permitKeepAliveTime(1, TimeUnit.SECONDS)
             .addService(service)
+            .addService(admin)
             .build();
     this.events = backend.watch(hub);
   }
@@ -105,11 +107,16 @@ public final class ClientPort implements AutoCloseable {
    * @throws StoreStartException if the address cannot be bound
    */
   public static ClientPort start(
-      StoreConfig store, Backend backend, Optional<MemberTls> tls, Ticker ticker) {
+      StoreConfig store,
+      Backend backend,
+      ServerServiceDefinition admin,
+      Optional<MemberTls> tls,
+      Ticker ticker) {
     ClientPortConfig config = store.clientPort().orElseThrow();
     String host = config.bindHost().orElse(store.bindHost());
     ClientPort port =
-        new ClientPort(store, new InetSocketAddress(host, config.port()), backend, tls, ticker);
+        new ClientPort(
+            store, new InetSocketAddress(host, config.port()), backend, admin, tls, ticker);
     try {
       port.server.start();
     } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.leasehold.store.clients;
 
 import io.leasehold.store.ProposeException;
+import io.leasehold.store.admin.AuditLog;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.MalformedBatchException;
 import io.leasehold.store.codec.ReplyCodec;
@@ -41,6 +42,7 @@ final class ClientProposals {
   private final CommandPolicy policy;
   private final Consumer<String> rejected;
   private final ClientQuota quota;
+  private final AuditLog audit;
 
   /** The restricted form of each batch in flight, which a retry reuses without a second charge. */
   private final Map<Batch, Batch> inFlight = new HashMap<>();
@@ -55,6 +57,7 @@ final class ClientProposals {
     this.policy = policy;
     this.rejected = rejected;
     this.quota = new ClientQuota(port.config());
+    this.audit = AuditLog.ofClient(port.store().nodeId(), policy.node());
   }
 
   /** Completes on the port's thread. */
@@ -139,6 +142,7 @@ final class ClientProposals {
           new BatchReply(BatchReply.Status.REFUSED, quota.index(), List.of(), false, List.of(), 0));
     }
     Batch restricted = policy.restrict(batch, quota.claimsLeft(batch, store), mayOpen);
+    audit.revocations(restricted);
     quota.proposed(restricted);
     inFlight.put(batch, restricted);
     CompletableFuture<BatchReply> result =

@@ -1,13 +1,13 @@
 package io.leasehold.store.clients;
 
-import io.leasehold.store.core.CommandKind;
-import io.leasehold.store.core.ReplyKind;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.Reply;
+import io.leasehold.store.core.ReplyKind;
 import io.leasehold.store.core.StoreState;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +60,8 @@ final class ClientQuota {
       int claims = 0;
       for (Command command : batch.commands()) {
         CommandKind<?> kind = CommandKind.of(command);
-        sessions += kind.usage() == CommandKind.Usage.ADDS_SESSION && kind.ttlNanos(command) > 0 ? 1 : 0;
+        sessions +=
+            kind.usage() == CommandKind.Usage.ADDS_SESSION && kind.ttlNanos(command) > 0 ? 1 : 0;
         claims += kind.usage() == CommandKind.Usage.ADDS_CLAIM ? 1 : 0;
       }
       return new Use(sessions, claims);

@@ -1,16 +1,14 @@
 package io.leasehold.store.clients;
 
-import io.leasehold.store.core.CommandKind;
-import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.CommandKind;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Reply;
-import io.leasehold.store.core.SessionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**

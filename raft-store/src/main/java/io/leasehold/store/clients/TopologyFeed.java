@@ -95,7 +95,7 @@ final class TopologyFeed {
     Topology.Builder next =
         Topology.newBuilder()
             .setClusterId(port.backend().clusterId().orElse(""))
-            .setVoters(status.members().size())
+            .setVoters(status.members().size() - status.listeners().size())
             .setReconnectSpreadMillis(
                 roundedClients < SPREAD_CLIENTS_MIN
                     ? 0

@@ -1,12 +1,12 @@
 package io.leasehold.store.codec;
 
-import io.leasehold.store.core.CommandKind;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.store.codec.proto.BatchProto;
 import io.leasehold.store.codec.proto.CommandProto;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.core.Limits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -36,7 +36,9 @@ public final class BatchCodec {
 
   /** Returns the lowest entry format that supports all commands of a batch. */
   public int format(Batch batch) {
-    return batch.commands().stream().mapToInt(each -> CommandKind.of(each).format(each)).reduce(1, Math::max);
+    return batch.commands().stream()
+        .mapToInt(each -> CommandKind.of(each).format(each))
+        .reduce(1, Math::max);
   }
 
   public byte[] encode(Batch batch) {

@@ -1,10 +1,10 @@
 package io.leasehold.store.codec;
 
-import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.codec.proto.CombinedProto;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.core.SessionId;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,7 +1,5 @@
 package io.leasehold.store.codec;
 
-import static java.util.Objects.requireNonNull;
-
 import io.leasehold.LeaseLimits;
 import io.leasehold.store.codec.proto.AbandonSessionProto;
 import io.leasehold.store.codec.proto.AcquireProto;

@@ -7,8 +7,8 @@ import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * The properties of a type of command, for the code that carries commands without applying them.
- * A row has no defaults, so a new command must answer every question.
+ * The properties of a type of command, for the code that carries commands without applying them. A
+ * row has no defaults, so a new command must answer every question.
  */
 @Internal
 public final class CommandKind<C extends Command> {
@@ -44,18 +44,105 @@ public final class CommandKind<C extends Command> {
 
   private static final List<CommandKind<?>> ROWS =
       List.of(
-          new CommandKind<>(Command.Acquire.class, Sender.SESSION, Usage.ADDS_CLAIM, Order.LAST, Cost.CONSTANT,
-              c -> c.value().isEmpty() && c.reclaimFrom().isEmpty() ? 1 : 2, c -> c.ttlNanos(), c -> List.of(c.name(), c.owner(), c.value(), c.reclaimFrom())),
-          new CommandKind<>(Command.Release.class, Sender.SESSION, Usage.ENDS_CLAIM, Order.FIRST, Cost.CONSTANT, c -> 1, c -> 0, c -> List.of(c.name())),
-          new CommandKind<>(Command.Confirm.class, Sender.SESSION, Usage.NONE, Order.FIRST, Cost.CONSTANT, c -> 1, c -> 0, c -> List.of(c.name())),
-          new CommandKind<>(Command.Leave.class, Sender.SESSION, Usage.ENDS_CLAIM, Order.FIRST, Cost.CONSTANT, c -> 1, c -> 0, c -> List.of(c.name())),
-          new CommandKind<>(Command.Expire.class, Sender.LEADER, Usage.NONE, Order.FIRST, Cost.CONSTANT, c -> 1, c -> 0, c -> List.of(c.name())),
-          new CommandKind<>(Command.ExpireSession.class, Sender.LEADER, Usage.NONE, Order.FIRST, Cost.CONSTANT, c -> 1, c -> 0, c -> List.of()),
-          new CommandKind<>(Command.Revoke.class, Sender.REVOKER, Usage.NONE, Order.FIRST, Cost.CONSTANT, c -> 1, c -> 0, c -> List.of(c.name(), c.reason())),
-          new CommandKind<>(Command.OpenSession.class, Sender.SESSION, Usage.ADDS_SESSION, Order.FIRST, Cost.CONSTANT, c -> 1, c -> c.ttlNanos(), c -> List.of(c.node())),
-          new CommandKind<>(Command.CloseSession.class, Sender.SESSION, Usage.NONE, Order.LAST, Cost.WHOLE_SESSION, c -> 1, c -> 0, c -> List.of()),
-          new CommandKind<>(Command.AbandonSession.class, Sender.SESSION, Usage.NONE, Order.FIRST, Cost.CONSTANT, c -> 2, c -> 0, c -> List.of()),
-          new CommandKind<>(Command.Reconcile.class, Sender.SESSION, Usage.NONE, Order.FIRST, Cost.WHOLE_SESSION, c -> 1, c -> 0, c -> List.of()));
+          new CommandKind<>(
+              Command.Acquire.class,
+              Sender.SESSION,
+              Usage.ADDS_CLAIM,
+              Order.LAST,
+              Cost.CONSTANT,
+              c -> c.value().isEmpty() && c.reclaimFrom().isEmpty() ? 1 : 2,
+              c -> c.ttlNanos(),
+              c -> List.of(c.name(), c.owner(), c.value(), c.reclaimFrom())),
+          new CommandKind<>(
+              Command.Release.class,
+              Sender.SESSION,
+              Usage.ENDS_CLAIM,
+              Order.FIRST,
+              Cost.CONSTANT,
+              c -> 1,
+              c -> 0,
+              c -> List.of(c.name())),
+          new CommandKind<>(
+              Command.Confirm.class,
+              Sender.SESSION,
+              Usage.NONE,
+              Order.FIRST,
+              Cost.CONSTANT,
+              c -> 1,
+              c -> 0,
+              c -> List.of(c.name())),
+          new CommandKind<>(
+              Command.Leave.class,
+              Sender.SESSION,
+              Usage.ENDS_CLAIM,
+              Order.FIRST,
+              Cost.CONSTANT,
+              c -> 1,
+              c -> 0,
+              c -> List.of(c.name())),
+          new CommandKind<>(
+              Command.Expire.class,
+              Sender.LEADER,
+              Usage.NONE,
+              Order.FIRST,
+              Cost.CONSTANT,
+              c -> 1,
+              c -> 0,
+              c -> List.of(c.name())),
+          new CommandKind<>(
+              Command.ExpireSession.class,
+              Sender.LEADER,
+              Usage.NONE,
+              Order.FIRST,
+              Cost.CONSTANT,
+              c -> 1,
+              c -> 0,
+              c -> List.of()),
+          new CommandKind<>(
+              Command.Revoke.class,
+              Sender.REVOKER,
+              Usage.NONE,
+              Order.FIRST,
+              Cost.CONSTANT,
+              c -> 1,
+              c -> 0,
+              c -> List.of(c.name(), c.reason())),
+          new CommandKind<>(
+              Command.OpenSession.class,
+              Sender.SESSION,
+              Usage.ADDS_SESSION,
+              Order.FIRST,
+              Cost.CONSTANT,
+              c -> 1,
+              c -> c.ttlNanos(),
+              c -> List.of(c.node())),
+          new CommandKind<>(
+              Command.CloseSession.class,
+              Sender.SESSION,
+              Usage.NONE,
+              Order.LAST,
+              Cost.WHOLE_SESSION,
+              c -> 1,
+              c -> 0,
+              c -> List.of()),
+          new CommandKind<>(
+              Command.AbandonSession.class,
+              Sender.SESSION,
+              Usage.NONE,
+              Order.FIRST,
+              Cost.CONSTANT,
+              c -> 2,
+              c -> 0,
+              c -> List.of()),
+          new CommandKind<>(
+              Command.Reconcile.class,
+              Sender.SESSION,
+              Usage.NONE,
+              Order.FIRST,
+              Cost.WHOLE_SESSION,
+              c -> 1,
+              c -> 0,
+              c -> List.of()));
 
   private final Class<C> type;
   private final Sender sender;
@@ -66,8 +153,15 @@ public final class CommandKind<C extends Command> {
   private final ToLongFunction<C> ttlNanos;
   private final Function<C, List<String>> texts;
 
-  private CommandKind(Class<C> type, Sender sender, Usage usage, Order order, Cost cost,
-      ToIntFunction<C> format, ToLongFunction<C> ttlNanos, Function<C, List<String>> texts) {
+  private CommandKind(
+      Class<C> type,
+      Sender sender,
+      Usage usage,
+      Order order,
+      Cost cost,
+      ToIntFunction<C> format,
+      ToLongFunction<C> ttlNanos,
+      Function<C, List<String>> texts) {
     this.type = type;
     this.sender = sender;
     this.usage = usage;

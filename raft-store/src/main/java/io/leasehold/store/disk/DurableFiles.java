@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -45,6 +47,28 @@ public final class DurableFiles {
     Files.move(
         temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     force(file.resolveSibling("."));
+  }
+
+  /** Creates a hidden file, which only its owner can read, for {@link #publish}. */
+  public static Path createBeside(Path file) throws IOException {
+    return Files.createTempFile(
+        file.toAbsolutePath().resolveSibling("."), ".leases-", ".unfinished");
+  }
+
+  /**
+   * Gives a synced file its final name. The caller must delete the old name, which may remain.
+   *
+   * @throws FileAlreadyExistsException if the name is taken, even by a concurrent writer
+   */
+  public static void publish(Path unfinished, Path file) throws IOException {
+    try {
+      Files.createLink(file, unfinished);
+    } catch (FileAlreadyExistsException e) {
+      throw e;
+    } catch (UnsupportedOperationException | FileSystemException e) {
+      Files.move(unfinished, file); // The file system has no hard links.
+    }
+    force(file.toAbsolutePath().resolveSibling("."));
   }
 
   /** Deletes a directory recursively if it exists. */

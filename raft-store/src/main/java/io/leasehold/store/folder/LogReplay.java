@@ -1,11 +1,11 @@
 package io.leasehold.store.folder;
 
-import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.codec.StampedBatch;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.LeaseMachine;
 import io.leasehold.store.core.Limits;

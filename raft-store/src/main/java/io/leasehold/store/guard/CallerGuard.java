@@ -56,7 +56,10 @@ public final class CallerGuard implements ServerInterceptor {
   /** The wire name of the peer info method, which non-members may call. */
   public static final String PEER_INFO_METHOD = "leasehold.Introductions/Introduce";
 
-  /** Admin methods, restricted to members. */
+  /** The wire name of the method through which members forward administrative requests. */
+  public static final String ADMIN_METHOD = "leasehold.admin.v1.Admin/Call";
+
+  /** Ratis' admin methods, restricted to members. */
   private static final Set<String> OF_MEMBERS =
       names(
           List.of(
@@ -223,7 +226,7 @@ public final class CallerGuard implements ServerInterceptor {
     if (called.equals(PEER_INFO_METHOD) || OFFERED.contains(called)) {
       return Optional.empty();
     }
-    if (!OF_MEMBERS.contains(called)) {
+    if (!OF_MEMBERS.contains(called) && !called.equals(ADMIN_METHOD)) {
       return refused(PeerRefusal.NOT_OFFERED, called + " is not offered");
     }
     PeerIdentity caller = PeerIdentity.of(caller(headers));

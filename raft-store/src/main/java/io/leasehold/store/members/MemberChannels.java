@@ -30,7 +30,7 @@ public record MemberChannels(String from, Optional<SslContext> tls) {
   private static final int ANSWER_BYTES_MAX = 8 << 20;
 
   /** Returns a channel that connects on first use. */
-  ManagedChannel open(Member member) {
+  public ManagedChannel open(Member member) {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(member.address())
             .proxyDetector(target -> null)

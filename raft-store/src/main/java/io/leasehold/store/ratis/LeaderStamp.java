@@ -1,6 +1,5 @@
 package io.leasehold.store.ratis;
 
-import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.CombinedCodec;
 import io.leasehold.store.codec.EntryCodec;
@@ -8,6 +7,7 @@ import io.leasehold.store.codec.MalformedBatchException;
 import io.leasehold.store.codec.Stamp;
 import io.leasehold.store.codec.StampedBatch;
 import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.TokenBase;
 import java.time.Clock;

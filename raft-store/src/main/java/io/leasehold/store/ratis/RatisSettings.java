@@ -46,7 +46,7 @@ final class RatisSettings {
    */
   static Parameters parameters(
       AtomicAppends.Server server,
-      ServerServiceDefinition peerInfoService,
+      List<ServerServiceDefinition> services,
       SentVotes votes,
       CallerGuard callers,
       ConnectionFilter filter,
@@ -59,7 +59,7 @@ final class RatisSettings {
         (builder, types) ->
             callers // added last, so it runs before AtomicAppends
                 .applyTo(filter.applyTo(guard.customize(builder, types).intercept(votes)))
-                .addService(peerInfoService));
+                .addServices(services));
     return parameters;
   }
 

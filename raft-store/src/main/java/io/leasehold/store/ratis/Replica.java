@@ -1,6 +1,7 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.Subscription;
+import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.LeaseStore.Reading;
 import io.leasehold.store.LeaseStore.Watcher;
@@ -13,6 +14,10 @@ import io.leasehold.store.StoreOptions;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
+import io.leasehold.store.admin.AdminService;
+import io.leasehold.store.admin.Administration;
+import io.leasehold.store.admin.BackupSender;
+import io.leasehold.store.admin.MemberCalls;
 import io.leasehold.store.clients.ClientPort;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.CombinedCodec;
@@ -32,14 +37,17 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +66,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private final ReplicaMonitor monitor;
   private final ReplicaBackup backups;
   private final Combiner combiner;
+  private final Administration administration;
   private final AtomicBoolean closing = new AtomicBoolean();
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile Optional<ClientPort> clients = Optional.empty();
@@ -89,8 +98,15 @@ public final class Replica implements LeaseStore, AutoCloseable {
     this.backups = new ReplicaBackup(parts, wallClock);
     this.combiner =
         new Combiner(new CombinedLog(), new BatchCodec(Limits.DEFAULT), ticker, parts.timer);
+    this.administration =
+        new Administration(
+            config.cluster(),
+            this,
+            new MemberCalls(parts.channels, parts.membership::clientAddress),
+            parts.timer);
     // After every step that can fail, because only a started server can be closed.
-    this.server = parts.newServer(ticker);
+    this.server =
+        parts.newServer(ticker, new AdminService(administration, parts.timer).forMembers());
     this.shutdown = new ReplicaShutdown(parts, server, ratisGlobals);
   }
 
@@ -164,12 +180,31 @@ public final class Replica implements LeaseStore, AutoCloseable {
     parts.membership.start(server);
     parts.tls.ifPresent(MemberTls::start);
     if (parts.config.clientPort().isPresent()) {
-      clients =
-          Optional.of(
-              ClientPort.start(parts.config, new ClientBackend(this, parts), parts.tls, ticker));
+      clients = Optional.of(openClientPort(ticker));
     }
     monitor.start();
     return this;
+  }
+
+  private ClientPort openClientPort(Ticker ticker) {
+    Set<String> admins = parts.options.clientAdmins();
+    ServerServiceDefinition admin =
+        new AdminService(administration, parts.timer)
+            .forClients(
+                parts.config, admins, new BackupSender(node(), parts.folder::unfinishedBackup));
+    ClientPortConfig port = parts.config.clientPort().orElseThrow();
+    Set<String> revokers = new HashSet<>(port.revokers());
+    revokers.addAll(admins);
+    return ClientPort.start(
+        parts.config.withClientPort(port.withRevokers(revokers)),
+        new ClientBackend(this, parts),
+        admin,
+        parts.tls,
+        ticker);
+  }
+
+  public Administration administration() {
+    return administration;
   }
 
   @Override
@@ -284,12 +319,12 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   @Override
   public CompletionStage<Long> backup(Path file) {
-    return backup(file, false);
+    return serving(() -> backups.write(file, false));
   }
 
-  /** Writes a backup, including the unapplied log unless a majority has confirmed the table. */
-  public CompletionStage<Long> backup(Path file, boolean confirmed) {
-    return serving(() -> backups.write(file, confirmed));
+  @Override
+  public CompletionStage<Long> backupConfirmed(Path file) {
+    return serving(() -> backups.write(file, true));
   }
 
   @Override
@@ -310,6 +345,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
         clients.ifPresent(ClientPort::close); // still serves while it drains
       } finally {
         closed.set(true);
+        administration.close();
         shutdown.close();
       }
     }

@@ -56,6 +56,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 
 /** Creates and connects the components of a replica. */
 final class ReplicaParts {
@@ -70,6 +71,7 @@ final class ReplicaParts {
   final EventLoops eventLoops = new EventLoops();
   final RatisThreads ratisThreads;
   final NodeTimer timer;
+  final MemberChannels channels;
   final Roster roster;
   final LocalServer local;
   final Membership membership;
@@ -128,7 +130,7 @@ final class ReplicaParts {
             .tls()
             .map(files -> MemberTls.open(config, files, addresses, refusals, ticker, wallClock));
     tls.ifPresent(own -> opened.push(own::close));
-    MemberChannels channels = new MemberChannels(self.toString(), tls.map(MemberTls::forCalling));
+    this.channels = new MemberChannels(self.toString(), tls.map(MemberTls::forCalling));
     Function<Member, MemberLink> connect =
         member -> {
           addresses.add(member);
@@ -245,7 +247,7 @@ final class ReplicaParts {
   }
 
   /** Builds the Raft server, which the caller must start and close. */
-  RaftServer newServer(Ticker ticker) throws IOException {
+  RaftServer newServer(Ticker ticker, ServerServiceDefinition admin) throws IOException {
     NodeIdentity identity = folder.identity();
     CallerGuard callers =
         new CallerGuard(
@@ -254,7 +256,7 @@ final class ReplicaParts {
     Parameters parameters =
         RatisSettings.parameters(
             local,
-            membership.peerInfoService(),
+            List.of(membership.peerInfoService(), admin),
             new SentVotes(local::voteSent),
             callers,
             new ConnectionFilter(config.nodeId(), tls, refusals, ticker),

@@ -1,12 +1,12 @@
 package io.leasehold.store.ratis;
 
-import io.leasehold.store.core.CommandKind;
-import io.leasehold.store.core.Placeholders;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.CommandKind;
+import io.leasehold.store.core.Placeholders;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -54,6 +54,8 @@ final class ValueFallback {
   private static Batch inFormat1(Batch batch) {
     return new Batch(
         batch.origin(),
-        batch.commands().stream().map(each -> needsFormat2(each) ? Placeholders.UNSUPPORTED : each).toList());
+        batch.commands().stream()
+            .map(each -> needsFormat2(each) ? Placeholders.UNSUPPORTED : each)
+            .toList());
   }
 }

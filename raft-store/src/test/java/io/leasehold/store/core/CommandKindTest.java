@@ -33,7 +33,8 @@ final class CommandKindTest {
                 .map(RecordComponent::getName)
                 .toList());
     assertThat(kind.ttlNanos(command))
-        .isEqualTo(components.stream().anyMatch(each -> each.getName().equals("ttlNanos")) ? NUMBER : 0);
+        .isEqualTo(
+            components.stream().anyMatch(each -> each.getName().equals("ttlNanos")) ? NUMBER : 0);
   }
 
   @Test

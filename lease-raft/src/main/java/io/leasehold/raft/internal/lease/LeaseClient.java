@@ -1,6 +1,5 @@
 package io.leasehold.raft.internal.lease;
 
-import io.leasehold.store.core.Placeholders;
 import io.leasehold.Lease;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseLimits;
@@ -19,6 +18,7 @@ import io.leasehold.raft.internal.session.SessionClient;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Timer;
 import java.util.ArrayList;
@@ -193,8 +193,7 @@ public final class LeaseClient {
     if (keepSession) { // closing the session would free the leases that must expire
       releases.forEachRemaining(session::send);
       session.send(
-          Placeholders.BARRIER,
-          answer -> done.accept(!(answer instanceof CommandResult.Stopped)));
+          Placeholders.BARRIER, answer -> done.accept(!(answer instanceof CommandResult.Stopped)));
     } else {
       session.closeSession(releases, done);
     }

@@ -1,12 +1,11 @@
 package io.leasehold.raft.internal.lease;
 
-import io.leasehold.store.core.Placeholders;
 import io.leasehold.LeaseException;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.CommandResult;
 import io.leasehold.raft.internal.session.LiveSession;
-import io.leasehold.raft.internal.session.PendingCommand;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Reply;
 import io.leasehold.time.Timer;
 import java.time.Duration;

@@ -69,7 +69,7 @@ public final class GrpcNetwork implements Network, AutoCloseable {
         : CompletableFuture.supplyAsync(() -> lookUp(address), blocking);
   }
 
-  private static List<Address> lookUp(Address address) {
+  static List<Address> lookUp(Address address) {
     try {
       return Stream.of(InetAddress.getAllByName(address.host()))
           .map(ip -> new Address(ip.getHostAddress(), address.port()))
@@ -102,7 +102,12 @@ public final class GrpcNetwork implements Network, AutoCloseable {
     return connection;
   }
 
-  private ManagedChannel channel(Address address) throws IOException {
+  boolean usesTls() {
+    return tls.isPresent();
+  }
+
+  /** Returns a channel that connects on first use. May block. */
+  ManagedChannel channel(Address address) throws IOException {
     InetAddress ip = InetAddress.getByName(address.host());
     if (tls.isEmpty() && !insecureNetwork && !ip.isLoopbackAddress()) {
       throw new IOException(

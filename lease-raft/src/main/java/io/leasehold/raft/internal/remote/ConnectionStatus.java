@@ -10,15 +10,20 @@ import java.util.Optional;
  * @param problem why batches cannot be committed, if known
  */
 public record ConnectionStatus(
-    Optional<String> member, Optional<String> leader, Optional<String> problem) {
+    Optional<String> member,
+    Optional<Address> address,
+    Optional<String> leader,
+    Optional<String> problem) {
 
   static ConnectionStatus disconnected(String problem) {
-    return new ConnectionStatus(Optional.empty(), Optional.empty(), Optional.of(problem));
+    return new ConnectionStatus(
+        Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(problem));
   }
 
   static ConnectionStatus of(MemberStream stream) {
     return new ConnectionStatus(
         Optional.of(stream.member()),
+        Optional.of(stream.address()),
         leaderIn(stream.topology()),
         problemOf(stream)
             .map(

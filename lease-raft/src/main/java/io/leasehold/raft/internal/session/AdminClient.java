@@ -1,12 +1,12 @@
 package io.leasehold.raft.internal.session;
 
-import io.leasehold.store.core.Placeholders;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.util.concurrent.CompletableFuture;

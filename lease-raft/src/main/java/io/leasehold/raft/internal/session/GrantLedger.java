@@ -1,8 +1,8 @@
 package io.leasehold.raft.internal.session;
 
-import io.leasehold.store.core.ReplyKind;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Reply;
+import io.leasehold.store.core.ReplyKind;
 import io.leasehold.store.core.Session;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.leasehold.raft.internal.session;
 
-import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.CommandKind;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

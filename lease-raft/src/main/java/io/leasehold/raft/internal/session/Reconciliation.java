@@ -1,6 +1,5 @@
 package io.leasehold.raft.internal.session;
 
-import io.leasehold.store.core.Placeholders;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.raft.meters.ClientMetrics;
@@ -8,6 +7,7 @@ import io.leasehold.raft.meters.ClientMetrics.RenewalOutcome;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Event;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.leasehold.raft.internal.session;
 
-import io.leasehold.store.core.Placeholders;
 import io.leasehold.Subscription;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
@@ -12,6 +11,7 @@ import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Event;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Timer;

@@ -1,0 +1,142 @@
+package io.leasehold.raft.internal.network;
+
+import io.leasehold.raft.internal.remote.Address;
+import io.leasehold.store.admin.AdminCodec;
+import io.leasehold.store.admin.AdminProtocol;
+import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
+import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
+import io.leasehold.store.codec.proto.ClientProtos.Failure;
+import io.leasehold.text.Quoted;
+import io.leasehold.time.DurationText;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds a member for one administrative request, by sending a query without effect to one address
+ * after another. A silent address delays the next by a second. Blocks; not thread-safe.
+ */
+final class AdminSearch implements AutoCloseable {
+
+  private static final Duration STAGGER = Duration.ofSeconds(1);
+  private static final int ADDRESSES_MAX = 32;
+
+  private final GrpcNetwork network;
+  private final Duration timeout;
+  private final List<ManagedChannel> channels = new ArrayList<>();
+  private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
+  private final List<String> failures = new ArrayList<>();
+  private @Nullable Result fallback;
+  private int pending;
+
+  /** A member's response, and the open connection to it, which may lead through a balancer. */
+  record Result(Address address, ManagedChannel channel, AdminResponse response) {}
+
+  AdminSearch(GrpcNetwork network, Duration timeout) {
+    this.network = network;
+    this.timeout = timeout;
+  }
+
+  /**
+   * Returns the first response that is preferred, or else the first that is no failure.
+   *
+   * @throws IOException with the cause for each address, if there is neither
+   */
+  Result run(List<Address> seeds, AdminRequest query, Predicate<AdminResponse> preferred)
+      throws IOException, InterruptedException {
+    Set<Address> tried = new HashSet<>();
+    for (Address seed : seeds) {
+      for (Address address : resolve(seed)) {
+        if (tried.size() < ADDRESSES_MAX && tried.add(address) && send(address, query)) {
+          Result result = results.poll(STAGGER.toNanos(), TimeUnit.NANOSECONDS);
+          if (result != null && accept(result, preferred)) {
+            return result;
+          }
+        }
+      }
+    }
+    while (pending > 0) {
+      Result result = results.take(); // every call has a deadline
+      if (accept(result, preferred)) {
+        return result;
+      }
+    }
+    if (fallback == null) {
+      throw new IOException(String.join("; ", failures));
+    }
+    return fallback;
+  }
+
+  private List<Address> resolve(Address seed) {
+    try {
+      return GrpcNetwork.lookUp(seed);
+    } catch (UncheckedIOException e) {
+      failures.add(seed + ": the host name is unknown; check its spelling and the name service");
+      return List.of();
+    }
+  }
+
+  private boolean send(Address address, AdminRequest query) {
+    ManagedChannel channel;
+    try {
+      channel = network.channel(address);
+    } catch (IOException e) {
+      failures.add(address + ": " + e.getMessage());
+      return false;
+    }
+    channels.add(channel);
+    pending++;
+    var unused =
+        AdminProtocol.call(channel, query, timeout)
+            .exceptionally(
+                failure -> AdminCodec.rejection(Failure.Code.UNAVAILABLE, explain(failure)))
+            .thenAccept(response -> results.add(new Result(address, channel, response)));
+    return true;
+  }
+
+  private String explain(Throwable failure) {
+    Status status = Status.fromThrowable(failure);
+    if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+      return "no response within %s; check the network and the member"
+          .formatted(DurationText.of(timeout));
+    }
+    if (status.getCode() == Status.Code.UNIMPLEMENTED
+        && String.valueOf(status.getDescription())
+            .contains(AdminProtocol.CALL.getFullMethodName())) {
+      return "this server does not support administration; if it is a member, upgrade it";
+    }
+    Metadata trailers = Status.trailersFromThrowable(failure);
+    return ConnectFailures.explain(
+        status, trailers != null && !trailers.keys().isEmpty(), network.usesTls());
+  }
+
+  private boolean accept(Result result, Predicate<AdminResponse> preferred) {
+    pending--;
+    if (result.response().hasFailure()) {
+      failures.add(
+          result.address() + ": " + Quoted.line(result.response().getFailure().getMessage()));
+      return false;
+    }
+    if (fallback == null) {
+      fallback = result;
+    }
+    return preferred.test(result.response());
+  }
+
+  @Override
+  public void close() {
+    channels.forEach(ManagedChannel::shutdownNow);
+  }
+}

@@ -1,0 +1,78 @@
+package io.leasehold.store.admin;
+
+import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
+import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
+import io.leasehold.store.guard.CallerGuard;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.apache.ratis.thirdparty.io.grpc.protobuf.lite.ProtoLiteUtils;
+
+/** The gRPC method and the fixed limits of {@code admin.proto}. */
+public final class AdminProtocol {
+
+  /** How long a member waits for another member's report. */
+  public static final Duration REPORT_TIMEOUT = Duration.ofSeconds(3);
+
+  /** How long a member waits for another member's snapshot or digest. */
+  public static final Duration FORWARD_TIMEOUT = Duration.ofMinutes(2);
+
+  /** The size of a backup's chunks. */
+  static final int CHUNK_BYTES = 256 << 10;
+
+  static final int REQUEST_BYTES_MAX = 4_096;
+
+  /** The most requests that one port handles at a time. */
+  static final int IN_FLIGHT_MAX = 32;
+
+  static final String SERVICE = "leasehold.admin.v1.Admin";
+
+  public static final MethodDescriptor<AdminRequest, AdminResponse> CALL =
+      MethodDescriptor.newBuilder(
+              ProtoLiteUtils.marshaller(AdminRequest.getDefaultInstance()),
+              ProtoLiteUtils.marshaller(AdminResponse.getDefaultInstance()))
+          .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
+          .setFullMethodName(CallerGuard.ADMIN_METHOD)
+          .build();
+
+  private AdminProtocol() {}
+
+  /**
+   * Sends a request that has one response.
+   *
+   * @return fails with a {@link StatusRuntimeException} that has the call's trailers
+   */
+  public static CompletableFuture<AdminResponse> call(
+      Channel channel, AdminRequest request, Duration timeout) {
+    CompletableFuture<AdminResponse> result = new CompletableFuture<>();
+    ClientCall<AdminRequest, AdminResponse> call = channel.newCall(CALL, within(timeout));
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(AdminResponse response) {
+            result.complete(response);
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            result.completeExceptionally(status.asRuntimeException(trailers));
+          }
+        },
+        new Metadata());
+    call.request(1);
+    call.sendMessage(request);
+    call.halfClose();
+    return result;
+  }
+
+  private static CallOptions within(Duration timeout) {
+    return CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
+  }
+}

@@ -1,0 +1,220 @@
+package io.leasehold.store.admin;
+
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
+import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
+import io.leasehold.store.codec.proto.ClientProtos.Failure;
+import io.leasehold.store.guard.Caller;
+import io.leasehold.store.guard.CallerGuard;
+import io.leasehold.text.Quoted;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/** Serves {@code admin.proto} on one port. Thread-safe. */
+public final class AdminService {
+
+  private final Administration administration;
+  private final Executor executor;
+  private final Semaphore requests = new Semaphore(AdminProtocol.IN_FLIGHT_MAX);
+
+  /**
+   * Creates the service of one port.
+   *
+   * @param executor starts the requests, which keeps them off the port's threads
+   */
+  public AdminService(Administration administration, Executor executor) {
+    this.administration = administration;
+    this.executor = executor;
+  }
+
+  /** Returns the service for the Raft port, on which {@link CallerGuard} admits only members. */
+  public ServerServiceDefinition forMembers() {
+    return define(
+        (call, headers) ->
+            new Exchange(call) {
+              @Override
+              CompletableFuture<AdminResponse> execute(AdminRequest request) {
+                return administration.forwarded(request);
+              }
+            });
+  }
+
+  /**
+   * Returns the service for the client port.
+   *
+   * @param admins the identities that may use it, or {@code *}
+   */
+  public ServerServiceDefinition forClients(
+      StoreConfig store, Set<String> admins, BackupSender backups) {
+    return define(
+        (call, headers) -> {
+          Caller caller = Caller.of(call, store);
+          if (!admins.contains("*") && caller.identity().filter(admins::contains).isEmpty()) {
+            String why = noRight(store, caller);
+            caller.rejected(why);
+            call.sendHeaders(new Metadata());
+            finish(call, AdminCodec.rejection(Failure.Code.DENIED, why));
+            return new ServerCall.Listener<>() {};
+          }
+          return new Exchange(call) {
+            @Override
+            CompletableFuture<AdminResponse> execute(AdminRequest request) {
+              if (!request.getCluster().equals(store.cluster())) {
+                return CompletableFuture.completedFuture(
+                    AdminCodec.rejection(
+                        Failure.Code.DENIED,
+                        "this member belongs to cluster %s, not %s; correct the cluster name or the address"
+                            .formatted(
+                                Quoted.text(store.cluster()), Quoted.text(request.getCluster()))));
+              }
+              AdminEndpoint session =
+                  administration.as(
+                      AuditLog.ofClient(store.nodeId(), describe(caller, call, request)));
+              return request.hasBackup() ? backups.send(session, this) : session.call(request);
+            }
+          };
+        });
+  }
+
+  private static String noRight(StoreConfig store, Caller caller) {
+    return caller
+        .identity()
+        .map(
+            identity ->
+                "client %s has no right to administer member %s; add its identity to the members' client-admins"
+                    .formatted(identity, store.nodeId()))
+        .orElse(
+            "plaintext clients have no right to administer member %s; set the members' client-admins to *, or use TLS and list an identity there"
+                .formatted(store.nodeId()));
+  }
+
+  /** The identity and the address are verified; the name is the client's claim. */
+  private static String describe(Caller caller, ServerCall<?, ?> call, AdminRequest request) {
+    String name = request.getName().matches("[\\w.:@-]{1,128}") ? "/" + request.getName() : "";
+    return caller.identity().orElse("without TLS")
+        + name
+        + (call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+                instanceof InetSocketAddress from
+            ? " at " + from.getHostString()
+            : "");
+  }
+
+  private static ServerServiceDefinition define(
+      ServerCallHandler<AdminRequest, AdminResponse> handler) {
+    return ServerServiceDefinition.builder(AdminProtocol.SERVICE)
+        .addMethod(
+            AdminProtocol.CALL.toBuilder().setRequestMarshaller(new SmallRequests()).build(),
+            handler)
+        .build();
+  }
+
+  private static void finish(ServerCall<AdminRequest, AdminResponse> call, AdminResponse last) {
+    if (last.getBodyCase() != AdminResponse.BodyCase.BODY_NOT_SET) {
+      call.sendMessage(last);
+    }
+    call.close(Status.OK, new Metadata());
+  }
+
+  /** One call. It counts against the limit until its operation ends, even if the caller leaves. */
+  private abstract class Exchange extends ServerCall.Listener<AdminRequest>
+      implements BackupSender.Receiver {
+
+    private final ServerCall<AdminRequest, AdminResponse> call;
+    private final Semaphore changed = new Semaphore(0);
+    private volatile boolean cancelled;
+
+    Exchange(ServerCall<AdminRequest, AdminResponse> call) {
+      this.call = call;
+      call.sendHeaders(new Metadata());
+      call.request(1);
+    }
+
+    /** Completes with the last response, which has no body if all have been sent. */
+    abstract CompletableFuture<AdminResponse> execute(AdminRequest request);
+
+    @Override
+    public void onMessage(AdminRequest request) {
+      if (!requests.tryAcquire()) {
+        finish(
+            call,
+            AdminCodec.rejection(
+                Failure.Code.LIMIT,
+                "the member is handling its limit of %s administrative requests; retry later"
+                    .formatted(AdminProtocol.IN_FLIGHT_MAX)));
+        return;
+      }
+      var unused =
+          CompletableFuture.completedFuture(request)
+              .thenComposeAsync(this::execute, executor)
+              .exceptionally(AdminCodec::failure)
+              .thenAccept(
+                  last -> {
+                    requests.release();
+                    finish(call, last);
+                  });
+    }
+
+    @Override
+    public void onReady() {
+      changed.release();
+    }
+
+    @Override
+    public void onCancel() {
+      cancelled = true;
+      changed.release();
+    }
+
+    @Override
+    public boolean send(AdminResponse response, Duration timeout) throws InterruptedException {
+      while (!cancelled && !call.isReady()) {
+        if (!changed.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+          return false;
+        }
+      }
+      if (!cancelled) {
+        call.sendMessage(response);
+      }
+      return !cancelled;
+    }
+  }
+
+  /** Rejects a request above the limit before parsing it. */
+  private static final class SmallRequests implements MethodDescriptor.Marshaller<AdminRequest> {
+
+    @Override
+    public InputStream stream(AdminRequest request) {
+      return request.toByteString().newInput();
+    }
+
+    @Override
+    public AdminRequest parse(InputStream in) {
+      try {
+        byte[] bytes = in.readNBytes(AdminProtocol.REQUEST_BYTES_MAX + 1);
+        if (bytes.length > AdminProtocol.REQUEST_BYTES_MAX) {
+          throw new IOException("it exceeds " + AdminProtocol.REQUEST_BYTES_MAX + " bytes");
+        }
+        return AdminRequest.parseFrom(bytes);
+      } catch (IOException e) {
+        throw Status.INVALID_ARGUMENT
+            .withDescription("the request is malformed: " + e.getMessage())
+            .withCause(e)
+            .asRuntimeException();
+      }
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package io.leasehold.store.admin;
+
+import io.leasehold.concurrent.Futures;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.Command;
+import io.leasehold.text.Quoted;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs one caller's administrative requests. A request is logged before it is executed, so that no
+ * change is missing if the member fails meanwhile. Thread-safe.
+ */
+public final class AuditLog {
+
+  private static final Logger LOG = LoggerFactory.getLogger("io.leasehold.audit");
+
+  private final String node;
+  private final String caller;
+
+  /** The last batch with a revocation, so that its retries are not logged again. */
+  private final AtomicReference<@Nullable Batch> logged = new AtomicReference<>();
+
+  private AuditLog(String node, String caller) {
+    this.node = node;
+    this.caller = caller;
+  }
+
+  /** Returns the log for the application that embeds a member. */
+  public static AuditLog ofProcess(String node) {
+    return new AuditLog(node, "this process");
+  }
+
+  /** Returns the log for a remote client, given as its identity and name. */
+  public static AuditLog ofClient(String node, String client) {
+    return new AuditLog(node, "client " + Quoted.line(client));
+  }
+
+  /** Logs the revocations in a batch that is about to be proposed. */
+  public void revocations(Batch batch) {
+    boolean isNew = false;
+    for (Command command : batch.commands()) {
+      if (command instanceof Command.Revoke revoke) {
+        isNew = isNew || !batch.equals(logged.getAndSet(batch));
+        if (isNew) {
+          requested(
+              "the %s of lease '%s' with token %s, reason: '%s'"
+                  .formatted(
+                      revoke.unsafe() ? "unsafe revocation" : "revocation",
+                      Quoted.line(revoke.name()),
+                      revoke.token(),
+                      Quoted.line(revoke.reason())));
+        }
+      }
+    }
+  }
+
+  /** Logs a request, runs it, and logs its outcome. */
+  <T> CompletionStage<T> record(String what, Supplier<CompletionStage<T>> request) {
+    requested(what);
+    CompletionStage<T> result;
+    try {
+      result = request.get();
+    } catch (RuntimeException e) {
+      failed(what, e);
+      throw e;
+    }
+    return result.whenComplete(
+        (value, failure) -> {
+          if (failure != null) {
+            failed(what, failure);
+          } else {
+            String outcome = Boolean.FALSE.equals(value) ? "did not succeed" : "succeeded";
+            LOG.info("node {}: {} for {} {}", node, what, caller, outcome);
+          }
+        });
+  }
+
+  private void requested(String what) {
+    LOG.info("node {}: {} requests {}", node, caller, what);
+  }
+
+  private void failed(String what, Throwable failure) {
+    String why = Quoted.line(String.valueOf(Futures.unwrap(failure).getMessage()));
+    LOG.info("node {}: {} for {} failed: {}", node, what, caller, why);
+  }
+}

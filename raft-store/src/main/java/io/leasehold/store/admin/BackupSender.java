@@ -1,0 +1,94 @@
+package io.leasehold.store.admin;
+
+import io.leasehold.concurrent.Threads;
+import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
+import io.leasehold.store.codec.proto.ClientProtos.Failure;
+import io.leasehold.time.DurationText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+
+/**
+ * Streams backups to clients, one at a time and no faster than they read. The file is written to
+ * the data directory first, because the temporary directory may be read-only. Thread-safe.
+ */
+public final class BackupSender {
+
+  /** A client that reads nothing for this long loses its turn. */
+  private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
+
+  private final String node;
+  private final Scratch scratch;
+  private final AtomicBoolean busy = new AtomicBoolean();
+
+  /** Supplies paths in the data directory, whose files the next start deletes. */
+  public interface Scratch {
+    Path newPath() throws IOException;
+  }
+
+  /** A client's call. */
+  interface Receiver {
+
+    /** Waits until the client can take a response; returns false if it has left or is stalled. */
+    boolean send(AdminResponse response, Duration timeout) throws InterruptedException;
+  }
+
+  public BackupSender(String node, Scratch scratch) {
+    this.node = node;
+    this.scratch = scratch;
+  }
+
+  /** Completes with a failure to send last, or with a response without a body. */
+  CompletableFuture<AdminResponse> send(AdminEndpoint source, Receiver client) {
+    if (!busy.compareAndSet(false, true)) {
+      return CompletableFuture.completedFuture(
+          AdminCodec.rejection(
+              Failure.Code.LIMIT,
+              "member %s is already sending a backup; retry when that has ended".formatted(node)));
+    }
+    return CompletableFuture.completedFuture(client)
+        .thenApplyAsync(
+            to -> sendNow(source, to),
+            task -> Threads.daemon("leasehold-" + node + "-backup-sender", task).start())
+        .whenComplete((last, failure) -> busy.set(false));
+  }
+
+  private AdminResponse sendNow(AdminEndpoint source, Receiver client) {
+    try {
+      Path file = scratch.newPath();
+      try {
+        AdminResponse header = source.backup(file, (written, total) -> {}).join();
+        return header.hasFailure() ? header : stream(header, file, client);
+      } finally {
+        Files.deleteIfExists(file);
+      }
+    } catch (IOException | InterruptedException e) {
+      return AdminCodec.rejection(
+          Failure.Code.UNAVAILABLE,
+          "member %s cannot send the backup (%s); check its disk, or use another member"
+              .formatted(node, e));
+    }
+  }
+
+  private static AdminResponse stream(AdminResponse header, Path file, Receiver client)
+      throws IOException, InterruptedException {
+    try (InputStream in = Files.newInputStream(file)) {
+      AdminResponse next = header;
+      while (client.send(next, STALL_TIMEOUT)) {
+        byte[] chunk = in.readNBytes(AdminProtocol.CHUNK_BYTES);
+        if (chunk.length == 0) {
+          return AdminResponse.getDefaultInstance();
+        }
+        next = AdminResponse.newBuilder().setChunk(UnsafeByteOperations.unsafeWrap(chunk)).build();
+      }
+    }
+    return AdminCodec.rejection(
+        Failure.Code.UNAVAILABLE,
+        "the client read nothing of the backup for " + DurationText.of(STALL_TIMEOUT));
+  }
+}

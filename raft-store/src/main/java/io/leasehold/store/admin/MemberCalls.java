@@ -1,0 +1,62 @@
+package io.leasehold.store.admin;
+
+import io.leasehold.store.Member;
+import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
+import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
+import io.leasehold.store.codec.proto.ClientProtos.Failure;
+import io.leasehold.store.members.MemberChannels;
+import io.leasehold.time.DurationText;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/** Sends administrative requests to other members, each on a connection of its own. Thread-safe. */
+public final class MemberCalls implements Administration.Peers {
+
+  private final MemberChannels channels;
+  private final Function<String, Optional<String>> clientAddresses;
+
+  public MemberCalls(MemberChannels channels, Function<String, Optional<String>> clientAddresses) {
+    this.channels = channels;
+    this.clientAddresses = clientAddresses;
+  }
+
+  @Override
+  public Optional<String> clientAddress(String member) {
+    return clientAddresses.apply(member);
+  }
+
+  @Override
+  public CompletableFuture<AdminResponse> call(
+      Member member, AdminRequest request, Duration timeout) {
+    ManagedChannel channel = channels.open(member);
+    return AdminProtocol.call(channel, request, timeout)
+        .whenComplete((response, failure) -> channel.shutdown())
+        .exceptionally(
+            failure ->
+                AdminCodec.rejection(
+                    Failure.Code.UNAVAILABLE,
+                    "member %s at %s %s"
+                        .formatted(
+                            member.id(),
+                            member.address(),
+                            explain(Status.fromThrowable(failure), timeout))));
+  }
+
+  private static String explain(Status status, Duration timeout) {
+    String detail = String.valueOf(status.getDescription());
+    return switch (status.getCode()) {
+      case DEADLINE_EXCEEDED ->
+          "did not respond within %s; check that it is running and reachable"
+              .formatted(DurationText.of(timeout));
+      case UNIMPLEMENTED, PERMISSION_DENIED ->
+          detail.contains("restricted to members")
+              ? "does not accept this node as a member"
+              : "does not support administration; upgrade it";
+      default -> "cannot be reached; check that it is running and reachable";
+    };
+  }
+}

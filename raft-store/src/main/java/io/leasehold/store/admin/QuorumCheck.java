@@ -1,0 +1,79 @@
+package io.leasehold.store.admin;
+
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.StoreStatus;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.time.DurationText;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * Commits an entry without effect and waits until this replica has applied it. The replica then has
+ * everything that was acknowledged before. Thread-safe.
+ */
+final class QuorumCheck {
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+  /** No session has this id, so the batch changes nothing but the lease time. */
+  private static final Batch EMPTY = Batch.of(new SessionId(0, 0), 1, List.of());
+
+  private final LeaseStore replica;
+  private final Timer timer;
+  private final List<CompletableFuture<Optional<String>>> running = new CopyOnWriteArrayList<>();
+
+  QuorumCheck(LeaseStore replica, Timer timer) {
+    this.replica = replica;
+    this.timer = timer;
+  }
+
+  /** Completes with the cause of the failure, or empty if a quorum responded in time. */
+  CompletableFuture<Optional<String>> run(Duration timeout) {
+    CompletableFuture<Optional<String>> result = new CompletableFuture<>();
+    Timer.Cancellable timeLimit =
+        timer.schedule(
+            timeout,
+            () ->
+                result.complete(
+                    Optional.of(
+                        "no quorum responded within %s; check that a majority of the members is running and reachable"
+                            .formatted(DurationText.of(timeout)))));
+    running.add(result);
+    attempt(result);
+    return result.whenComplete(
+        (outcome, failure) -> {
+          timeLimit.cancel();
+          running.remove(result);
+        });
+  }
+
+  /** Ends the running checks, whose timeouts a closed replica's timer drops. */
+  void close() {
+    running.forEach(check -> check.complete(Optional.of("the node is closed")));
+  }
+
+  private void attempt(CompletableFuture<Optional<String>> result) {
+    StoreStatus status = replica.status();
+    status.failure().or(status::waitsFor).ifPresent(why -> result.complete(Optional.of(why)));
+    if (result.isDone()) {
+      return;
+    }
+    var unused =
+        replica
+            .propose(EMPTY, 0)
+            .thenCompose(reply -> replica.readAt(reply.index()))
+            .whenComplete(
+                (applied, failure) -> {
+                  if (failure == null) {
+                    result.complete(Optional.empty());
+                  } else {
+                    var unusedRetry = timer.schedule(RETRY_DELAY, () -> attempt(result));
+                  }
+                });
+  }
+}
