@@ -119,6 +119,9 @@
     <failsafe.included>${quick.integration.tests}</failsafe.included>
     <failsafe.excluded>none</failsafe.excluded>
 
+    <runnable.jar>${project.artifactId}.jar</runnable.jar>
+    <runnable.main>io.leasehold.harness.Main</runnable.main>
+
     <!-- Its pages are for a release; what is wrong in them every compilation says. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
@@ -715,6 +718,33 @@
               </filter>
             </filters>
           </configuration>
+          <executions>
+            <execution>
+              <!-- A module turns this on by adding the goal. -->
+              <id>runnable-jar</id>
+              <configuration>
+                <!-- Beside the module's own thin jar, so that other modules see the same dependencies in every phase. -->
+                <outputFile>${project.build.directory}/${runnable.jar}</outputFile>
+                <transformers>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                    <mainClass>${runnable.main}</mainClass>
+                    <manifestEntries>
+                      <!-- For harness.run.JdkInternals. -->
+                      <Add-Opens>java.base/java.io java.base/java.lang java.base/jdk.internal.misc java.base/sun.nio.fs</Add-Opens>
+                      <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+                      <Implementation-Version>${project.version}</Implementation-Version>
+                      <Multi-Release>true</Multi-Release>
+                    </manifestEntries>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"></transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"></transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
+                    <addHeader>false</addHeader>
+                  </transformer>
+                </transformers>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -904,12 +934,13 @@
       </properties>
     </profile>
     <!-- The libraries compile against the oldest supported Micrometer, because newer ones add overloads.
-         This profile is not active in a published pom, so applications still get the current version. -->
+         This profile is not active in a published pom, so applications still get the current version.
+         The server, which has no baseline of b6c38a8, also uses the current version. -->
     <profile>
       <id>oldest-micrometer</id>
       <activation>
         <file>
-          <exists>${basedir}/src/test/api</exists>
+          <exists>${basedir}/src/test/api/b6c38a8.jar</exists>
         </file>
       </activation>
       <properties>

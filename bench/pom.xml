@@ -23,6 +23,8 @@
     <error-prone.excluded>.*/target/.*generated-(test-)?sources/.*|.*/io/leasehold/bench/((cluster|floor|load|peers)/)?[^/]*</error-prone.excluded>
     <doclint>-Xdoclint:none</doclint>
     <module.name>io.leasehold.bench</module.name>
+    <runnable.jar>benchmarks.jar</runnable.jar>
+    <runnable.main>org.openjdk.jmh.Main</runnable.main>
     <!-- Measuring whole processes takes half a minute more: run that, too, with -DexcludedGroups=none. -->
     <excludedGroups>processes</excludedGroups>
   </properties>
@@ -114,24 +116,6 @@
             <goals>
               <goal>shade</goal>
             </goals>
-            <configuration>
-              <!-- Beside the module's own thin jar, so that other modules see the same dependencies in every phase. -->
-              <outputFile>${project.build.directory}/benchmarks.jar</outputFile>
-              <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>org.openjdk.jmh.Main</mainClass>
-                  <manifestEntries>
-                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                    <Multi-Release>true</Multi-Release>
-                  </manifestEntries>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"></transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"></transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-                  <addHeader>false</addHeader>
-                </transformer>
-              </transformers>
-            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -11,7 +11,7 @@
   <artifactId>cluster-harness</artifactId>
 
   <name>Leasehold harness</name>
-  <description>Clusters of real processes: to play with, to break on purpose, to judge</description>
+  <description>The server with its test tooling: local clusters, demos, fault injection and history checks</description>
 
   <properties>
     <!-- Not published. -->
@@ -91,27 +91,6 @@
             <goals>
               <goal>shade</goal>
             </goals>
-            <configuration>
-              <!-- Beside the module's own thin jar, so that other modules see the same dependencies in every phase. -->
-              <outputFile>${project.build.directory}/cluster-harness.jar</outputFile>
-              <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>io.leasehold.harness.Main</mainClass>
-                  <manifestEntries>
-                    <!-- For harness.run.JdkInternals. -->
-                    <Add-Opens>java.base/java.io java.base/java.lang java.base/jdk.internal.misc java.base/sun.nio.fs</Add-Opens>
-                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                    <Implementation-Version>${project.version}</Implementation-Version>
-                    <Multi-Release>true</Multi-Release>
-                  </manifestEntries>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"></transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"></transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-                  <addHeader>false</addHeader>
-                </transformer>
-              </transformers>
-            </configuration>
           </execution>
         </executions>
       </plugin>

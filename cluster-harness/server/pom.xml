@@ -15,11 +15,6 @@
   <description>The standalone member and the command line</description>
 
   <properties>
-    <!-- Not published. -->
-    <japicmp.skip>true</japicmp.skip>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
-    <maven.source.skip>true</maven.source.skip>
     <module.name>io.leasehold.server</module.name>
     <unit.test.jvms>2</unit.test.jvms>
   </properties>
@@ -74,6 +69,17 @@
   <build>
     <plugins>
       <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The server's API is checked from 9e6e8d9 on. -->
+            <id>compatible-with-b6c38a8</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -81,6 +87,43 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>runnable-jar</id>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>${maven-antrun-plugin.version}</version>
+        <executions>
+          <execution>
+            <!-- Follows the runnable jar. The launcher works without an archive, so a failure is not fatal. -->
+            <id>launcher</id>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <phase>package</phase>
+            <configuration>
+              <target>
+                <copy file="${project.basedir}/src/main/sh/leasehold" todir="${project.build.directory}"></copy>
+                <chmod file="${project.build.directory}/leasehold" perm="755"></chmod>
+                <exec executable="${project.build.directory}/leasehold" failonerror="false" osfamily="unix">
+                  <env key="JAVA_HOME" value="${java.home}"></env>
+                  <arg value="--create-archive"></arg>
+                </exec>
+              </target>
+            </configuration>
           </execution>
         </executions>
       </plugin>

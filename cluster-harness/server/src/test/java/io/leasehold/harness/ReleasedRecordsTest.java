@@ -1,0 +1,5 @@
+package io.leasehold.harness;
+
+import io.leasehold.tidiness.ReleasedRecords;
+
+final class ReleasedRecordsTest extends ReleasedRecords {}
