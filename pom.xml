@@ -725,6 +725,7 @@
               <configuration>
                 <!-- Beside the module's own thin jar, so that other modules see the same dependencies in every phase. -->
                 <outputFile>${project.build.directory}/${runnable.jar}</outputFile>
+                <createDependencyReducedPom>false</createDependencyReducedPom>
                 <transformers>
                   <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                     <mainClass>${runnable.main}</mainClass>

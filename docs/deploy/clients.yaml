@@ -15,6 +15,7 @@ spec:
       containers:
         - name: worker
           image: leasehold:local
+          securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false}
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}

@@ -46,6 +46,7 @@ spec:
       containers:
         - name: node
           image: leasehold:local
+          securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false}
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -57,8 +58,12 @@ spec:
             - --id=$(POD)
             - --members=leasehold-0=leasehold-0.leasehold:7101,leasehold-1=leasehold-1.leasehold:7101,leasehold-2=leasehold-2.leasehold:7101
             - --dir=/var/lib/leasehold
+            - --log-to=stderr
+            - --bootstrap=true # set to false once the cluster is running
+            - --auto-replace-after=1m
             - --bind-host=0.0.0.0
             - --client-port=7201
+            - --client-admins=admin
             - --client-advertised-address=$(POD).leasehold.$(NAMESPACE).svc:7201
             - --http=0.0.0.0:8080
             - --http-token-file=/etc/leasehold/http-token

@@ -9,6 +9,7 @@ spec:
   selector: {member-of: shop-raft}
   ports:
     - {name: raft, port: 7101}
+    - {name: client, port: 7201}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -55,8 +56,16 @@ spec:
               value: shop-0=shop-0.shop-raft:7101,shop-1=shop-1.shop-raft:7101,witness-0=witness-0.shop-raft:7101
             - name: LEASEHOLD_DIR
               value: /var/lib/leasehold
+            - name: LEASEHOLD_BOOTSTRAP
+              value: "true" # set to "false" once the cluster is running
+            - name: LEASEHOLD_AUTO_REPLACE_AFTER
+              value: 1m
             - name: LEASEHOLD_BIND_HOST
               value: 0.0.0.0
+            - name: LEASEHOLD_CLIENT_PORT
+              value: "7201"
+            - name: LEASEHOLD_CLIENT_ADMINS
+              value: admin
             - name: LEASEHOLD_TLS_KEY
               value: /etc/leasehold/$(POD).key
             - name: LEASEHOLD_TLS_CERTIFICATES
@@ -65,6 +74,7 @@ spec:
               value: /etc/leasehold/ca.crt
           ports:
             - {name: raft, containerPort: 7101}
+            - {name: client, containerPort: 7201}
           volumeMounts:
             - {name: data, mountPath: /var/lib/leasehold}
             - {name: secrets, mountPath: /etc/leasehold, readOnly: true}
@@ -104,6 +114,7 @@ spec:
       containers:
         - name: node
           image: leasehold:local
+          securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false}
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -113,7 +124,12 @@ spec:
             - --id=$(POD)
             - --members=shop-0=shop-0.shop-raft:7101,shop-1=shop-1.shop-raft:7101,witness-0=witness-0.shop-raft:7101
             - --dir=/var/lib/leasehold
+            - --log-to=stderr
+            - --bootstrap=true # set to false once the cluster is running
+            - --auto-replace-after=1m
             - --bind-host=0.0.0.0
+            - --client-port=7201
+            - --client-admins=admin
             - --http=0.0.0.0:8080
             - --http-token-file=/etc/leasehold/http-token
             - --tls-key=/etc/leasehold/$(POD).key
@@ -121,6 +137,7 @@ spec:
             - --tls-trusted=/etc/leasehold/ca.crt
           ports:
             - {name: raft, containerPort: 7101}
+            - {name: client, containerPort: 7201}
             - {name: http, containerPort: 8080}
           startupProbe:
             httpGet: {path: /live, port: http}

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -19,7 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.core.ConditionFactory;
@@ -46,14 +49,13 @@ final class DeploymentIT {
               () -> client.resource(misspelled).fieldValidation(Validation.STRICT).create())
           .hasMessageContainingAll("unknown field", "readonly");
 
-      for (HasMetadata resource : read("members.yaml", "clients.yaml", "witness.yaml")) {
+      for (HasMetadata resource : read(LocalPods.FILES.toFile().list((parent, name) -> name.endsWith(".yaml")))) {
         client.resource(resource).fieldValidation(Validation.STRICT).create();
       }
 
-      List<StatefulSet> sets = client.apps().statefulSets().list().getItems();
       assertThat(client.policy().v1().podDisruptionBudget().list().getItems())
-          .map(budget -> podsUnder(budget, sets))
-          .containsExactly(3, 3);
+          .map(budget -> podsUnder(budget, client))
+          .containsExactly(3L, 3L, 3L);
     }
   }
 
@@ -71,6 +73,10 @@ final class DeploymentIT {
         waiting(pods).until(() -> pods.probe(member, Container::getReadinessProbe) == 200);
       }
 
+      assertThat(pods.administer("leasehold-1", "status"))
+          .contains("leasehold-0", "leasehold-1", "leasehold-2");
+      assertThat(pods.output("leasehold-0")).as("kubectl logs").contains(" INFO ");
+
       pods.delete("leasehold-0");
       pods.start("worker-0", "worker-1");
 
@@ -85,6 +91,8 @@ final class DeploymentIT {
       waiting(pods).until(() -> pods.probe("witness-0", Container::getReadinessProbe) == 200);
       assertThat(pods.probe("witness-0", Container::getStartupProbe)).isEqualTo(200);
       assertThat(pods.probe("witness-0", Container::getLivenessProbe)).isEqualTo(200);
+
+      assertThat(pods.administer("witness-0", "status")).contains("shop-0", "shop-1");
 
       assertFailover(pods, "shop-0", "shop-1");
     }
@@ -106,13 +114,31 @@ final class DeploymentIT {
     return line.find() ? Long.parseLong(line.group(1)) : 0;
   }
 
-  private static int podsUnder(PodDisruptionBudget budget, List<StatefulSet> sets) {
-    var selector = budget.getSpec().getSelector().getMatchLabels().entrySet();
-    return sets.stream()
-        .map(StatefulSet::getSpec)
-        .filter(set -> set.getTemplate().getMetadata().getLabels().entrySet().containsAll(selector))
-        .mapToInt(set -> set.getReplicas())
-        .sum();
+  /** Counts the pods that a budget covers when every autoscaler is at its maximum. */
+  private static long podsUnder(PodDisruptionBudget budget, KubernetesClient client) {
+    long pods = 0;
+    for (StatefulSet set : client.apps().statefulSets().list().getItems()) {
+      String name = set.getMetadata().getName();
+      var autoscaler = client.autoscaling().v2().horizontalPodAutoscalers().withName(name).get();
+      int replicas =
+          autoscaler == null ? set.getSpec().getReplicas() : autoscaler.getSpec().getMaxReplicas();
+      for (int ordinal = 0; ordinal < replicas; ordinal++) {
+        Map<String, String> labels =
+            new HashMap<>(set.getSpec().getTemplate().getMetadata().getLabels());
+        labels.put("statefulset.kubernetes.io/pod-name", name + "-" + ordinal);
+        pods += selects(budget.getSpec().getSelector(), labels) ? 1 : 0;
+      }
+    }
+    return pods;
+  }
+
+  private static boolean selects(LabelSelector selector, Map<String, String> labels) {
+    return labels.entrySet().containsAll(selector.getMatchLabels().entrySet())
+        && selector.getMatchExpressions().stream()
+            .allMatch(
+                term ->
+                    term.getOperator().equals("In")
+                        && term.getValues().contains(labels.get(term.getKey())));
   }
 
   private static ConditionFactory waiting(LocalPods pods) {

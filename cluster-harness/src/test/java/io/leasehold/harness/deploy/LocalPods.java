@@ -19,6 +19,7 @@ import io.leasehold.harness.Main;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.Program;
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RaftLeasesConfig;
 import java.io.IOException;
@@ -54,10 +55,10 @@ final class LocalPods implements AutoCloseable {
     private Application() {}
 
     public static void main(String[] args) {
-      RaftLeasesConfig config = RaftLeasesConfig.fromEnvironment();
+      MemberConfig config = MemberConfig.fromEnvironment();
       RaftLeases leases = RaftLeases.start(config);
       Lease lease =
-          leases.lease(LeaseSettings.of("orders", config.store().nodeId(), Duration.ofSeconds(2)));
+          leases.lease(LeaseSettings.of("orders", config.id(), Duration.ofSeconds(2)));
       while (!lease
           .acquire(Duration.ofHours(1))
           .exceptionally(noQuorum -> false)
@@ -71,6 +72,9 @@ final class LocalPods implements AutoCloseable {
 
   static final Path FILES =
       Path.of(System.getProperty("basedir", "."), "../docs/deploy").toAbsolutePath();
+
+  private static final Path LAUNCHER =
+      FILES.resolve("../../cluster-harness/server/target/leasehold");
 
   private final Path directory;
   private final Map<String, Pod> pods = new LinkedHashMap<>();
@@ -141,7 +145,7 @@ final class LocalPods implements AutoCloseable {
                 ? localized(variable.getValue(), name, variables)
                 : fields.get(variable.getValueFrom().getFieldRef().getFieldPath()));
       }
-      List<String> command = new ArrayList<>(entryPoint(container));
+      List<String> command = new ArrayList<>(entryPoint(container, variables));
       for (String argument : container.getArgs()) {
         command.add(localized(argument, name, variables));
       }
@@ -151,7 +155,9 @@ final class LocalPods implements AutoCloseable {
     }
   }
 
-  private List<String> entryPoint(Container container) throws IOException {
+  /** Returns the image's entry point, and adds the image's variables. */
+  private List<String> entryPoint(Container container, Map<String, String> variables)
+      throws IOException {
     assertThat(container.getCommand()).isEmpty();
     List<String> jvm = new ArrayList<>(NodePlan.SMALL_JVM);
     jvm.add("-Djdk.net.hosts.file=" + directory.resolve("hosts"));
@@ -160,11 +166,40 @@ final class LocalPods implements AutoCloseable {
       command.set(command.indexOf("-cp") + 1, System.getProperty("java.class.path"));
       return command;
     }
-    String json =
-        Files.readString(FILES.resolve("Dockerfile")).replaceFirst("(?s).*ENTRYPOINT", "");
-    List<String> words = List.of(new ObjectMapper().readValue(json, String[].class));
-    jvm.addAll(words.subList(1, words.indexOf("-jar")));
-    return Program.command(jvm, Main.class);
+    // A regular file stands in for an unwritable directory.
+    assertThat(container.getSecurityContext().getReadOnlyRootFilesystem()).isTrue();
+    jvm.add("-Djava.io.tmpdir=" + directory.resolve("hosts"));
+    jvm.add("-Dorg.apache.ratis.thirdparty.io.netty.native.workdir=" + directory.resolve("hosts"));
+    String image = Files.readString(FILES.resolve("Dockerfile"));
+    assertThat(image).contains("ENTRYPOINT [\"leasehold\"]");
+    Pattern.compile("(?m)^ENV (\\w+)=\"?([^\"\\n]*)")
+        .matcher(image)
+        .results()
+        .forEach(variable -> variables.putIfAbsent(variable.group(1), variable.group(2)));
+    variables.merge("JAVA_OPTS_LEASEHOLD", String.join(" ", jvm), (a, b) -> a + " " + b);
+    variables.put("JAVA_HOME", System.getProperty("java.home"));
+    return List.of(LAUNCHER.toString());
+  }
+
+  /** Runs a command as the admin, as through a port forward to one pod, and returns its output. */
+  String administer(String pod, String... arguments) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of(LAUNCHER.toString()));
+    command.addAll(List.of(arguments));
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder
+        .environment()
+        .putAll(
+            Map.of(
+                "JAVA_HOME", System.getProperty("java.home"),
+                "LEASEHOLD_CLUSTER", "shop",
+                "LEASEHOLD_CONNECT", pods.get(pod).address() + ":" + ports.get("7201"),
+                "LEASEHOLD_DISCOVERY", "false",
+                "LEASEHOLD_TLS_KEY", "leasehold-admin/admin.key",
+                "LEASEHOLD_TLS_CERTIFICATES", "leasehold-admin/admin.crt",
+                "LEASEHOLD_TLS_TRUSTED", "leasehold-admin/ca.crt"));
+    int code = launch("admin", builder).waitFor();
+    assertThat(code).as(output("admin")).isZero();
+    return output("admin");
   }
 
   private String localized(String original, String name, Map<String, String> variables)

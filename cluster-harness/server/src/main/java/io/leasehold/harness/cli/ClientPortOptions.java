@@ -69,6 +69,10 @@ final class ClientPortOptions {
       description = "Limit on leases that one client holds or waits for.")
   private @Nullable Integer maxLeases;
 
+  int port() {
+    return port;
+  }
+
   MemberConfig applyTo(MemberConfig member) {
     MemberConfig config = member.withClientPort(port);
     config = bindHost == null ? config : config.withClientBindHost(bindHost);

@@ -1,5 +1,10 @@
 package io.leasehold.harness.cli;
 
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.raft.Role;
+import io.leasehold.raft.RoleChoice;
+import static java.util.Objects.requireNonNull;
+
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.node.NodeMain;
 import io.leasehold.harness.node.NodeOptions;
@@ -39,7 +44,7 @@ final class NodeCommand implements Callable<Integer> {
       names = "--id",
       required = true,
       paramLabel = "ID",
-      description = "This node's ID, one of --members. Fixed for the life of the data directory.")
+      description = "This node's ID. A member's is in --members, and fixed for its data directory.")
   private String id;
 
   @Option(
@@ -97,6 +102,9 @@ final class NodeCommand implements Callable<Integer> {
 
   @ArgGroup(exclusive = false)
   private @Nullable ClientPortOptions clientPort;
+
+  @ArgGroup(exclusive = false)
+  private RoleOptions role = new RoleOptions();
 
   @Option(
       names = "--insecure",
@@ -170,15 +178,18 @@ final class NodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (members.list().stream().noneMatch(member -> member.id().equals(id))) {
-      throw new ParameterException(
-          spec.commandLine(), "--id " + id + " is not among the --members");
-    }
+    checkRole();
+    RoleChoice choice = new RoleChoice(role.role(), id, members.list());
     DirOption.requireNotOfUp(spec, dir);
     Optional<String> token = Optional.ofNullable(httpTokenFile).map(TokenFile::read);
     return NodeMain.run(
         new ProcessSettings(id, dir, logLevel.name(), logTo == LogTarget.STDERR, endWithStdin),
-        () -> new NodeSettings(config(), http, token),
+        () -> {
+          choice.log(Optional.of(dir));
+          return choice.chosen() == Role.MEMBER
+              ? NodeSettings.member(config(), http, token)
+              : NodeSettings.client(clientConfig(), http, token);
+        },
         spec.commandLine().getOut(),
         spec.commandLine().getErr());
   }
@@ -196,6 +207,36 @@ final class NodeCommand implements Callable<Integer> {
     config = bindPort == null ? config : config.withBindPort(bindPort);
     config = autoReplaceAfter == null ? config : config.withAutoReplaceAfter(autoReplaceAfter);
     return clientPort == null ? config : clientPort.applyTo(config);
+  }
+
+  RemoteLeasesConfig clientConfig() {
+    String seeds =
+        role.seeds()
+            .orElseGet(() -> RoleChoice.seeds(members.list(), requireNonNull(clientPort).port()));
+    RemoteLeasesConfig config = RemoteLeasesConfig.of(cluster, seeds).withName(id);
+    config = insecure ? config.withInsecureNetwork() : config;
+    return tls == null ? config : config.withTls(role.clientTls(tls.files()));
+  }
+
+  private void checkRole() {
+    if (role.role() == Role.MEMBER
+        && members.list().stream().noneMatch(member -> member.id().equals(id))) {
+      throw usageError(
+          "--id " + id + " is not among the --members; correct it, or pass --role=auto");
+    }
+    if (clientPort == null && role.role() == Role.AUTO) {
+      throw usageError("--role=auto needs --client-port, on which the members serve the clients");
+    }
+    if (clientPort == null && role.role() == Role.CLIENT && role.seeds().isEmpty()) {
+      throw usageError("--role=client has no seeds; pass --connect or --client-port");
+    }
+    if (tls == null && role.hasClientKey()) {
+      throw usageError("--tls-client-key needs --tls-key and --tls-trusted");
+    }
+  }
+
+  private ParameterException usageError(String message) {
+    return new ParameterException(spec.commandLine(), message);
   }
 
   private enum LogTarget {

@@ -1,5 +1,11 @@
 package io.leasehold.harness.node;
 
+import io.leasehold.harness.HostPort;
+import io.leasehold.harness.http.HttpAccess;
+import io.leasehold.harness.http.NodeHttp;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.Optional;
 import io.leasehold.harness.http.MemberControl;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.NodeHealth;
@@ -13,18 +19,45 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
 
-/** Exposes this process' member to the HTTP API. Thread-safe. */
-final class LocalMember implements MemberControl {
+/** A node with a replica. */
+final class LocalMember implements Backend, MemberControl {
 
-  /** The store's directory for backups in progress, which it empties at every start. */
+  /** The store's directory for backups in progress, which it deletes at every start. */
   private static final String UNFINISHED_BACKUPS = "backup.new";
 
+  private final MemberConfig config;
   private final RaftLeases leases;
-  private final Path store;
 
-  LocalMember(RaftLeases leases, MemberConfig config) {
-    this.leases = leases;
-    this.store = StoreLocation.find(config.dir(), config.cluster());
+  LocalMember(MemberConfig config, MeterRegistry meters) {
+    this.config = config;
+    this.leases = RaftLeases.builder(config).meters(meters).start();
+  }
+
+  @Override
+  public NodeHttp startHttp(HostPort address, HttpAccess access, PrometheusMeterRegistry registry) {
+    return NodeHttp.start(address, access, config.id(), leases, this, registry);
+  }
+
+  @Override
+  public String cluster() {
+    return "members " + Member.textOf(config.members());
+  }
+
+  @Override
+  public Optional<String> waitsFor() {
+    return status().waitsFor();
+  }
+
+  @Override
+  public Optional<String> leaderIfServing() {
+    StoreStatus status = status();
+    boolean serves = status.waitsFor().isEmpty() && status.failure().isEmpty();
+    return serves ? status.leader() : Optional.empty();
+  }
+
+  @Override
+  public void close() {
+    leases.close();
   }
 
   @Override
@@ -64,6 +97,7 @@ final class LocalMember implements MemberControl {
 
   @Override
   public Path spoolDirectory() throws IOException {
+    Path store = StoreLocation.find(config.dir(), config.cluster());
     return Files.createDirectories(store.resolve(UNFINISHED_BACKUPS));
   }
 

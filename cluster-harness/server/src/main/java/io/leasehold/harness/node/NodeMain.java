@@ -79,8 +79,8 @@ public final class NodeMain {
       return e instanceof IllegalArgumentException ? 2 : 1;
     }
     started.complete(node);
-    out.println(id + " ready: " + node.http().uri() + ", " + node.cluster());
-    Optional<String> waitsFor = node.waitsFor();
+    out.println(id + " ready: " + node.http().uri() + ", " + node.backend().cluster());
+    Optional<String> waitsFor = node.backend().waitsFor();
     waitsFor.ifPresent(reason -> out.println(id + " waits: " + reason));
     out.flush();
     LOG.info("node {} is ready at {}", id, node.http());
@@ -118,7 +118,7 @@ public final class NodeMain {
   private static String awaitServing(ServerNode node) throws InterruptedException {
     CountDownLatch never = new CountDownLatch(1);
     while (true) {
-      Optional<String> leader = node.leaderIfServing();
+      Optional<String> leader = node.backend().leaderIfServing();
       if (leader.isPresent()) {
         return leader.get();
       }

@@ -3,21 +3,51 @@ package io.leasehold.harness.node;
 import io.leasehold.Internal;
 import io.leasehold.harness.HostPort;
 import io.leasehold.raft.MemberConfig;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Optional;
+import java.util.function.Function;
 
-/**
- * What a node runs and serves.
- *
- * @param member the configuration of its member
- * @param http the address of the HTTP API
- * @param httpToken the bearer token that changes over HTTP require; empty if they require none
- */
+/** What a node runs, and where it serves HTTP. Immutable. */
 @Internal
-public record NodeSettings(MemberConfig member, HostPort http, Optional<String> httpToken) {
+public final class NodeSettings {
 
-  /** Omits the token. */
-  @Override
-  public String toString() {
-    return "NodeSettings[%s, http=%s]".formatted(member, http);
+  private final Function<MeterRegistry, Backend> backend;
+  private final HostPort http;
+  private final Optional<String> httpToken;
+
+  private NodeSettings(
+      Function<MeterRegistry, Backend> backend, HostPort http, Optional<String> httpToken) {
+    this.backend = backend;
+    this.http = http;
+    this.httpToken = httpToken;
+  }
+
+  /**
+   * Returns the settings of a member.
+   *
+   * @param httpToken the bearer token that changes over HTTP require; empty if they require none
+   */
+  public static NodeSettings member(
+      MemberConfig config, HostPort http, Optional<String> httpToken) {
+    return new NodeSettings(meters -> new LocalMember(config, meters), http, httpToken);
+  }
+
+  /** Like {@link #member}, for a remote client. */
+  public static NodeSettings client(
+      RemoteLeasesConfig config, HostPort http, Optional<String> httpToken) {
+    return new NodeSettings(meters -> new RemoteClient(config, meters), http, httpToken);
+  }
+
+  Backend startBackend(MeterRegistry meters) {
+    return backend.apply(meters);
+  }
+
+  HostPort http() {
+    return http;
+  }
+
+  Optional<String> httpToken() {
+    return httpToken;
   }
 }

@@ -3,7 +3,9 @@ package io.leasehold.harness.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.raft.MemberConfig;
+import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.store.Member;
+import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,15 +80,45 @@ final class NodeCommandTest {
                 .withClientMaxLeases(7));
   }
 
+  @Test
+  void clientConnectsToTheMembersHostsWithItsOwnKey() {
+    RemoteLeasesConfig config =
+        parse(
+                "--role=auto",
+                "--client-port=7201",
+                "--tls-key=n1.key",
+                "--tls-trusted=ca.crt",
+                "--tls-client-key=worker.key",
+                "--tls-client-certificate=worker.crt")
+            .clientConfig();
+
+    assertThat(config.seeds()).containsExactly("127.0.0.1:7201");
+    assertThat(config.name()).hasValue("n1");
+    assertThat(config.tls())
+        .hasValue(new TlsFiles(Path.of("worker.key"), Path.of("worker.crt"), Path.of("ca.crt")));
+  }
+
+  @Test
+  void connectOverridesTheSeeds() {
+    NodeCommand node = parse("--role=client", "--connect=127.0.0.2:1,127.0.0.3:1");
+
+    assertThat(node.clientConfig().seeds()).containsExactly("127.0.0.2:1", "127.0.0.3:1");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "--client-admins=admin, --client-port",
+    "--role=auto, --client-port",
+    "--role=client, --connect",
+    "--role=voter, --role",
+    "--connect=127.0.0.1:7201, --role",
+    "--role=member --tls-client-key=k, --tls-trusted",
     "--bootstrap=no, --bootstrap",
     "--auto-replace-after=soon, --auto-replace-after",
     "--log-to=syslog, --log-to"
   })
-  void invalidFlagIsAUsageError(String flag, String named) {
-    Run run = Run.of(arguments(flag));
+  void invalidFlagIsAUsageError(String flags, String named) {
+    Run run = Run.of(arguments(flags.split(" ", -1)));
 
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).contains(named);

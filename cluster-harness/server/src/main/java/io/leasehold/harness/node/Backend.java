@@ -1,0 +1,25 @@
+package io.leasehold.harness.node;
+
+import io.leasehold.harness.HostPort;
+import io.leasehold.harness.http.HttpAccess;
+import io.leasehold.harness.http.NodeHttp;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.Optional;
+
+/** The running member or remote client behind a node's HTTP API. Thread-safe. */
+interface Backend extends AutoCloseable {
+
+  NodeHttp startHttp(HostPort address, HttpAccess access, PrometheusMeterRegistry registry);
+
+  /** Describes the cluster, for the startup message. */
+  String cluster();
+
+  /** Returns why this node cannot serve yet, if it is waiting to join. */
+  Optional<String> waitsFor();
+
+  /** Returns the leader's id, if this node is a serving member that knows one. */
+  Optional<String> leaderIfServing();
+
+  @Override
+  void close();
+}

@@ -1,0 +1,47 @@
+package io.leasehold.harness.node;
+
+import io.leasehold.harness.HostPort;
+import io.leasehold.harness.http.HttpAccess;
+import io.leasehold.harness.http.NodeHttp;
+import io.leasehold.raft.RemoteLeases;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.Optional;
+
+/** A node without a replica. It connects in the background, as its readiness probe shows. */
+final class RemoteClient implements Backend {
+
+  private final RemoteLeasesConfig config;
+  private final RemoteLeases leases;
+
+  RemoteClient(RemoteLeasesConfig config, MeterRegistry meters) {
+    this.config = config;
+    this.leases = RemoteLeases.builder(config).meters(meters).connect();
+  }
+
+  @Override
+  public NodeHttp startHttp(HostPort address, HttpAccess access, PrometheusMeterRegistry registry) {
+    return NodeHttp.startClient(address, access, leases.name(), leases, leases::health, registry);
+  }
+
+  @Override
+  public String cluster() {
+    return "remote client of " + String.join(",", config.seeds());
+  }
+
+  @Override
+  public Optional<String> waitsFor() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<String> leaderIfServing() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void close() {
+    leases.close();
+  }
+}

@@ -1,0 +1,196 @@
+package io.leasehold.harness;
+
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leasehold.harness.client.NodeClient;
+import io.leasehold.servers.ServerProcess;
+import io.leasehold.store.BackupReport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the packaged launcher, with the real jar or with a fake {@code java}. */
+@EnabledOnOs(OS.LINUX)
+final class LauncherIT {
+
+  private static final Path LAUNCHER = Path.of("target/leasehold").toAbsolutePath();
+  private static final String OPTIONS = "JAVA_OPTS_LEASEHOLD";
+
+  private record Result(int code, String out, String err) {}
+
+  @TempDir Path directory;
+
+  private final Map<String, String> environment =
+      new HashMap<>(Map.of("PATH", "/usr/bin:/bin", "JAVA_HOME", System.getProperty("java.home")));
+  private final List<Process> started = new ArrayList<>();
+
+  @AfterEach
+  void killProcesses() {
+    started.forEach(process -> process.destroyForcibly().onExit().join());
+  }
+
+  @Test
+  void findsTheJarThroughSymlinksAndPassesArgumentsVerbatim() throws Exception {
+    Path home = copyLauncher();
+    Path links = Files.createDirectory(directory.resolve("my links"));
+    Files.createSymbolicLink(links.resolve("relative"), Path.of("../my home/leasehold"));
+    Path link = Files.createSymbolicLink(directory.resolve("absolute"), links.resolve("relative"));
+    environment.put("JAVA_HOME", fakeJavaHome().toString());
+    environment.put(OPTIONS, "-Xmx64m *");
+
+    List<String> arguments = run(link, "get", "a  b", "", "*").out().lines().toList();
+
+    String jar = arguments.get(arguments.indexOf("-jar") + 1);
+    assertThat(Path.of(jar).normalize()).isEqualTo(home.resolve("leasehold-server.jar"));
+    assertThat(arguments)
+        .contains("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+        .endsWith("-Xmx64m", "*", "-jar", jar, "get", "a  b", "", "*");
+  }
+
+  @Test
+  void nodeKeepsTheDefaultCompilerAndCollector() throws Exception {
+    environment.remove("JAVA_HOME");
+    environment.put("PATH", fakeJavaHome().resolve("bin").toString());
+
+    assertThat(run(LAUNCHER, "node").out()).contains("-jar").doesNotContain("Tiered", "GC");
+  }
+
+  @Test
+  void usesItsArchiveWithTheUsersCollector() throws Exception {
+    environment.put(OPTIONS, "-Xshare:on -XX:+UseParallelGC -Xlog:class+load");
+
+    Result result = run(LAUNCHER, "--version");
+
+    assertThat(result.code()).as(result.err()).isZero();
+    assertThat(result.out()).contains(Main.class.getName() + " source: shared objects file");
+  }
+
+  @Test
+  void ignoresAStaleArchiveSilently() throws Exception {
+    Path home = copyLauncher();
+    Files.copy(LAUNCHER.resolveSibling("leasehold-server.jar"), home.resolve("leasehold-server.jar"));
+    Files.createSymbolicLink(
+        home.resolve("leasehold-server.jsa"), LAUNCHER.resolveSibling("leasehold-server.jsa"));
+
+    Result result = run(home.resolve("leasehold"), "chaos");
+
+    assertThat(result.code()).isEqualTo(2);
+    assertThat(result.out()).isEmpty();
+    assertThat(result.err()).startsWith("leasehold: unknown command chaos").hasLineCount(1);
+  }
+
+  @Test
+  void nodeWithoutATemporaryDirectoryServesABackupAndRun() throws Exception {
+    HostPort http = new HostPort(HostPort.LOOPBACK, ServerProcess.freePort());
+    int clientPort = ServerProcess.freePort();
+    Path notADirectory = Files.createFile(directory.resolve("tmp"));
+    environment.put(OPTIONS, "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + notADirectory);
+    Process node =
+        start(
+            "node",
+            LAUNCHER,
+            "node",
+            "--id=n1",
+            "--members=n1=127.0.0.1:" + ServerProcess.freePort(),
+            "--dir=data",
+            "--http=" + http,
+            "--client-port=" + clientPort,
+            "--log-to=stderr");
+    await().atMost(Duration.ofMinutes(1)).until(NodeClient.of(http)::isHealthy);
+
+    Result saved = run(LAUNCHER, "snapshot", "save", "backup.zip", "--http=" + http);
+    assertThat(saved.code()).as(saved.err()).isZero();
+    assertThat(BackupReport.read(directory.resolve("backup.zip"))).isPresent();
+    await()
+        .untilAsserted(
+            () -> assertThat(directory.resolve("data/store/backup.new")).isEmptyDirectory());
+
+    assertRunPassesOnInputAndEnvironment(clientPort);
+
+    node.destroy();
+    assertThat(node.waitFor()).isZero();
+    assertThat(Files.readString(directory.resolve("node.err")))
+        .contains("GET /backup", "shut down gracefully");
+    assertThat(directory.resolve("data/node.log")).doesNotExist();
+  }
+
+  private void assertRunPassesOnInputAndEnvironment(int clientPort) throws Exception {
+    environment.remove(OPTIONS);
+    environment.putAll(Map.of("db.url", "it's\n$a \\ \"b\"", "IFS", "x", "PWD", "/elsewhere"));
+    Files.writeString(directory.resolve("input"), "input\0");
+
+    Result job =
+        run(
+            LAUNCHER,
+            "run",
+            "--connect=127.0.0.1:" + clientPort,
+            "--lease=job",
+            "--wait=1m",
+            "cat",
+            "-",
+            "/proc/self/environ");
+
+    List<String> expected = new ArrayList<>(List.of("input"));
+    environment.forEach((name, value) -> expected.add(name + "=" + value));
+    assertThat(job.err()).isEmpty();
+    assertThat(job.out().split("\0", 0))
+        .filteredOn(entry -> !entry.startsWith("LEASEHOLD_"))
+        .containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  private Path copyLauncher() throws IOException {
+    Path home = Files.createDirectory(directory.resolve("my home"));
+    Files.copy(LAUNCHER, home.resolve("leasehold"), COPY_ATTRIBUTES);
+    return home;
+  }
+
+  /** Returns a directory whose {@code bin/java} prints its arguments. */
+  private Path fakeJavaHome() throws IOException {
+    Path home = directory.resolve("my java");
+    Path java = Files.createDirectories(home.resolve("bin")).resolve("java");
+    Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+    Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+    return home;
+  }
+
+  private Result run(Path launcher, String... arguments) throws Exception {
+    Process process = start("command", launcher, arguments);
+    assertThat(process.waitFor(1, TimeUnit.MINUTES)).as("exits").isTrue();
+    return new Result(
+        process.exitValue(),
+        Files.readString(directory.resolve("command.out")),
+        Files.readString(directory.resolve("command.err")));
+  }
+
+  private Process start(String name, Path launcher, String... arguments) throws IOException {
+    List<String> command = new ArrayList<>(List.of(launcher.toString()));
+    command.addAll(List.of(arguments));
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .directory(directory.toFile())
+            .redirectOutput(directory.resolve(name + ".out").toFile())
+            .redirectError(directory.resolve(name + ".err").toFile());
+    if (Files.exists(directory.resolve("input"))) {
+      builder.redirectInput(directory.resolve("input").toFile());
+    }
+    builder.environment().clear();
+    builder.environment().putAll(environment);
+    Process process = builder.start();
+    started.add(process);
+    return process;
+  }
+}

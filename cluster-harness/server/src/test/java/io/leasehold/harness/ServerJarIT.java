@@ -1,0 +1,34 @@
+package io.leasehold.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import org.junit.jupiter.api.Test;
+
+final class ServerJarIT {
+
+  private static final String JAR = "target/leasehold-server.jar";
+  private static final String PACKAGE = "io/leasehold/harness/";
+
+  @Test
+  void containsNoFaultInjectorOrOtherTestTooling() throws IOException {
+    try (JarFile jar = new JarFile(JAR)) {
+      assertThat(jar.stream().filter(JarEntry::isDirectory).map(JarEntry::getName))
+          .filteredOn(name -> name.matches(PACKAGE + ".+"))
+          .map(name -> name.substring(PACKAGE.length()))
+          .containsExactlyInAnyOrder("cli/", "client/", "http/", "node/", "run/", "wire/");
+      assertThat(jar.getEntry("META-INF/services/io.leasehold.harness.cli.ExtraCommand")).isNull();
+    }
+  }
+
+  @Test
+  void manifestOpensThePackagesThatRunNeeds() throws IOException {
+    try (JarFile jar = new JarFile(JAR)) {
+      assertThat(jar.getManifest().getMainAttributes().getValue("Add-Opens"))
+          .contains("java.base/java.io", "java.base/java.lang", "java.base/sun.nio.fs");
+      assertThat(jar.isMultiRelease()).isTrue();
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package io.leasehold.harness.node;
+
+import static io.leasehold.harness.client.NodeClient.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.harness.HostPort;
+import io.leasehold.harness.client.NodeClient;
+import io.leasehold.raft.MemberConfig;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.servers.ServerProcess;
+import io.leasehold.store.Member;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ServerNodeIT {
+
+  private static final HostPort ANY_PORT = new HostPort(HostPort.LOOPBACK, 0);
+  private static final HttpClient HTTP = NodeClient.newHttp();
+
+  @TempDir Path directory;
+  private MemberConfig config;
+
+  @BeforeEach
+  void configure() {
+    Member n1 = new Member("n1", HostPort.LOOPBACK, ServerProcess.freePort());
+    config =
+        MemberConfig.of("test", "n1", List.of(n1), NodeOptions.storeIn(directory))
+            .withClientPort(ServerProcess.freePort());
+  }
+
+  @Test
+  void remoteClientServesLeasesAndProbesButNoReplicaRoutes() throws Exception {
+    String seed = HostPort.LOOPBACK + ":" + config.clientPort().orElseThrow();
+    RemoteLeasesConfig remote = RemoteLeasesConfig.of("test", seed).withName("c1");
+    try (ServerNode member = startMember();
+        ServerNode client =
+            ServerNode.start(NodeSettings.client(remote, ANY_PORT, Optional.empty()))) {
+      NodeClient api = NodeClient.of(client.http());
+      Awaitility.await().atMost(Duration.ofMinutes(1)).until(api::isHealthy);
+
+      assertThat(await(api.acquire("a", "me", Duration.ofMinutes(1), Duration.ZERO)).acquired())
+          .isTrue();
+      assertThat(get(member, "/leases").body()).contains("\"owner\":\"me\"");
+      assertThat(get(client, "/leases").body()).contains("\"owner\":\"me\"");
+      assertThat(get(client, "/leases/a?owner=me").body()).contains("\"alive\":true");
+      assertThat(get(client, "/metrics").body()).contains("leasehold_http_held 1");
+      HttpRequest events = HttpRequest.newBuilder(client.http().uri().resolve("/events")).build();
+      assertThat(HTTP.send(events, BodyHandlers.ofLines()).statusCode()).isEqualTo(200);
+      for (String path : List.of("/status", "/digest", "/backup")) {
+        HttpResponse<String> response = get(client, path);
+        assertThat(response.statusCode()).isEqualTo(409);
+        assertThat(response.body()).contains("remote client", "send the request to a member");
+      }
+      assertThat(await(api.release("a", "me")).released()).isTrue();
+    }
+  }
+
+  @Test
+  void remoteClientWithoutAMemberIsLiveButNotReady() throws Exception {
+    String seed = HostPort.LOOPBACK + ":" + config.clientPort().orElseThrow();
+    RemoteLeasesConfig remote = RemoteLeasesConfig.of("test", seed);
+    try (ServerNode client =
+        ServerNode.start(NodeSettings.client(remote, ANY_PORT, Optional.empty()))) {
+      assertThat(get(client, "/health").statusCode()).isEqualTo(503);
+      assertThat(get(client, "/live").statusCode()).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void restartDeletesABackupThatACrashLeftBehind() throws Exception {
+    Path leftover;
+    try (ServerNode member = startMember()) {
+      Path spool = ((LocalMember) member.backend()).spoolDirectory();
+      leftover = Files.createFile(Files.createTempDirectory(spool, "").resolve("backup.zip"));
+    }
+    assertThat(leftover).startsWith(directory).exists();
+
+    startMember().close();
+
+    assertThat(leftover.getParent()).doesNotExist();
+  }
+
+  private ServerNode startMember() {
+    return ServerNode.start(NodeSettings.member(config, ANY_PORT, Optional.empty()));
+  }
+
+  private static HttpResponse<String> get(ServerNode node, String path) throws Exception {
+    HttpRequest request = HttpRequest.newBuilder(node.http().uri().resolve(path)).build();
+    return HTTP.send(request, BodyHandlers.ofString());
+  }
+}
