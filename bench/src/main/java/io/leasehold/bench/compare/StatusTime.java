@@ -94,7 +94,8 @@ public final class StatusTime implements Callable<Integer> {
     connect.add("--connect=" + client(ports, 0));
     connect.addAll(tls ? tlsFlags("leasehold-admin", "admin") : List.of());
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    List<String> old = List.of(java, "-jar", absolute(baseline), "status", "--http=" + http(ports, 0));
+    List<String> old =
+        List.of(java, "-jar", absolute(baseline), "status", "--http=" + http(ports, 0));
 
     for (int round = 0; round < WARM_UP_ROUNDS; round++) {
       time(directory, connect);
@@ -115,7 +116,10 @@ public final class StatusTime implements Callable<Integer> {
         IntStream.range(0, rounds).mapToDouble(i -> connectMillis[i] / oldMillis[i]).toArray();
     System.out.printf(
         "| %s | %s | %s | %s |%n",
-        tls ? "TLS" : "Plaintext", format(connectMillis, 0), format(oldMillis, 0), format(ratios, 2));
+        tls ? "TLS" : "Plaintext",
+        format(connectMillis, 0),
+        format(oldMillis, 0),
+        format(ratios, 2));
   }
 
   private Process startMember(Path directory, int index, List<Integer> ports, boolean tls)

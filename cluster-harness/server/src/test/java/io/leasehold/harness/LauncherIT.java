@@ -82,7 +82,8 @@ final class LauncherIT {
   @Test
   void ignoresAStaleArchiveSilently() throws Exception {
     Path home = copyLauncher();
-    Files.copy(LAUNCHER.resolveSibling("leasehold-server.jar"), home.resolve("leasehold-server.jar"));
+    Files.copy(
+        LAUNCHER.resolveSibling("leasehold-server.jar"), home.resolve("leasehold-server.jar"));
     Files.createSymbolicLink(
         home.resolve("leasehold-server.jsa"), LAUNCHER.resolveSibling("leasehold-server.jsa"));
 

@@ -49,7 +49,8 @@ final class DeploymentIT {
               () -> client.resource(misspelled).fieldValidation(Validation.STRICT).create())
           .hasMessageContainingAll("unknown field", "readonly");
 
-      for (HasMetadata resource : read(LocalPods.FILES.toFile().list((parent, name) -> name.endsWith(".yaml")))) {
+      for (HasMetadata resource :
+          read(LocalPods.FILES.toFile().list((parent, name) -> name.endsWith(".yaml")))) {
         client.resource(resource).fieldValidation(Validation.STRICT).create();
       }
 

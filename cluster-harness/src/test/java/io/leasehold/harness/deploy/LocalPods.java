@@ -2,7 +2,6 @@ package io.leasehold.harness.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -15,13 +14,11 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
-import io.leasehold.harness.Main;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.Program;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.RaftLeasesConfig;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -57,8 +54,7 @@ final class LocalPods implements AutoCloseable {
     public static void main(String[] args) {
       MemberConfig config = MemberConfig.fromEnvironment();
       RaftLeases leases = RaftLeases.start(config);
-      Lease lease =
-          leases.lease(LeaseSettings.of("orders", config.id(), Duration.ofSeconds(2)));
+      Lease lease = leases.lease(LeaseSettings.of("orders", config.id(), Duration.ofSeconds(2)));
       while (!lease
           .acquire(Duration.ofHours(1))
           .exceptionally(noQuorum -> false)

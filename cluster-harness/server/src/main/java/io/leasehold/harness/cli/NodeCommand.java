@@ -1,8 +1,5 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.raft.RemoteLeasesConfig;
-import io.leasehold.raft.Role;
-import io.leasehold.raft.RoleChoice;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.harness.HostPort;
@@ -11,6 +8,9 @@ import io.leasehold.harness.node.NodeOptions;
 import io.leasehold.harness.node.NodeSettings;
 import io.leasehold.harness.node.ProcessSettings;
 import io.leasehold.raft.MemberConfig;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.raft.Role;
+import io.leasehold.raft.RoleChoice;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

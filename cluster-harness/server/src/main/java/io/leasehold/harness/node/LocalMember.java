@@ -2,11 +2,8 @@ package io.leasehold.harness.node;
 
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.http.HttpAccess;
-import io.leasehold.harness.http.NodeHttp;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import java.util.Optional;
 import io.leasehold.harness.http.MemberControl;
+import io.leasehold.harness.http.NodeHttp;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.NodeHealth;
 import io.leasehold.raft.RaftLeases;
@@ -14,9 +11,12 @@ import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
 import io.leasehold.store.folder.StoreLocation;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** A node with a replica. */

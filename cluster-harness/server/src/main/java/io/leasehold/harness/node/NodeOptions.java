@@ -78,6 +78,7 @@ public record NodeOptions(
     StoreConfig store = store();
     RaftLeasesConfig config =
         RaftLeasesConfig.of(store.cluster(), store.nodeId(), store.members(), store.folder());
-    return NodeSettings.member(MemberConfig.from(config.withStore(store)), http, security.httpToken());
+    return NodeSettings.member(
+        MemberConfig.from(config.withStore(store)), http, security.httpToken());
   }
 }
