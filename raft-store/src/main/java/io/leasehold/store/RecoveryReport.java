@@ -2,7 +2,7 @@ package io.leasehold.store;
 
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.time.DurationText;
+import io.leasehold.text.ShortDuration;
 import java.time.Duration;
 import java.util.List;
 
@@ -32,7 +32,7 @@ public record RecoveryReport(
         + " Stop every node of cluster "
         + cluster
         + ", then wait for the longest TTL that your applications use"
-        + (longestTtl.isZero() ? "" : " (at least " + DurationText.of(longestTtl) + ")")
+        + (longestTtl.isZero() ? "" : " (at least " + ShortDuration.roundedUp(longestTtl) + ")")
         + " before you start the new cluster: until then, old holders may still be working.";
   }
 }

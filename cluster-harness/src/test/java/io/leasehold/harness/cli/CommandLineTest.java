@@ -92,7 +92,7 @@ final class CommandLineTest {
     assertThat(Run.of("lease").err())
         .startsWith(
             "leasehold: unknown command lease; expected one of node, status, leases, watch,");
-    assertThat(Run.of("leases", "x").err()).contains("--http");
+    assertThat(Run.of("leases").err()).contains("--http");
     assertThat(Run.of("leases", "--http=1", "x").err()).contains("'x'");
   }
 

@@ -120,6 +120,53 @@ public final class BackupFile {
     }
   }
 
+  /**
+   * What a verified backup contains.
+   *
+   * @param majorityConfirmed empty if the version that wrote the file did not record it
+   */
+  public record Verified(
+      BackupContents contents,
+      long leases,
+      Duration longestTtl,
+      Optional<Boolean> majorityConfirmed) {}
+
+  /**
+   * Checks the archive's and the table's checksums, as a restore does.
+   *
+   * @param scratch an existing directory, in which the table is unpacked temporarily
+   */
+  public Verified verify(Path scratch) throws IOException {
+    try (BackupArchive archive = new BackupArchive(file)) {
+      BackupManifest manifest = archive.manifest();
+      Path directory = createScratch(scratch);
+      try {
+        Path table = directory.resolve("table");
+        archive.unpack(table);
+        verifyTable(table, manifest.at());
+        try (LogReplay copy = new LogReplay(table)) {
+          return new Verified(
+              manifest.contents(),
+              copy.table().state().leases(),
+              manifest.report().map(BackupReport::longestTtl).orElseGet(copy::longestTtl),
+              manifest.report().map(BackupReport::majorityConfirmed));
+        }
+      } catch (TableException e) {
+        throw new IOException(e.getMessage(), e);
+      } finally {
+        DurableFiles.deleteTree(directory);
+      }
+    }
+  }
+
+  private static Path createScratch(Path parent) throws IOException {
+    try {
+      return Files.createTempDirectory(parent, "leasehold-verify-");
+    } catch (IOException e) {
+      throw new IOException("cannot create a temporary directory in " + parent, e);
+    }
+  }
+
   /** See {@link io.leasehold.store.StoreNode#restore}. */
   public BackupContents restore(StoreConfig config, Clock wallClock) {
     if (!Files.isRegularFile(file)) {
@@ -134,7 +181,7 @@ public final class BackupFile {
         long lastToken = Math.max(manifest.tokenFloor(), renew(target.table(), manifest.at()));
         target.commit(manifest.name(), lastToken, age, wallClock);
       }
-      return new BackupContents(manifest.cluster(), manifest.at().getIndex(), manifest.savedAt());
+      return manifest.contents();
     } catch (TableException | IOException e) {
       throw new StoreStartException(
           "%s cannot be restored into %s (%s): fix the cause, or use another backup"
@@ -160,12 +207,16 @@ public final class BackupFile {
 
   /** Verifies the table, renews its sessions and returns its last token. */
   private static long renew(Path unpacked, TermIndex at) throws IOException {
-    if (!SnapshotCheck.isOf(at, RocksLeaseTable.verifyCopy(unpacked))) {
-      throw new IOException("the table does not end at the entry in the manifest, " + at);
-    }
+    verifyTable(unpacked, at);
     try (RocksLeaseTable table = RocksLeaseTable.open(unpacked)) {
       table.renewAll();
       return table.state().lastToken();
+    }
+  }
+
+  private static void verifyTable(Path unpacked, TermIndex at) throws IOException {
+    if (!SnapshotCheck.isOf(at, RocksLeaseTable.verifyCopy(unpacked))) {
+      throw new IOException("the table does not end at the entry in the manifest, " + at);
     }
   }
 

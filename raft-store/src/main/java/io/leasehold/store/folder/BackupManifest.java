@@ -1,5 +1,6 @@
 package io.leasehold.store.folder;
 
+import io.leasehold.store.BackupContents;
 import io.leasehold.store.BackupReport;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -33,6 +34,10 @@ record BackupManifest(
 
   /** The format that this version writes, and the newest that it reads. */
   private static final int FORMAT = 1;
+
+  BackupContents contents() {
+    return new BackupContents(cluster, at.getIndex(), savedAt);
+  }
 
   byte[] encode() {
     List<String> lines = new ArrayList<>();

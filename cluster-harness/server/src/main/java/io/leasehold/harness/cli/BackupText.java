@@ -1,7 +1,7 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.store.BackupReport;
-import io.leasehold.time.DurationText;
+import io.leasehold.text.ShortDuration;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,17 +19,21 @@ record BackupText(Optional<BackupReport> report) {
   }
 
   List<String> summary() {
-    if (report.isEmpty()) {
-      return List.of(
-          "Warning: an older version wrote this backup and did not record whether a majority confirmed it.");
+    String confirmation = confirmation(report.map(BackupReport::majorityConfirmed));
+    return report
+        .map(known -> "Leases: %s, index: %s".formatted(known.leases(), known.index()))
+        .map(counts -> List.of(counts, confirmation))
+        .orElse(List.of(confirmation));
+  }
+
+  static String confirmation(Optional<Boolean> majorityConfirmed) {
+    if (majorityConfirmed.isEmpty()) {
+      return "Warning: an older version wrote this backup and did not record whether a majority confirmed it.";
     }
-    BackupReport known = report.get();
-    return List.of(
-        "Leases: %s, index: %s".formatted(known.leases(), known.index()),
-        known.majorityConfirmed()
-            ? "A majority confirmed this backup."
-            : "Warning: no majority confirmed this backup. It has one node's table and log, and may"
-                + " lack acknowledged changes or include uncommitted ones.");
+    return majorityConfirmed.get()
+        ? "A majority confirmed this backup."
+        : "Warning: no majority confirmed this backup. It has one node's table and log, and may"
+            + " lack acknowledged changes or include uncommitted ones.";
   }
 
   String restoreAdvice() {
@@ -37,7 +41,7 @@ record BackupText(Optional<BackupReport> report) {
         + report
             .map(BackupReport::longestTtl)
             .filter(ttl -> !ttl.isZero())
-            .map(ttl -> " (at least " + DurationText.of(ttl) + ")")
+            .map(ttl -> " (at least " + ShortDuration.roundedUp(ttl) + ")")
             .orElse("")
         + " before you start the new cluster.";
   }

@@ -1,6 +1,8 @@
 package io.leasehold.harness.cli;
 
-/** A command cannot go on; the message is all there is to say. */
+/**
+ * A failure that is reported by its message alone, with exit code 1.
+ */
 final class CommandFailedException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

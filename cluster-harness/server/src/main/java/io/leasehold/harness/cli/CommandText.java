@@ -11,7 +11,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** How options are read; a bad value is told in one line. */
+/**
+ * Converts option values, and reports an invalid one in one line.
+ */
 final class CommandText {
 
   private CommandText() {}
@@ -19,15 +21,17 @@ final class CommandText {
   /** The members of a cluster, as one option value. */
   record Members(List<Member> list) {}
 
-  /** Teaches a command line the types of this project. */
-  static void register(CommandLine commandLine) {
-    commandLine.registerConverter(Duration.class, telling(DurationNotation::parse));
-    commandLine.registerConverter(TlsIdentity.class, telling(TlsIdentity::parse));
-    commandLine.registerConverter(HostPort.class, telling(HostPort::parse));
-    commandLine.registerConverter(Members.class, telling(t -> new Members(MemberList.parse(t))));
+  /**
+ * Registers the converters for the option types of this project.
+ */
+static void register(CommandLine commandLine) {
+    commandLine.registerConverter(Duration.class, validating(DurationNotation::parse));
+    commandLine.registerConverter(TlsIdentity.class, validating(TlsIdentity::parse));
+    commandLine.registerConverter(HostPort.class, validating(HostPort::parse));
+    commandLine.registerConverter(Members.class, validating(t -> new Members(MemberList.parse(t))));
   }
 
-  private static <T> ITypeConverter<T> telling(ITypeConverter<T> converter) {
+  private static <T> ITypeConverter<T> validating(ITypeConverter<T> converter) {
     return text -> {
       try {
         return converter.convert(text);

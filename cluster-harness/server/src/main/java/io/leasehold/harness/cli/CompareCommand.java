@@ -1,27 +1,21 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.harness.HostPort;
 import io.leasehold.harness.client.Digests;
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.wire.DigestView;
-import io.leasehold.harness.wire.Wire;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi.Style;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Shows whether replicas are the same after the same log entry. */
 @Command(
     name = "compare",
     mixinStandardHelpOptions = true,
     description = {
       "Compare the replicas' digests at the same log index.",
+      "Compares all members, or the nodes that --http lists, separated by commas.",
       "Replicas must be identical. If one differs from the others, stop that node"
           + " and check its disk and memory."
     },
@@ -35,13 +29,7 @@ final class CompareCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Option(
-      names = "--http",
-      required = true,
-      split = ",",
-      paramLabel = "HOST:PORT",
-      description = "HTTP addresses of running nodes, separated by commas.")
-  private List<HostPort> http;
+  @Mixin private ConnectionOptions target;
 
   @Mixin private JsonOutput json;
 
@@ -50,36 +38,28 @@ final class CompareCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (http.size() < 2) {
-      throw new ParameterException(spec.commandLine(), "--http must name at least two nodes");
+    try (Connection connection = target.openForComparison(spec)) {
+      List<DigestView> digests =
+          Progress.during(spec, "Computing digests", unused -> connection.digests())
+              .orElseThrow(
+                  () ->
+                      new CommandFailedException(
+                          "the log is advancing too fast to compare the nodes at one index; retry"));
+      boolean same = Digests.areSame(digests);
+      json.print(spec, digests, colors -> text(digests, same, colors));
+      return same ? 0 : 1;
     }
-    List<DigestView> digests =
-        Digests.afterTheSameEntry(http.stream().map(NodeClient::of).toList())
-            .orElseThrow(
-                () ->
-                    new CommandFailedException(
-                        "the log is advancing too fast to compare the nodes at one index; retry"));
-    boolean same = Digests.areSame(digests);
-    PrintWriter out = spec.commandLine().getOut();
-    if (json.isWanted()) {
-      digests.forEach(digest -> out.println(Wire.text(digest)));
-    } else {
-      Table table = new Table("NODE", "INDEX", "LAST TOKEN", "SHA-256");
-      digests.forEach(
-          each ->
-              table.add(
-                  each.node(),
-                  Long.toString(each.index()),
-                  Long.toString(each.lastToken()),
-                  each.sha256()));
-      Ink ink = Ink.of(spec.commandLine());
-      out.print(table.text(ink));
-      out.println(
-          same
-              ? ink.paint(Style.fg_green, "The replicas are identical.")
-              : ink.paint(Style.fg_red, "The replicas differ."));
+  }
+
+  private static String text(List<DigestView> digests, boolean same, Colors colors) {
+    Table table = new Table("NODE", "INDEX", "LAST TOKEN", "SHA-256");
+    for (DigestView each : digests) {
+      table.add(
+          each.node(), Long.toString(each.index()), Long.toString(each.lastToken()), each.sha256());
     }
-    out.flush();
-    return same ? 0 : 1;
+    return table.text(colors)
+        + (same
+            ? colors.line(Style.fg_green, "The replicas are identical.")
+            : colors.line(Style.fg_red, "The replicas differ."));
   }
 }

@@ -1,10 +1,7 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.harness.client.NodeClient;
-import io.leasehold.harness.wire.StatusView;
-import io.leasehold.harness.wire.Wire;
 import io.leasehold.store.Member;
-import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -13,7 +10,6 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Takes a node into the group. */
 @Command(
     name = "add",
     mixinStandardHelpOptions = true,
@@ -30,7 +26,7 @@ final class MembersAddCommand implements Callable<Integer> {
   @Parameters(paramLabel = "ID=HOST:PORT", description = "The new member's ID and Raft address.")
   private String added;
 
-  @Mixin private NodeAddress node;
+  @Mixin private ConnectionOptions target;
 
   @Mixin private JsonOutput json;
 
@@ -45,15 +41,15 @@ final class MembersAddCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
-    StatusView members = NodeClient.await(node.client().addMember(member.id(), member.address()));
-    PrintWriter out = spec.commandLine().getOut();
-    if (json.isWanted()) {
-      out.println(Wire.text(members));
-    } else {
-      out.println(member.id() + " is now a member.");
-      out.print(MembersCommand.table(members, Ink.of(spec.commandLine())));
+    try (Connection connection = target.open(spec)) {
+      Membership members =
+          Progress.during(
+              spec, "Waiting for " + member.id() + " to join", unused -> connection.addMember(member));
+      json.print(
+          spec,
+          List.of(members.view()),
+          colors -> member.id() + " is now a member.\n" + members.table(colors));
+      return 0;
     }
-    out.flush();
-    return 0;
   }
 }

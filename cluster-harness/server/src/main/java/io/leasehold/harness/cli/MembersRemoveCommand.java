@@ -1,9 +1,7 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.harness.client.NodeClient;
-import io.leasehold.harness.wire.StatusView;
-import io.leasehold.harness.wire.Wire;
-import java.io.PrintWriter;
+import io.leasehold.text.Quoted;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -11,7 +9,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Takes a member out of the group. */
 @Command(
     name = "remove",
     mixinStandardHelpOptions = true,
@@ -28,7 +25,7 @@ final class MembersRemoveCommand implements Callable<Integer> {
   @Parameters(paramLabel = "ID", description = "The member's ID.")
   private String removed;
 
-  @Mixin private NodeAddress node;
+  @Mixin private ConnectionOptions target;
 
   @Mixin private JsonOutput json;
 
@@ -37,15 +34,15 @@ final class MembersRemoveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    StatusView members = NodeClient.await(node.client().removeMember(removed));
-    PrintWriter out = spec.commandLine().getOut();
-    if (json.isWanted()) {
-      out.println(Wire.text(members));
-    } else {
-      out.println(removed + " is no longer a member.");
-      out.print(MembersCommand.table(members, Ink.of(spec.commandLine())));
+    String id = Quoted.line(removed);
+    try (Connection connection = target.open(spec)) {
+      Membership members =
+          Progress.during(spec, "Removing " + id, unused -> connection.removeMember(removed));
+      json.print(
+          spec,
+          List.of(members.view()),
+          colors -> id + " is no longer a member.\n" + members.table(colors));
+      return 0;
     }
-    out.flush();
-    return 0;
   }
 }

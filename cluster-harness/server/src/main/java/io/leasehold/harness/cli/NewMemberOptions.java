@@ -41,6 +41,12 @@ final class NewMemberOptions {
   @SuppressWarnings("NullAway.Init") // picocli fills the fields
   NewMemberOptions() {}
 
+  /** The cluster name is part of every client's configuration and of every certificate. */
+  String clientAdvice() {
+    return "Remote clients need the new cluster name, %s. With TLS, members and clients whose certificates name the old cluster need new ones, such as URI:leasehold-client:%s/ID."
+        .formatted(cluster, cluster);
+  }
+
   StoreConfig store(CommandSpec spec) {
     if (members.list().stream().noneMatch(member -> member.id().equals(id))) {
       throw new ParameterException(

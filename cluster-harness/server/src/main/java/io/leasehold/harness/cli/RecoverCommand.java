@@ -16,7 +16,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Recovers from the permanent loss of a majority. */
 @Command(
     name = "recover",
     mixinStandardHelpOptions = true,
@@ -58,6 +57,7 @@ final class RecoverCommand implements Callable<Integer> {
     out.println("Leases: %s, index: %s".formatted(report.leases(), report.index()));
     report.warnings().forEach(warning -> out.println("Warning: " + Quoted.line(warning)));
     out.println(report.advice());
+    out.println(member.clientAdvice());
     out.flush();
     return 0;
   }

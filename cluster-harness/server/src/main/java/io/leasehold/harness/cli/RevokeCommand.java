@@ -1,28 +1,32 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.harness.client.NodeClient;
+import io.leasehold.LeaseException;
+import io.leasehold.harness.client.NodeCallException;
 import io.leasehold.harness.wire.LeaseRow;
 import io.leasehold.harness.wire.RevokeAnswer;
-import io.leasehold.harness.wire.Wire;
 import io.leasehold.text.Quoted;
-import java.io.PrintWriter;
+import io.leasehold.text.ShortDuration;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
-/** Takes a lease away from its holder. */
 @Command(
     name = "revoke",
     mixinStandardHelpOptions = true,
     description = {
       "Revoke a lease from its holder.",
-      "The holder is notified and can no longer renew. The lease becomes free when"
-          + " the holder's node confirms or the TTL expires. Exits 1 if there is no such hold."
+      "The holder can no longer renew. The lease stays held until the holder gives it up or it"
+          + " expires; the holder of a timed lease is not notified. Exits 1 if there is no such hold."
     })
 final class RevokeCommand implements Callable<Integer> {
 
@@ -31,7 +35,7 @@ final class RevokeCommand implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "The lease name.")
   private String name;
 
-  @Mixin private NodeAddress node;
+  @Mixin private ConnectionOptions target;
 
   @Mixin private JsonOutput json;
 
@@ -43,10 +47,11 @@ final class RevokeCommand implements Callable<Integer> {
   private String reason;
 
   @Option(
-      names = "--token",
+      names = {"--fencing-token", "--token"},
+      converter = FencingToken.class,
       paramLabel = "N",
       description = "Revoke only the hold with this fencing token (default: the current hold).")
-  private @Nullable Long token;
+  private @Nullable Long fencingToken;
 
   @Option(
       names = "--unsafe-now",
@@ -62,37 +67,61 @@ final class RevokeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    NodeClient client = node.client();
-    LeaseRow before = NodeClient.await(client.find(name));
-    if (before.holder() == null || before.fencingToken() == null) {
-      throw new CommandFailedException(Quoted.text(name) + " is not held; nothing to revoke");
-    }
-    long meant = token == null ? before.fencingToken() : token;
-    RevokeAnswer answer = NodeClient.await(client.revoke(name, meant, reason, unsafeNow));
-    if (!answer.revoked()) {
-      throw new CommandFailedException(Quoted.text(name) + " is not held with token " + meant);
-    }
-    PrintWriter out = spec.commandLine().getOut();
-    if (json.isWanted()) {
-      out.println(Wire.text(answer));
-      out.flush();
+    try (Connection connection = target.open(spec)) {
+      LeaseRow before = connection.find(name);
+      if (before.holder() == null || before.fencingToken() == null) {
+        throw new CommandFailedException(Quoted.text(name) + " is not held; nothing to revoke");
+      }
+      long token = fencingToken == null ? before.fencingToken() : fencingToken;
+      RevokeAnswer response = connection.revoke(name, token, reason, unsafeNow);
+      if (!response.revoked()) {
+        throw new CommandFailedException(Quoted.text(name) + " is not held with token " + token);
+      }
+      String holder =
+          token == before.fencingToken()
+              ? ", from " + Quoted.line(before.holder().owner() + " on " + before.holder().node())
+              : "";
+      json.print(
+          spec,
+          List.of(response),
+          colors ->
+              "Revoked %s, token %s%s. %s".formatted(Quoted.text(name), token, holder, outcome(connection, token)) + "\n");
       return 0;
     }
-    out.println(
-        "Revoked "
-            + Quoted.text(name)
-            + ", token "
-            + meant
-            + (meant == before.fencingToken()
-                ? ", from " + Quoted.line(before.holder().owner() + " on " + before.holder().node())
-                : "")
-            + "."
-            + (unsafeNow
-                ? " The lease is free immediately. The former holder may consider it valid"
-                    + " until its deadline; until then only the fencing token protects the resource."
-                : " The holder is being notified; the lease becomes free when its node"
-                    + " confirms or the TTL expires."));
-    out.flush();
-    return 0;
+  }
+
+  /** Reads the lease again, because only that shows whether and for how long it stays held. */
+  private String outcome(Connection connection, long token) {
+    if (unsafeNow) {
+      return "The lease is free immediately. The former holder may consider it valid until its"
+          + " deadline; until then only the fencing token protects the resource.";
+    }
+    String expiry = "";
+    try {
+      LeaseRow after = connection.find(name);
+      if (!Objects.equals(after.fencingToken(), token) || after.remainingMillis() == null) {
+        return "That hold has ended.";
+      }
+      expiry = " in " + ShortDuration.roundedUp(Duration.ofMillis(after.remainingMillis()));
+    } catch (LeaseException | NodeCallException e) {
+      // The revocation has succeeded; only the time is unknown.
+    }
+    return "It stays held until its holder gives it up, or until it expires"
+        + expiry
+        + ". The holder of a timed lease, such as a ShedLock lock, is not notified. If the holder"
+        + " has stopped, --unsafe-now frees the lease immediately.";
+  }
+
+  /** Does not repeat the value, which may be a bearer token given by mistake. */
+  static final class FencingToken implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      try {
+        return Long.valueOf(text);
+      } catch (NumberFormatException e) {
+        throw new TypeConversionException(
+            "a fencing token is a number, as `leases` shows it; pass a bearer token with --token-file");
+      }
+    }
   }
 }

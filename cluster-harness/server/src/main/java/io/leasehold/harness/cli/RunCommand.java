@@ -7,17 +7,15 @@ import io.leasehold.text.Quoted;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Runs an external command while holding a lease. */
 @Command(
     name = "run",
     mixinStandardHelpOptions = true,
@@ -36,19 +34,7 @@ final class RunCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Option(
-      names = "--cluster",
-      defaultValue = NodeCommand.DEFAULT_CLUSTER,
-      paramLabel = "NAME",
-      description = "The cluster's name (default: ${DEFAULT-VALUE}).")
-  private String cluster;
-
-  @Option(
-      names = "--connect",
-      required = true,
-      paramLabel = "HOST:PORT",
-      description = "Client ports of one or more members, separated by commas.")
-  private List<String> seeds;
+  @Mixin private ClientOptions client;
 
   @Option(
       names = "--lease",
@@ -83,12 +69,8 @@ final class RunCommand implements Callable<Integer> {
   @Option(
       names = "--owner",
       paramLabel = "NAME",
-      description = "Owner shown to observers (default: run-PID-RANDOM).")
-  private String owner =
-      "run-"
-          + ProcessHandle.current().pid()
-          + "-"
-          + Integer.toHexString(ThreadLocalRandom.current().nextInt());
+      description = "Owner shown to observers (default: run-HOST-PID-RANDOM).")
+  private @Nullable String owner;
 
   @Option(
       names = "--value",
@@ -96,16 +78,14 @@ final class RunCommand implements Callable<Integer> {
       description = "Value shown to observers, such as an address; up to 1 KB.")
   private String value = "";
 
-  @ArgGroup(exclusive = false)
-  private @Nullable TlsOptions tls;
-
-  @Option(names = "--insecure", description = "Allow plaintext to non-loopback addresses.")
-  private boolean insecure;
-
   @Option(
-      names = "--no-discovery",
-      description = "Use only the --connect addresses, as through a load balancer or tunnel.")
-  private boolean noDiscovery;
+      names = "--conflict-exit-code",
+      defaultValue = "75",
+      paramLabel = "CODE",
+      description =
+          "Exit code, 0 to 255, if another owner holds the lease (default: ${DEFAULT-VALUE}). An"
+              + " outage or a rejection still exits 75.")
+  private int conflictExitCode;
 
   @Parameters(
       arity = "1..*",
@@ -125,20 +105,21 @@ final class RunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    RemoteLeasesConfig config;
+    RemoteLeasesConfig config = client.config(spec);
+    String holder = owner == null ? "run-" + config.name().orElseThrow() : owner;
     LeaseSettings settings;
     try {
-      List.of(lease, owner, value).forEach(RunCommand::requireDecoded);
+      List.of(lease, holder, value).forEach(RunCommand::requireDecoded);
       command.forEach(RunCommand::requireDecoded);
-      settings = LeaseSettings.of(lease, owner, ttl).withValue(value);
-      config = RemoteLeasesConfig.of(cluster, String.join(",", seeds));
-      config = noDiscovery ? config.withoutDiscovery() : config;
-      config = insecure ? config.withInsecureNetwork() : config;
-      config = tls == null ? config : config.withTls(tls.files());
+      settings = LeaseSettings.of(lease, holder, ttl).withValue(value);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
-    GuardedCommand guarded = new GuardedCommand(command, killAfter, this::report);
+    if (conflictExitCode < 0 || conflictExitCode > 255) {
+      throw new ParameterException(
+          spec.commandLine(), "--conflict-exit-code must be 0 to 255: " + conflictExitCode);
+    }
+    GuardedCommand guarded = new GuardedCommand(command, killAfter, conflictExitCode, this::report);
     return ownsJvm
         ? guarded.runAsMain(config, settings, maxWait)
         : guarded.run(config, settings, maxWait);

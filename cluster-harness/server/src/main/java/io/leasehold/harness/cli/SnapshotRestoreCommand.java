@@ -13,7 +13,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Makes the folder of a member of a new cluster that begins with a backup. */
 @Command(
     name = "restore",
     mixinStandardHelpOptions = true,
@@ -53,6 +52,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
       BackupText text = BackupText.of(file);
       text.summary().forEach(out::println);
       out.println(text.restoreAdvice());
+      out.println(member.clientAdvice());
       out.flush();
       return 0;
     } catch (StoreStartException e) {

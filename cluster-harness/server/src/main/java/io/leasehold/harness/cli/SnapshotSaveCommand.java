@@ -1,6 +1,5 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.harness.client.NodeClient;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +10,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Fetches a backup of what a node holds. */
 @Command(
     name = "save",
     mixinStandardHelpOptions = true,
@@ -24,26 +22,37 @@ final class SnapshotSaveCommand implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "The backup file, which must not exist yet.")
   private Path file;
 
-  @Mixin private NodeAddress node;
+  @Mixin private ConnectionOptions target;
 
   @SuppressWarnings("NullAway.Init") // picocli fills the fields
   SnapshotSaveCommand() {}
 
   @Override
   public Integer call() {
+    try (Connection connection = target.open(spec)) {
+      requireWritable();
+      String source =
+          Progress.during(
+              spec, "Saving a backup", progress -> connection.backup(file, progress::transferred));
+      BackupText backup = BackupText.of(file);
+      PrintWriter out = spec.commandLine().getOut();
+      out.println("Saved a backup of " + source + ": " + file);
+      backup.summary().forEach(out::println);
+      out.flush();
+      return 0;
+    }
+  }
+
+  private void requireWritable() {
     if (Files.exists(file)) {
       throw new CommandFailedException(file + " already exists; choose another file");
     }
-    Path folder = file.toAbsolutePath().getParent();
-    if (folder == null || !Files.isDirectory(folder)) {
-      throw new CommandFailedException("directory not found: " + folder);
+    Path directory = file.toAbsolutePath().getParent();
+    if (directory == null || !Files.isDirectory(directory)) {
+      throw new CommandFailedException("directory not found: " + directory);
     }
-    Path saved = NodeClient.await(node.client().backup(file));
-    BackupText backup = BackupText.of(saved);
-    PrintWriter out = spec.commandLine().getOut();
-    out.println("Saved a backup of the node at " + node + ": " + saved);
-    backup.summary().forEach(out::println);
-    out.flush();
-    return 0;
+    if (!Files.isWritable(directory)) {
+      throw new CommandFailedException(directory + " is not writable; choose another directory");
+    }
   }
 }

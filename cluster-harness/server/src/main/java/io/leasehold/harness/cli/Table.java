@@ -5,7 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 import picocli.CommandLine.Help.Ansi.Style;
 
-/** Columns of text, each as wide as its widest cell. */
+/**
+ * A text table whose columns are as wide as their widest cells.
+ */
 final class Table {
 
   private final List<Cell[]> rows = new ArrayList<>();
@@ -15,18 +17,18 @@ final class Table {
   }
 
   /**
-   * One cell.
-   *
-   * @param style how it looks on a terminal
-   */
-  record Cell(String text, Style style) {
+ * A cell, with its style on a terminal.
+ */
+record Cell(String text, Style style) {
 
     static Cell plain(String text) {
       return new Cell(text, Style.reset);
     }
 
-    /** How many columns of a terminal it takes. */
-    int width() {
+    /**
+ * Returns the width in terminal columns.
+ */
+int width() {
       return text.codePoints().map(Cell::width).sum();
     }
 
@@ -37,8 +39,10 @@ final class Table {
       };
     }
 
-    /** East Asian characters and pictures take two columns, as terminals have it. */
-    private static boolean isWide(int c) {
+    /**
+ * Terminals give East Asian characters and emoji two columns.
+ */
+private static boolean isWide(int c) {
       return switch (Character.UnicodeScript.of(c)) {
         case HAN, HIRAGANA, KATAKANA, HANGUL, BOPOMOFO, YI -> c < 0xFF61 || c > 0xFFDC;
         default ->
@@ -50,8 +54,8 @@ final class Table {
       };
     }
 
-    String painted(Ink ink) {
-      return style == Style.reset ? text : ink.paint(style, text);
+    String styled(Colors colors) {
+      return style == Style.reset ? text : colors.paint(style, text);
     }
   }
 
@@ -67,7 +71,7 @@ final class Table {
     return Arrays.stream(texts).map(text -> new Cell(text, style)).toArray(Cell[]::new);
   }
 
-  String text(Ink ink) {
+  String text(Colors colors) {
     int columns = rows.get(0).length;
     int[] widths = new int[columns];
     for (Cell[] row : rows) {
@@ -82,9 +86,9 @@ final class Table {
         last--;
       }
       for (int i = 0; i < last; i++) {
-        text.append(row[i].painted(ink)).append(" ".repeat(widths[i] - row[i].width() + 2));
+        text.append(row[i].styled(colors)).append(" ".repeat(widths[i] - row[i].width() + 2));
       }
-      text.append(row[last].painted(ink)).append('\n');
+      text.append(row[last].styled(colors)).append('\n');
     }
     return text.toString();
   }

@@ -4,25 +4,31 @@ import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.TlsPassword;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /**
  * The TLS options of a node or a client. Passwords come from files, because a command line is
  * visible to other users.
  */
 final class TlsOptions {
+  @Spec private CommandSpec spec;
+
 
   @Option(
       names = "--tls-key",
-      required = true,
       paramLabel = "FILE",
       description = "The private key, as PEM or PKCS12. TLS files reload when they change.")
-  private Path key;
+  private @Nullable Path key;
 
   @Option(
-      names = "--tls-certificate",
+      names = {"--tls-certificate", "--tls-certificates"},
       paramLabel = "FILE",
       description =
           "Its certificate chain, with the alternative name URI:leasehold:CLUSTER/ID (node),"
@@ -31,10 +37,9 @@ final class TlsOptions {
 
   @Option(
       names = "--tls-trusted",
-      required = true,
       paramLabel = "FILE",
       description = "Trusted CA certificates.")
-  private Path trusted;
+  private @Nullable Path trusted;
 
   @Option(
       names = "--tls-password-file",
@@ -60,7 +65,31 @@ final class TlsOptions {
   @SuppressWarnings("NullAway.Init") // picocli fills the fields
   TlsOptions() {}
 
+  /** Returns each given option's value by the name of its variable. */
+  Map<String, String> asVariables() {
+    Map<String, String> variables = new HashMap<>();
+    put(variables, "KEY", key);
+    put(variables, "CERTIFICATES", certificate);
+    put(variables, "TRUSTED", trusted);
+    put(variables, "PASSWORD_FILE", passwordFile);
+    put(variables, "TRUSTED_PASSWORD_FILE", trustedPasswordFile);
+    put(variables, "IDENTITY", identity);
+    return variables;
+  }
+
+  private static void put(Map<String, String> variables, String name, @Nullable Object value) {
+    if (value != null) {
+      variables.put("LEASEHOLD_TLS_" + name, value.toString());
+    }
+  }
+
+  /** Returns the files of a node, which takes them from the options alone. */
   TlsFiles files() {
+    if (key == null || trusted == null) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "Missing required argument(s): " + (key == null ? "--tls-key" : "--tls-trusted") + "=FILE");
+    }
     return new TlsFiles(
         key,
         certificate == null ? key : certificate,

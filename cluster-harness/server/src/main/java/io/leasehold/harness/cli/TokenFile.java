@@ -1,6 +1,5 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.text.ByteOrderMark;
 import io.leasehold.text.Padding;
 import java.io.IOException;
@@ -10,27 +9,13 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
 
-/** The option of every command that asks a running node, which may ask for a token. */
+/** Reads the bearer token of the HTTP API. */
 final class TokenFile {
 
   private static final int FILE_BYTES_MAX = 64 * 1024;
 
-  @Option(
-      names = "--token-file",
-      paramLabel = "FILE",
-      defaultValue = "${env:LEASEHOLD_TOKEN_FILE}",
-      description =
-          "File with the token from the node's --http-token-file (default: the path in"
-              + " LEASEHOLD_TOKEN_FILE).")
-  private @Nullable Path file;
-
-  /** That client, with the token if there is one. */
-  NodeClient applyTo(NodeClient client) {
-    return file == null ? client : client.withToken(read(file));
-  }
+  private TokenFile() {}
 
   /** Reads a token: one line of printable ASCII. */
   static String read(Path file) {

@@ -1,13 +1,12 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.harness.client.NodeCallException;
-import io.leasehold.harness.client.NodeClient;
+import io.leasehold.LeaseException;
 import io.leasehold.harness.wire.StatusView;
 import io.leasehold.harness.wire.TransferAnswer;
-import io.leasehold.harness.wire.Wire;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -16,7 +15,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Has another member lead. */
 @Command(
     name = "transfer",
     mixinStandardHelpOptions = true,
@@ -29,7 +27,7 @@ final class TransferCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Mixin private NodeAddress node;
+  @Mixin private ConnectionOptions target;
 
   @Mixin private JsonOutput json;
 
@@ -44,55 +42,53 @@ final class TransferCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    NodeClient client = node.client();
-    List<String> failures = new ArrayList<>();
-    for (String heir : to == null ? others(NodeClient.await(client.status())) : List.of(to)) {
-      String failure = failureOf(client, heir);
-      if (failure == null) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(
-            json.isWanted()
-                ? Wire.text(new TransferAnswer(true, heir))
-                : heir + " is now the leader.");
-        out.flush();
-        return 0;
+    try (Connection connection = target.open(spec)) {
+      List<String> failures = new ArrayList<>();
+      for (String candidate : to == null ? candidates(connection.members().view()) : List.of(to)) {
+        Optional<String> failure = transfer(connection, candidate);
+        if (failure.isEmpty()) {
+          json.print(
+              spec,
+              List.of(new TransferAnswer(true, candidate)),
+              colors -> candidate + " is now the leader.\n");
+          return 0;
+        }
+        failures.add(failure.get());
       }
-      failures.add(failure);
+      throw new CommandFailedException(String.join("; ", failures));
     }
-    throw new CommandFailedException(String.join("; ", failures));
   }
 
-  private static List<String> others(StatusView status) {
+  private static List<String> candidates(StatusView status) {
     if (status.leader() == null) {
       throw new CommandFailedException(
           status.node() + " has no leader; check that a majority of the members is running");
     }
-    List<String> others =
+    List<String> voters =
         status.members().stream()
+            .filter(member -> !member.listener())
             .map(StatusView.MemberView::id)
             .filter(id -> !id.equals(status.leader()))
             .toList();
-    if (others.isEmpty()) {
+    if (voters.isEmpty()) {
       throw new CommandFailedException(
-          status.leader() + " is the only member; add another before transferring leadership");
+          "%s is the only %s; add another before transferring leadership"
+              .formatted(status.leader(), status.members().size() == 1 ? "member" : "voter"));
     }
-    return others;
+    return voters;
   }
 
-  private @Nullable String failureOf(NodeClient client, String heir) {
+  /** Returns why the candidate did not become leader; empty if it did. */
+  private static Optional<String> transfer(Connection connection, String candidate) {
     try {
-      TransferAnswer answer = NodeClient.await(client.transfer(heir));
-      return answer.transferred()
-          ? null
-          : heir
-              + " did not become leader in time; "
-              + (answer.leader() == null ? "no node" : answer.leader())
-              + " is the leader";
-    } catch (NodeCallException e) {
-      if (to != null || e.status() != 503) {
-        throw e;
-      }
-      return e.getMessage();
+      TransferAnswer response = connection.transfer(candidate);
+      return response.transferred()
+          ? Optional.empty()
+          : Optional.of(
+              "%s did not become leader in time; %s is the leader"
+                  .formatted(candidate, Objects.requireNonNullElse(response.leader(), "no node")));
+    } catch (LeaseException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
     }
   }
 }

@@ -1,10 +1,10 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.wire.EventText;
 import io.leasehold.harness.wire.EventView;
 import io.leasehold.harness.wire.SeenEvent;
 import io.leasehold.harness.wire.Wire;
+import io.leasehold.text.Quoted;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.LocalTime;
@@ -21,14 +21,14 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Shows what happens, as it happens. */
 @Command(
     name = "watch",
     mixinStandardHelpOptions = true,
     description = {
       "Stream lease events until Ctrl-C.",
       "Prints one line per grant, release, expiry, takeover, revocation and leader"
-          + " change, and per loss reported to an owner on that node."
+          + " change; with --http, also per loss reported to an owner on that node. Reconnects"
+          + " after a failure, and then says that events may have been missed."
     })
 final class WatchCommand implements Callable<Integer> {
 
@@ -36,7 +36,7 @@ final class WatchCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Mixin private NodeAddress node;
+  @Mixin private ConnectionOptions target;
 
   @Mixin private JsonOutput json;
   @Mixin private NamePrefix prefix;
@@ -47,7 +47,7 @@ final class WatchCommand implements Callable<Integer> {
       description = "Only this lease (and leader changes).")
   private @Nullable String name;
 
-  private volatile boolean isOutputClosed;
+  
 
   @SuppressWarnings("NullAway.Init") // picocli fills the fields
   WatchCommand() {}
@@ -59,41 +59,41 @@ final class WatchCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "NAME and --prefix exclude each other; give one of them");
     }
-    try {
-      NodeClient.await(node.client().events(start, this::print));
-    } catch (IllegalStateException e) {
-      if (isOutputClosed) {
-        return 0; // as `watch | head -1` does
+    try (Connection connection = target.open(spec);
+        EventSource events = connection.watch(name, start, this::warn)) {
+      PrintWriter out = spec.commandLine().getOut();
+      // Stdout closes in `watch | head -1`. The writer does not see the errors of System.out.
+      while (!out.checkError() && !System.out.checkError()) {
+        EventView event = events.next();
+        if (name == null || event.name() == null || name.equals(event.name())) {
+          out.println(format(event));
+        }
       }
-      throw e;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
-    throw new CommandFailedException("the node at " + node + " closed the stream");
+    return 0;
   }
 
-  private void print(EventView event) {
-    if (name != null && event.name() != null && !name.equals(event.name())) {
-      return;
-    }
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(
-        json.isWanted()
-            ? Wire.text(SeenEvent.at(Instant.now().truncatedTo(ChronoUnit.MILLIS), event))
-            : LocalTime.now(ZoneId.systemDefault()).format(TIME) + "  " + painted(event));
-    // checkError flushes, too. The writer sees what becomes of its own, and not of System.out.
-    if (out.checkError() || System.out.checkError()) {
-      isOutputClosed = true;
-      throw new IllegalStateException("standard output is closed");
-    }
+  private void warn(String problem) {
+    spec.commandLine().getErr().println(spec.qualifiedName() + ": " + Quoted.line(problem));
+    spec.commandLine().getErr().flush();
   }
 
-  private String painted(EventView event) {
-    Ink ink = Ink.of(spec.commandLine());
+  private String format(EventView event) {
+    return json.enabled()
+        ? Wire.text(SeenEvent.at(Instant.now().truncatedTo(ChronoUnit.MILLIS), event))
+        : LocalTime.now(ZoneId.systemDefault()).format(TIME) + "  " + colored(event);
+  }
+
+  private String colored(EventView event) {
+    Colors colors = Colors.of(spec.commandLine());
     String text = EventText.of(event);
     return switch (event.event()) {
-      case "granted" -> ink.paint(Style.fg_green, text);
-      case "expired", "revoked", "lost" -> ink.paint(Style.fg_red, text);
-      case "taken-over", "behind" -> ink.paint(Style.fg_yellow, text);
-      case "leader" -> ink.paint(Style.fg_cyan, text);
+      case "granted" -> colors.paint(Style.fg_green, text);
+      case "expired", "revoked", "lost" -> colors.paint(Style.fg_red, text);
+      case "taken-over", "behind", "resumed" -> colors.paint(Style.fg_yellow, text);
+      case "leader" -> colors.paint(Style.fg_cyan, text);
       default -> text;
     };
   }

@@ -1,30 +1,36 @@
 package io.leasehold.harness.client;
 
+import io.leasehold.Subscription;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The data lines out of a stream of server-sent events, one at a time. */
+/** Passes the data lines of a server-sent event stream to a reader, one at a time. */
 final class EventLines implements Flow.Subscriber<String> {
 
   private static final String DATA = "data: ";
 
   private final Consumer<String> reader;
+  private final Runnable onHeartbeat;
   private final Consumer<RuntimeException> onReaderFailed;
   private volatile Flow.@Nullable Subscription lines;
-  private volatile boolean isCancelled;
+  private volatile boolean cancelled;
 
   /**
-   * @param onReaderFailed is told when the reader throws; it gets no more lines then
+   * Creates a subscriber.
+   *
+   * @param onHeartbeat runs for each comment line, which a node sends on an idle stream
+   * @param onReaderFailed is notified if the reader throws, which ends the stream
    */
-  EventLines(Consumer<String> reader, Consumer<RuntimeException> onReaderFailed) {
+  EventLines(
+      Consumer<String> reader, Runnable onHeartbeat, Consumer<RuntimeException> onReaderFailed) {
     this.reader = reader;
+    this.onHeartbeat = onHeartbeat;
     this.onReaderFailed = onReaderFailed;
   }
 
-  /** Reads no more. */
   void cancel() {
-    isCancelled = true;
+    cancelled = true;
     Flow.Subscription subscription = lines;
     if (subscription != null) {
       subscription.cancel();
@@ -34,7 +40,7 @@ final class EventLines implements Flow.Subscriber<String> {
   @Override
   public void onSubscribe(Flow.Subscription subscription) {
     lines = subscription;
-    if (isCancelled) {
+    if (cancelled) {
       subscription.cancel();
     } else {
       subscription.request(1);
@@ -51,6 +57,8 @@ final class EventLines implements Flow.Subscriber<String> {
         onReaderFailed.accept(e);
         return;
       }
+    } else if (line.startsWith(":")) {
+      onHeartbeat.run();
     }
     Flow.Subscription subscription = lines;
     if (subscription != null) {

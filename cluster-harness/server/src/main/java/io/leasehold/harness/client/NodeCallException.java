@@ -3,7 +3,9 @@ package io.leasehold.harness.client;
 import io.leasehold.harness.wire.ErrorView;
 import org.jspecify.annotations.Nullable;
 
-/** A call to a node brought no proper answer; the message is one sentence. */
+/**
+ * A request to a node failed or was rejected. The message is one line.
+ */
 public final class NodeCallException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -18,7 +20,7 @@ public final class NodeCallException extends RuntimeException {
     this.error = error;
   }
 
-  static NodeCallException refused(int status, ErrorView error) {
+  static NodeCallException rejected(int status, ErrorView error) {
     return new NodeCallException(error.message(), status, error, null);
   }
 
@@ -26,18 +28,24 @@ public final class NodeCallException extends RuntimeException {
     return new NodeCallException(message, 0, null, cause);
   }
 
-  /** The HTTP status; 0 when there was no answer at all. */
-  public int status() {
+  /**
+ * Returns the HTTP status, or 0 if there was no response.
+ */
+public int status() {
     return status;
   }
 
-  /** {@code invalid}, {@code unavailable} …; {@code unreachable} when there was no answer. */
-  public String error() {
+  /**
+ * Returns the {@link ErrorView#error} code, or {@code unreachable} if there was no response.
+ */
+public String error() {
     return error == null ? "unreachable" : error.error();
   }
 
-  /** Whether the call certainly had no effect on any lease. */
-  public boolean certainlyNoEffect() {
+  /**
+ * Returns whether the request certainly had no effect.
+ */
+public boolean certainlyNoEffect() {
     return error != null
         && (error.error().equals("invalid") || error.error().equals("unavailable"));
   }

@@ -1,6 +1,7 @@
 package io.leasehold.harness.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static java.util.Objects.requireNonNull;
+
 import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.wire.AcquireAnswer;
@@ -16,9 +17,7 @@ import io.leasehold.harness.wire.SnapshotAnswer;
 import io.leasehold.harness.wire.StatusView;
 import io.leasehold.harness.wire.TransferAnswer;
 import io.leasehold.harness.wire.Wire;
-import io.leasehold.text.Quoted;
-import java.io.IOException;
-import java.net.ConnectException;
+import io.leasehold.raft.ClusterAdmin;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -28,10 +27,8 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpResponse.BodySubscribers;
-import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -39,21 +36,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's HTTP interface, typed. Futures fail with {@link NodeCallException}; cancelling one
- * hangs up. Safe for many threads.
+ * A typed client for one node's HTTP API. Futures fail with {@link NodeCallException}, and cancelling one closes its connection. Thread-safe.
  */
 public final class NodeClient {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
-  private static final Duration CHANGE_LIMIT = Duration.ofMinutes(3);
-  private static final Duration BACKUP_LIMIT = Duration.ofMinutes(10);
+  private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration BACKUP_TIMEOUT = Duration.ofMinutes(10);
   private static final int PAGE_SIZE = 1_000;
 
   private final HttpClient http;
@@ -68,18 +62,24 @@ public final class NodeClient {
     this.token = token;
   }
 
-  /** A client for the node that listens there; nothing is sent. */
-  public static NodeClient of(HostPort at) {
+  /**
+ * Creates a client without connecting.
+ */
+public static NodeClient of(HostPort at) {
     return of(newHttp(), at);
   }
 
-  /** A client on an HTTP client that several share. */
-  public static NodeClient of(HttpClient http, HostPort at) {
+  /**
+ * Creates a client that shares an HTTP client.
+ */
+public static NodeClient of(HttpClient http, HostPort at) {
     return new NodeClient(http, at, TIMEOUT, Optional.empty());
   }
 
-  /** The HTTP client that {@link #of(HostPort)} makes. */
-  public static HttpClient newHttp() {
+  /**
+ * Creates an HTTP client with the settings of {@link #of(HostPort)}.
+ */
+public static HttpClient newHttp() {
     return HttpClient.newBuilder()
         .proxy(HttpClient.Builder.NO_PROXY)
         .version(HttpClient.Version.HTTP_1_1)
@@ -87,29 +87,39 @@ public final class NodeClient {
         .build();
   }
 
-  /** This client with another limit on each call (acquires that wait get it on top). */
-  public NodeClient withTimeout(Duration newTimeout) {
+  /**
+ * Returns a copy with another request timeout. An acquire adds its wait to it.
+ */
+public NodeClient withTimeout(Duration newTimeout) {
     return new NodeClient(http, at, newTimeout, token);
   }
 
-  /** This client with the token that the node asks for before it changes something. */
-  public NodeClient withToken(String newToken) {
+  /**
+ * Returns a copy that sends a bearer token.
+ */
+public NodeClient withToken(String newToken) {
     return new NodeClient(http, at, timeout, Optional.of(newToken));
   }
 
-  /** Where it calls. */
-  public HostPort at() {
+  /**
+ * Returns the node's address.
+ */
+public HostPort at() {
     return at;
   }
 
-  /** Acquires, or tries to; waits in line for {@code wait}. */
-  public CompletableFuture<AcquireAnswer> acquire(
+  /**
+ * Acquires a lease, queueing for at most {@code wait}.
+ */
+public CompletableFuture<AcquireAnswer> acquire(
       String name, String owner, Duration ttl, Duration wait) {
     return acquire(name, owner, ttl, wait, false);
   }
 
-  /** Acquires, or tries to, with all there is to say. */
-  public CompletableFuture<AcquireAnswer> acquire(
+  /**
+ * Acquires a lease, optionally reclaiming it from an earlier process of the same owner.
+ */
+public CompletableFuture<AcquireAnswer> acquire(
       String name, String owner, Duration ttl, Duration wait, boolean reclaim) {
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("owner", owner);
@@ -124,8 +134,10 @@ public final class NodeClient {
     return call(request, text -> Wire.read(text, AcquireAnswer.class));
   }
 
-  /** Releases. */
-  public CompletableFuture<ReleaseAnswer> release(String name, String owner) {
+  /**
+ * Releases a lease that this node holds for the owner.
+ */
+public CompletableFuture<ReleaseAnswer> release(String name, String owner) {
     HttpRequest request =
         request(lease(name) + "/release")
             .POST(BodyPublishers.ofString(Wire.text(Map.of("owner", owner))))
@@ -133,15 +145,19 @@ public final class NodeClient {
     return call(request, text -> Wire.read(text, ReleaseAnswer.class));
   }
 
-  /** What one owner on that node has of a lease. */
-  public CompletableFuture<HandleView> find(String name, String owner) {
+  /**
+ * Returns an owner's local view of a lease on this node.
+ */
+public CompletableFuture<HandleView> find(String name, String owner) {
     return call(
         request(lease(name) + "?owner=" + encoded(owner)).build(),
         text -> Wire.read(text, HandleView.class));
   }
 
-  /** What the store has of a lease. */
-  public CompletableFuture<LeaseRow> find(String name) {
+  /**
+ * Returns the store's view of a lease.
+ */
+public CompletableFuture<LeaseRow> find(String name) {
     return call(request(lease(name)).build(), text -> Wire.read(text, LeaseRow.class));
   }
 
@@ -150,7 +166,7 @@ public final class NodeClient {
     return listPrefix("")
         .exceptionallyCompose(
             failure ->
-                sorted(failure).status() == 400 // An older node rejects the paging parameters.
+                NodeResponses.failure(at, failure).status() == 400 // An older node rejects the paging parameters.
                     ? rows("/leases")
                     : CompletableFuture.failedFuture(failure));
   }
@@ -193,11 +209,11 @@ public final class NodeClient {
   }
 
   /**
-   * Revokes.
-   *
-   * @param token the hold that is meant; null for whichever there is
-   */
-  public CompletableFuture<RevokeAnswer> revoke(
+ * Revokes a lease.
+ * 
+ * @param token the fencing token of the hold to revoke; null for the current hold
+ */
+public CompletableFuture<RevokeAnswer> revoke(
       String name, @Nullable Long token, String reason, boolean unsafe) {
     String query =
         "?reason="
@@ -208,79 +224,88 @@ public final class NodeClient {
         request(lease(name) + query).DELETE().build(), text -> Wire.read(text, RevokeAnswer.class));
   }
 
-  /** What the node knows of itself and its group. */
-  public CompletableFuture<StatusView> status() {
+  /**
+ * Returns the node's view of itself and the cluster.
+ */
+public CompletableFuture<StatusView> status() {
     return call(request("/status").build(), text -> Wire.read(text, StatusView.class));
   }
 
-  /** Has the leadership handed over to a member. */
-  public CompletableFuture<TransferAnswer> transfer(String to) {
+  /**
+ * Transfers leadership to a member.
+ */
+public CompletableFuture<TransferAnswer> transfer(String to) {
     HttpRequest request =
         request("/transfer").POST(BodyPublishers.ofString(Wire.text(Map.of("to", to)))).build();
     return call(request, text -> Wire.read(text, TransferAnswer.class));
   }
 
   /**
-   * Has a node taken into the group.
-   *
-   * @return the members then
-   */
-  public CompletableFuture<StatusView> addMember(String id, String address) {
+ * Adds a member, and returns the resulting status.
+ */
+public CompletableFuture<StatusView> addMember(String id, String address) {
     HttpRequest request =
         request("/members")
-            .timeout(CHANGE_LIMIT)
+            .timeout(MEMBERSHIP_TIMEOUT)
             .POST(BodyPublishers.ofString(Wire.text(Map.of("id", id, "address", address))))
             .build();
     return call(request, text -> Wire.read(text, StatusView.class));
   }
 
   /**
-   * Has a member taken out of the group.
-   *
-   * @return the members then
-   */
-  public CompletableFuture<StatusView> removeMember(String id) {
+ * Removes a member, and returns the resulting status.
+ */
+public CompletableFuture<StatusView> removeMember(String id) {
     return call(
-        request("/members/" + encoded(id)).timeout(CHANGE_LIMIT).DELETE().build(),
+        request("/members/" + encoded(id)).timeout(MEMBERSHIP_TIMEOUT).DELETE().build(),
         text -> Wire.read(text, StatusView.class));
   }
 
-  /** Has the node take a snapshot. */
-  public CompletableFuture<SnapshotAnswer> snapshot() {
+  /**
+ * Takes a snapshot on the node.
+ */
+public CompletableFuture<SnapshotAnswer> snapshot() {
     return call(
         request("/snapshot").POST(BodyPublishers.noBody()).build(),
         text -> Wire.read(text, SnapshotAnswer.class));
   }
 
   /**
-   * Fetches a backup of what the node holds.
-   *
-   * @param file where it goes; it must not be there yet
-   */
-  public CompletableFuture<Path> backup(Path file) {
-    BodyHandler<String> saving =
-        info ->
-            info.statusCode() == 200
-                ? BodySubscribers.mapping(
-                    BodySubscribers.ofFile(
-                        file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                    Path::toString)
-                : BodySubscribers.ofString(StandardCharsets.UTF_8);
-    return call(request("/backup").timeout(BACKUP_LIMIT).build(), saving, Path::of);
+ * Downloads a backup.
+ * 
+ * @param file must not exist
+ */
+public CompletableFuture<Path> backup(Path file) {
+    return backup(file, (written, total) -> {});
   }
 
-  /** What the node's replica amounts to after an entry, or now if it is further. */
-  public CompletableFuture<DigestView> digestAt(long index) {
+  /** Like {@link #backup(Path)}, and reports the progress of the download. */
+  public CompletableFuture<Path> backup(Path file, ClusterAdmin.Progress progress) {
+    return call(
+        request("/backup").timeout(BACKUP_TIMEOUT).build(),
+        new BackupDownload(file, progress),
+        NodeResponses.ZIP,
+        Path::of);
+  }
+
+  /**
+ * Returns the replica's digest at an index, or at a later one if it is already past it.
+ */
+public CompletableFuture<DigestView> digestAt(long index) {
     return call(request("/digest?at=" + index).build(), text -> Wire.read(text, DigestView.class));
   }
 
-  /** Whether the node can serve; fails when it cannot. */
-  public CompletableFuture<HealthView> health() {
+  /**
+ * Returns the node's health; fails if it is not serving.
+ */
+public CompletableFuture<HealthView> health() {
     return call(request("/health").build(), text -> Wire.read(text, HealthView.class));
   }
 
-  /** Waits for {@link #health()}; false also when there is no answer. */
-  public boolean isHealthy() {
+  /**
+ * Waits for {@link #health()}. Returns false if the node is not serving or does not respond.
+ */
+public boolean isHealthy() {
     try {
       return await(health()).healthy();
     } catch (NodeCallException noAnswer) {
@@ -289,16 +314,20 @@ public final class NodeClient {
   }
 
   /**
-   * Reads the event stream until it ends. The returned future completes when it does, and fails
-   * when the reader does; cancelling hangs up. The reader is called on the HTTP client's threads,
-   * one event at a time.
-   */
-  public CompletableFuture<Void> events(Consumer<EventView> reader) {
+ * Reads the event stream. The future completes when the stream ends, and fails if the reader throws; cancelling it closes the connection. The reader runs on the HTTP client's threads, one event at a time.
+ */
+public CompletableFuture<Void> events(Consumer<EventView> reader) {
     return events("", reader);
   }
 
   /** Like {@link #events(Consumer)}, for leader changes and the leases with a name prefix. */
   public CompletableFuture<Void> events(String prefix, Consumer<EventView> reader) {
+    return events(prefix, reader, () -> {});
+  }
+
+  /** Like {@link #events(String, Consumer)}, and reports the heartbeats of an idle stream. */
+  public CompletableFuture<Void> events(
+      String prefix, Consumer<EventView> reader, Runnable onHeartbeat) {
     HttpRequest request =
         HttpRequest.newBuilder(uri("/events" + optional("?prefix=", prefix)))
             .header("Accept", "text/event-stream")
@@ -306,28 +335,25 @@ public final class NodeClient {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     EventLines lines =
         new EventLines(
-            json -> reader.accept(Wire.read(json, EventView.class)), ended::completeExceptionally);
-    CompletableFuture<HttpResponse<Void>> sent =
-        http.sendAsync(request, info -> HttpResponse.BodySubscribers.fromLineSubscriber(lines));
-    var unusedAnswer =
+            json -> reader.accept(Wire.read(json, EventView.class)),
+            onHeartbeat,
+            ended::completeExceptionally);
+    BodyHandler<String> body =
+        info ->
+            NodeResponses.isOk(info.statusCode(), info.headers(), NodeResponses.EVENTS)
+                ? BodySubscribers.fromLineSubscriber(lines, done -> "", StandardCharsets.UTF_8, null)
+                : BodySubscribers.ofString(StandardCharsets.UTF_8);
+    CompletableFuture<HttpResponse<String>> sent = http.sendAsync(request, body);
+    var unusedResponse =
         sent.whenComplete(
             (response, failure) -> {
               if (failure != null) {
-                ended.completeExceptionally(sorted(failure));
-              } else if (response.statusCode() != 200) {
-                ended.completeExceptionally(
-                    NodeCallException.refused(
-                        response.statusCode(),
-                        new ErrorView(
-                            "unavailable",
-                            null,
-                            at
-                                + " did not return an event stream"
-                                + (response.statusCode() == 400 && !prefix.isEmpty()
-                                    ? "; upgrade that node to watch a prefix"
-                                    : ""))));
-              } else {
+                ended.completeExceptionally(NodeResponses.failure(at, failure));
+              } else if (NodeResponses.isOk(
+                  response.statusCode(), response.headers(), NodeResponses.EVENTS)) {
                 ended.complete(null);
+              } else {
+                ended.completeExceptionally(streamRejection(prefix, response));
               }
             });
     var unusedCancel =
@@ -341,93 +367,58 @@ public final class NodeClient {
     return ended;
   }
 
-  /**
-   * Waits for an answer.
-   *
-   * @throws NodeCallException when there was none, or it was a refusal
-   */
-  public static <T> T await(CompletableFuture<T> answer) {
-    try {
-      return answer.get();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof NodeCallException call) {
-        throw call;
-      }
-      throw new IllegalStateException("a request to a node failed", e.getCause());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while waiting for a node's response", e);
+  private NodeCallException streamRejection(String prefix, HttpResponse<String> response) {
+    NodeCallException rejection = NodeResponses.rejection(at, response);
+    if (prefix.isEmpty() || rejection.status() != 400 || !rejection.error().equals("invalid")) {
+      return rejection;
     }
+    String message = at + " did not return an event stream; upgrade that node to watch a prefix";
+    return NodeCallException.rejected(400, new ErrorView("unavailable", null, message));
+  }
+
+  /**
+ * Waits for a response.
+ * 
+ * @throws NodeCallException if there was none, or the node rejected the request
+ */
+public static <T> T await(CompletableFuture<T> response) {
+    return Responses.await(response);
   }
 
   private <T> CompletableFuture<T> call(HttpRequest request, Function<String, T> reader) {
-    return call(request, BodyHandlers.ofString(StandardCharsets.UTF_8), reader);
+    return call(request, BodyHandlers.ofString(StandardCharsets.UTF_8), NodeResponses.JSON, reader);
   }
 
   private <T> CompletableFuture<T> call(
-      HttpRequest request, BodyHandler<String> body, Function<String, T> reader) {
+      HttpRequest request,
+      BodyHandler<String> body,
+      String contentType,
+      Function<String, T> reader) {
     CompletableFuture<HttpResponse<String>> sent = http.sendAsync(request, body);
-    CompletableFuture<T> answer = new CompletableFuture<>();
-    var unusedAnswer =
+    CompletableFuture<T> result = new CompletableFuture<>();
+    var unusedResponse =
         sent.whenComplete(
             (response, failure) -> {
-              try {
-                if (failure != null) {
-                  answer.completeExceptionally(sorted(failure));
-                } else if (response.statusCode() == 200) {
-                  answer.complete(reader.apply(response.body()));
-                } else {
-                  answer.completeExceptionally(
-                      NodeCallException.refused(response.statusCode(), errorIn(response)));
+              if (failure != null) {
+                result.completeExceptionally(NodeResponses.failure(at, failure));
+              } else if (NodeResponses.isOk(response.statusCode(), response.headers(), contentType)) {
+                try {
+                  result.complete(requireNonNull(reader.apply(response.body())));
+                } catch (RuntimeException e) {
+                  result.completeExceptionally(NodeResponses.foreign(at, response.statusCode()));
                 }
-              } catch (RuntimeException e) {
-                answer.completeExceptionally(
-                    NodeCallException.unreachable(
-                        at + " sent an invalid response; is this a node's --http address?", e));
+              } else {
+                result.completeExceptionally(NodeResponses.rejection(at, response));
               }
             });
     var unusedCancel =
-        answer.whenComplete(
+        result.whenComplete(
             (done, failure) -> {
-              if (answer.isCancelled()) {
+              if (result.isCancelled()) {
                 sent.cancel(true);
               }
             });
-    return answer;
-  }
-
-  private NodeCallException sorted(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
-    if (cause instanceof NodeCallException call) {
-      return call;
-    }
-    String what =
-        cause instanceof ConnectException
-            ? "cannot connect to " + at + "; is the node running, and is this its --http address?"
-            : cause instanceof HttpTimeoutException
-                ? at + " did not respond in time"
-                : "the connection to "
-                    + at
-                    + " was closed: the node has stopped, or this is not its --http address";
-    return NodeCallException.unreachable(what, cause);
-  }
-
-  private static ErrorView errorIn(HttpResponse<String> response) {
-    try {
-      JsonNode tree = Wire.tree(response.body().getBytes(StandardCharsets.UTF_8));
-      if (tree.path("error").isTextual()) {
-        return new ErrorView(
-            tree.path("error").textValue(),
-            tree.path("field").isTextual() ? tree.path("field").textValue() : null,
-            Quoted.line(tree.path("message").asText()));
-      }
-    } catch (IOException e) {
-      // falls through: not an answer of ours
-    }
-    return new ErrorView("internal", null, "HTTP status " + response.statusCode());
+    return result;
   }
 
   private HttpRequest.Builder request(String path) {

@@ -1,4 +1,6 @@
-/** Calls to a running node over its HTTP interface. */
+/**
+ * The client of the HTTP API.
+ */
 @NullMarked
 package io.leasehold.harness.client;
 

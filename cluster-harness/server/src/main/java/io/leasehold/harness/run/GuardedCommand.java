@@ -1,8 +1,10 @@
 package io.leasehold.harness.run;
 
 import io.leasehold.Lease;
+import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -40,15 +43,25 @@ public final class GuardedCommand {
 
   private final List<String> command;
   private final Duration killAfter;
+  private final int conflictExitCode;
   private final Consumer<String> messages;
 
   /**
+   * Creates a command that exits 75 whenever the lease is not acquired.
+   *
    * @param killAfter the time between the first signal and SIGKILL while the lease is held
    * @param messages receives one line for each problem
    */
   public GuardedCommand(List<String> command, Duration killAfter, Consumer<String> messages) {
+    this(command, killAfter, NOT_ACQUIRED, messages);
+  }
+
+  /** Creates a command with a separate exit code for a lease that another owner holds. */
+  public GuardedCommand(
+      List<String> command, Duration killAfter, int conflictExitCode, Consumer<String> messages) {
     this.command = List.copyOf(command);
     this.killAfter = killAfter;
+    this.conflictExitCode = conflictExitCode;
     this.messages = messages;
   }
 
@@ -78,12 +91,22 @@ public final class GuardedCommand {
         RemoteLeases.connect(config.withMargin(config.margin() + Supervisor.LOSS_GRACE))) {
       Lease lease = leases.lease(settings.withRenewalInterval(settings.ttl().dividedBy(5)));
       ManualRelease.enable(lease);
-      return acquire(lease, maxWait, wrapper.signals()) ? runHolding(lease, wrapper) : NOT_ACQUIRED;
+      return switch (acquire(lease, maxWait, wrapper.signals())) {
+        case ACQUIRED -> runHolding(lease, wrapper);
+        case TAKEN -> reportConflict(lease, leases.inspector(), wrapper.signals());
+        case FAILED -> NOT_ACQUIRED;
+      };
     }
   }
 
+  private enum Acquisition {
+    ACQUIRED,
+    TAKEN,
+    FAILED
+  }
+
   /** Retries failures while the wait lasts, so that an outage does not end a waiting process. */
-  private boolean acquire(Lease lease, Duration maxWait, Signals signals) {
+  private Acquisition acquire(Lease lease, Duration maxWait, Signals signals) {
     long startNanos = System.nanoTime();
     Duration left = maxWait;
     for (int failures = 1; !signals.isCancelled(); failures++) {
@@ -93,7 +116,7 @@ public final class GuardedCommand {
         left = maxWait.minusNanos(System.nanoTime() - startNanos).minus(RETRY_DELAY);
         if (left.isNegative()) {
           report(lease, "was not acquired: " + causeOf(e));
-          return false;
+          return Acquisition.FAILED;
         }
         if (failures == FAILURES_BEFORE_REPORT) {
           report(lease, "was not acquired yet, retrying: " + causeOf(e));
@@ -104,19 +127,43 @@ public final class GuardedCommand {
               .completeOnTimeout(true, RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS),
           signals);
     }
-    return false;
+    return Acquisition.FAILED;
   }
 
-  private boolean acquireOnce(Lease lease, Duration maxWait, Signals signals) {
+  private Acquisition acquireOnce(Lease lease, Duration maxWait, Signals signals) {
     CompletableFuture<Boolean> acquired = lease.acquire(maxWait).toCompletableFuture();
     await(acquired, signals);
     if (signals.isCancelled()) {
-      return false;
+      return Acquisition.FAILED;
     }
-    if (!acquired.join()) {
-      report(lease, "is held by another owner; try again later, or raise --wait");
+    return acquired.join() ? Acquisition.ACQUIRED : Acquisition.TAKEN;
+  }
+
+  /** A wait can also run out during an outage, so a conflict counts only if the cluster responds. */
+  private int reportConflict(Lease lease, LeaseInspector inspector, Signals signals) {
+    CompletableFuture<Optional<LeaseStatus>> found =
+        inspector.find(lease.settings().name()).toCompletableFuture();
+    await(found, signals);
+    if (signals.isCancelled()) {
+      return NOT_ACQUIRED;
     }
-    return acquired.join();
+    try {
+      String holder =
+          found
+              .join()
+              .map(held -> "is held by another owner, " + describe(held))
+              .orElse("was held by another owner until just now");
+      report(lease, holder + "; try again later, or raise --wait");
+      return conflictExitCode;
+    } catch (CompletionException e) {
+      report(lease, "was not acquired, and its holder is unknown: " + causeOf(e));
+      return NOT_ACQUIRED;
+    }
+  }
+
+  private static String describe(LeaseStatus held) {
+    return "%s on %s with token %s"
+        .formatted(Quoted.text(held.owner()), Quoted.line(held.node()), held.fencingToken());
   }
 
   /** Waits until the future completes or a signal cancels the run. */

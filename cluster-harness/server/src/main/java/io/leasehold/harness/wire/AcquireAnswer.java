@@ -4,14 +4,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to an acquire.
- *
- * @param acquired whether the caller holds the lease now
- * @param fencingToken the hold's token; left out when not acquired
- * @param holder who has it instead; left out when acquired, or when it was free again by the time
- *     the node looked
- * @param ttlMillis the TTL in force, which a repeated acquire does not change; left out when not
- *     acquired, or when the store did not report it in time
+ * The response to an acquire.
+ * 
+ * @param fencingToken omitted unless acquired
+ * @param holder the other holder; omitted if acquired, or if the lease was free again when the node read it
+ * @param ttlMillis the TTL in force, which a repeated acquire does not change; omitted unless acquired, or if the store did not report it in time
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record AcquireAnswer(

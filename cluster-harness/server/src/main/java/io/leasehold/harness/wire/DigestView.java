@@ -1,20 +1,24 @@
 package io.leasehold.harness.wire;
 
+import static java.util.Objects.requireNonNull;
+
 import io.leasehold.store.TableDigest;
 
 /**
- * What a node's replica amounts to after one log entry.
- *
- * @param node the node
- * @param index of the entry
- * @param leaseTimeNanos the replicated clock after it
- * @param lastToken the greatest fencing token granted by then
- * @param sha256 of all that the replica holds
+ * A replica's digest after one log entry.
+ * 
+ * @param leaseTimeNanos the replicated clock at that index
+ * @param lastToken the highest fencing token granted up to that index
+ * @param sha256 the hash of the whole lease table
  */
 public record DigestView(
     String node, long index, long leaseTimeNanos, long lastToken, String sha256) {
 
-  /** As the node says it. */
+  public DigestView {
+    requireNonNull(sha256, "sha256");
+  }
+
+  /** Converts the library's digest. */
   public static DigestView of(String node, TableDigest digest) {
     return new DigestView(
         node, digest.index(), digest.leaseTimeNanos(), digest.lastToken(), digest.sha256());

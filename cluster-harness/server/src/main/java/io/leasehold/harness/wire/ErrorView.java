@@ -4,13 +4,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a call that was refused or failed.
- *
- * @param error {@code invalid}: the request was wrong; {@code unavailable}: certainly had no
- *     effect; {@code indeterminate}: may have had one; {@code internal}: a fault of the node's own,
- *     which its log tells about
- * @param field what was wrong; left out where it was not a matter of the request
- * @param message one sentence for people
+ * The response to a rejected or failed request.
+ * 
+ * @param error {@code invalid}: bad input; {@code unavailable}: the request had no effect; {@code indeterminate}: it may have had one; {@code internal}: a fault that the node has logged
+ * @param field the invalid part of the request; omitted for other errors
+ * @param message the cause and the remedy, in one line
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ErrorView(String error, @Nullable String field, String message) {}

@@ -3,17 +3,22 @@ package io.leasehold.harness.wire;
 import io.leasehold.text.Quoted;
 import org.jspecify.annotations.Nullable;
 
-/** Events in words, with nothing in them that turns text or ends a line. */
+/**
+ * Describes events, with control characters escaped.
+ */
 public final class EventText {
 
   private EventText() {}
 
-  /** Says in one line what has happened. */
-  public static String of(EventView event) {
+  /**
+ * Returns a one-line description.
+ */
+public static String of(EventView event) {
     String who = line(event.owner()) + " on " + line(event.node());
     String lease = "\"" + line(event.name()) + "\"";
     String token = ", token " + event.fencingToken();
     String value = event.value() == null ? "" : ", value \"" + line(event.value()) + "\"";
+    String term = event.term() == null ? "" : ", term " + event.term();
     return switch (event.event()) {
       case "current" -> lease + " is held by " + who + token + value;
       case "free" -> lease + " is free";
@@ -27,7 +32,8 @@ public final class EventText {
       case "leader" ->
           event.leader() == null
               ? "no leader is known"
-              : line(event.leader()) + " is the leader, term " + event.term();
+              : line(event.leader()) + " is the leader" + term;
+      case "resumed" -> "the watch resumed and may have missed events; the current state follows";
       case "behind" ->
           event.missed() + " events were missed because this reader was too slow; see `leases`";
       default -> line(event.event() + " " + Wire.text(event));

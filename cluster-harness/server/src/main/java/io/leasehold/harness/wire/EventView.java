@@ -1,5 +1,7 @@
 package io.leasehold.harness.wire;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseLost;
@@ -7,22 +9,17 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server-sent event. What does not apply is left out.
- *
- * @param event {@code current} or {@code free} (the state when the stream began), {@code granted},
- *     {@code released}, {@code expired}, {@code taken-over}, {@code revoked}; {@code lost}: an
- *     owner on this very node was told of a loss; {@code leader}: this node knows another leader,
- *     or none when it is left out; {@code behind}: events were left out because the reader was too
- *     slow, so it should read {@code /leases} again
- * @param name the lease
- * @param owner the new holder of a grant, the former holder otherwise
+ * One event of a watch. Fields that do not apply are omitted.
+ * 
+ * @param event {@code current} or {@code free}: the initial state; {@code granted}, {@code released}, {@code expired}, {@code taken-over} or {@code revoked}: a change; {@code lost}: an owner on this node was notified of a loss; {@code leader}: the known leader changed; {@code behind}: events were dropped for a slow reader, which should list the leases again; {@code resumed}: the {@code watch} command restarted from the current state
+ * @param name the lease name
+ * @param owner the new holder of a grant, otherwise the former holder
  * @param node that holder's process
- * @param fencingToken that hold's token
- * @param reason of a loss
- * @param message of a loss, for people
- * @param leader the leader's id
+ * @param reason the reason code of a loss
+ * @param message the description of a loss
+ * @param leader the leader's id; omitted if none is known
  * @param term the Raft term of a leader event
- * @param missed how many events were left out
+ * @param missed the number of dropped events
  * @param value the holder's value in a {@code current} or {@code granted} event
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -39,6 +36,10 @@ public record EventView(
     @Nullable Long missed,
     @Nullable String value) {
 
+  public EventView {
+    requireNonNull(event, "event");
+  }
+
   /** An event without a value. */
   public EventView(
       String event,
@@ -54,8 +55,10 @@ public record EventView(
     this(event, name, owner, node, fencingToken, reason, message, leader, term, missed, null);
   }
 
-  /** A change, or the state at the beginning. */
-  public static EventView of(LeaseEvent event) {
+  /**
+ * Converts the library's event.
+ */
+public static EventView of(LeaseEvent event) {
     return new EventView(
         event.kind().name().toLowerCase(Locale.ROOT).replace('_', '-'),
         event.name(),
@@ -70,8 +73,10 @@ public record EventView(
         event.value().isEmpty() ? null : event.value());
   }
 
-  /** A loss that an owner on this node was told of. */
-  public static EventView lost(LeaseLost lost, String node) {
+  /**
+ * A loss that an owner on this node was notified of.
+ */
+public static EventView lost(LeaseLost lost, String node) {
     return new EventView(
         "lost",
         lost.lease(),
@@ -85,12 +90,24 @@ public record EventView(
         null);
   }
 
-  /** Another leader, or none. */
-  public static EventView leader(@Nullable String leader, long term) {
+  /**
+ * A leader change; null means that no leader is known.
+ */
+public static EventView leader(@Nullable String leader, long term) {
     return new EventView("leader", null, null, null, null, null, null, leader, term, null);
   }
 
-  /** Events were left out. */
+  /** A leader change whose term is unknown, as on the client port. */
+  public static EventView leader(@Nullable String leader) {
+    return new EventView("leader", null, null, null, null, null, null, leader, null, null);
+  }
+
+  /** A watch has resumed from the current state, and may have missed events. */
+  public static EventView resumed() {
+    return new EventView("resumed", null, null, null, null, null, null, null, null, null);
+  }
+
+  /** A slow reader has missed events. */
   public static EventView behind(long missed) {
     return new EventView("behind", null, null, null, null, null, null, null, null, missed);
   }

@@ -4,14 +4,13 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease as one owner on one node sees it.
- *
- * @param name the lease
- * @param alive whether this owner holds it and can prove it: the node's own answer, without I/O
- * @param fencingToken the token of that hold; null when not held
- * @param remainingMillis time until the node's own deadline; 0 when not held
- * @param holder who has the lease; null when it is free
- * @param message why the holder is not known; left out when it is
+ * An owner's local view of a lease.
+ * 
+ * @param alive whether this owner considers the lease valid, which the node decides without I/O
+ * @param fencingToken null unless alive
+ * @param remainingMillis the time until the local deadline; 0 unless alive
+ * @param holder null if the lease is free or the holder is unknown
+ * @param message why the holder is unknown; otherwise omitted
  */
 public record HandleView(
     String name,

@@ -5,16 +5,15 @@ import io.leasehold.raft.NodeHealth;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node is: the answer with code 200 of one that serves, and with 503 of one that does not.
- *
- * @param error {@code unavailable}, as in any other refusal; left out while it serves
- * @param message why it does not serve; left out while it does
- * @param node the node
- * @param healthy whether it serves
+ * The response to a health or liveness probe.
+ * 
+ * @param error {@code unavailable} if the node is not serving; otherwise omitted
+ * @param message why the node is not serving; otherwise omitted
+ * @param healthy whether the node is serving
  * @param state READY, DEGRADED with a warning, or NOT_SERVING with a message
- * @param needsRestart whether nothing but another start of its process helps
- * @param leader the member that leads; left out when unknown
- * @param warning what is wrong all the same, and what to do; left out while nothing is
+ * @param needsRestart whether only a process restart helps
+ * @param leader omitted if unknown
+ * @param warning the problems of a degraded node, with their remedies; otherwise omitted
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record HealthView(
@@ -27,8 +26,10 @@ public record HealthView(
     @Nullable String leader,
     @Nullable String warning) {
 
-  /** What a node says of itself. */
-  public static HealthView of(NodeHealth health) {
+  /**
+ * Converts the library's health.
+ */
+public static HealthView of(NodeHealth health) {
     return new HealthView(
         health.serves() ? null : "unavailable",
         health.serves() ? null : health.reason(),

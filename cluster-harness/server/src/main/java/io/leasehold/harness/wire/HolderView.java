@@ -1,9 +1,8 @@
 package io.leasehold.harness.wire;
 
 /**
- * Who holds a lease.
- *
- * @param owner the holder's name for itself
- * @param node the process it lives in
+ * The holder of a lease.
+ * 
+ * @param node the owner's process
  */
 public record HolderView(String owner, String node) {}

@@ -1,20 +1,18 @@
 package io.leasehold.harness.wire;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.leasehold.LeaseStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease as the store has it.
- *
- * @param name the lease
- * @param holder who has it; null when it is free
- * @param fencingToken the hold's token; null when it is free
- * @param ttlMillis the hold's time to live; null when it is free
- * @param remainingMillis time until its expiry if no renewal comes; null when it is free
- * @param waiters how many are queued
- * @param revoked true when an operator has revoked it and it is not free yet; left out otherwise
- * @param value the holder's value; left out if there is none
+ * The store's view of a lease. The holder, token and times are null if the lease is free.
+ * 
+ * @param remainingMillis the time until expiry unless renewed
+ * @param waiters the number of queued waiters
+ * @param revoked whether the lease is revoked but still held; omitted if false
+ * @param value the holder's value; omitted if there is none
  */
 public record LeaseRow(
     String name,
@@ -25,6 +23,10 @@ public record LeaseRow(
     int waiters,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean revoked,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String value) {
+
+  public LeaseRow {
+    requireNonNull(name, "name");
+  }
 
   /** A row without a value. */
   public LeaseRow(
@@ -38,13 +40,17 @@ public record LeaseRow(
     this(name, holder, fencingToken, ttlMillis, remainingMillis, waiters, revoked, null);
   }
 
-  /** The row of a lease that nobody holds. */
-  public static LeaseRow free(String name) {
+  /**
+ * The row of a free lease.
+ */
+public static LeaseRow free(String name) {
     return new LeaseRow(name, null, null, null, null, 0, false);
   }
 
-  /** The row of a lease that somebody holds. */
-  public static LeaseRow of(LeaseStatus status) {
+  /**
+ * The row of a held lease.
+ */
+public static LeaseRow of(LeaseStatus status) {
     return new LeaseRow(
         status.name(),
         new HolderView(status.owner(), status.node()),

@@ -6,14 +6,12 @@ import io.leasehold.raft.NodeHealth;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node knows of itself, and whether it serves.
- *
- * @param status its fields come first
- * @param healthy whether a majority answers it
+ * A node's status and health, as {@code status --http --json} prints them.
+ * 
+ * @param healthy whether the node reaches a quorum
  * @param state READY, DEGRADED with a warning, or NOT_SERVING with a reason
- * @param warning what is wrong with it, and with other members while it serves; left out while
- *     nothing is
- * @param reason why it does not serve; left out when it does
+ * @param warning the node's problems and, while it is serving, those of other members; omitted if there are none
+ * @param reason why the node is not serving; otherwise omitted
  */
 public record NodeView(
     @JsonUnwrapped StatusView status,
@@ -22,13 +20,17 @@ public record NodeView(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String warning,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String reason) {
 
-  /** A node that serves. */
-  public static NodeView serving(StatusView status, HealthView health) {
+  /**
+ * The view of a serving node.
+ */
+public static NodeView serving(StatusView status, HealthView health) {
     return new NodeView(status.withoutWarning(), true, health.state(), health.warning(), null);
   }
 
-  /** A node that does not serve. */
-  public static NodeView notServing(StatusView status, String reason) {
+  /**
+ * The view of a node that is not serving.
+ */
+public static NodeView notServing(StatusView status, String reason) {
     return new NodeView(
         status.withoutWarning(),
         false,

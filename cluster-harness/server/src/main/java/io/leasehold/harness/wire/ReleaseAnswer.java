@@ -1,8 +1,8 @@
 package io.leasehold.harness.wire;
 
 /**
- * The answer to a release.
- *
- * @param released whether this owner held the lease on this node and has given it up
+ * The response to a release.
+ * 
+ * @param released whether this node held the lease for the owner
  */
 public record ReleaseAnswer(boolean released) {}

@@ -4,15 +4,16 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.time.Instant;
 
 /**
- * An event, and when its reader saw it.
- *
- * @param time ISO 8601, in UTC, by the reader's clock
- * @param event its fields come next
+ * An event with the time at which it was received.
+ * 
+ * @param time ISO 8601 in UTC, by the reader's clock
  */
 public record SeenEvent(String time, @JsonUnwrapped EventView event) {
 
-  /** An event that is seen at a moment. */
-  public static SeenEvent at(Instant time, EventView event) {
+  /**
+ * Timestamps an event.
+ */
+public static SeenEvent at(Instant time, EventView event) {
     return new SeenEvent(time.toString(), event);
   }
 }

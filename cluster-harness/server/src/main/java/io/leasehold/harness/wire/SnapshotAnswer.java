@@ -1,9 +1,14 @@
 package io.leasehold.harness.wire;
 
+import static java.util.Objects.requireNonNull;
+
 /**
- * The answer of a node that was asked for a snapshot.
- *
- * @param node the node
- * @param index the last log entry in its newest snapshot
+ * The response to a snapshot request.
+ * 
+ * @param index the last log entry in the node's newest snapshot
  */
-public record SnapshotAnswer(String node, long index) {}
+public record SnapshotAnswer(String node, long index) {
+  public SnapshotAnswer {
+    requireNonNull(node, "node");
+  }
+}

@@ -1,23 +1,21 @@
 package io.leasehold.harness.wire;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.leasehold.store.StoreStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node knows of itself and its group.
- *
- * @param node this node
+ * A node's view of itself and the cluster.
+ * 
  * @param role LEADER, FOLLOWER, CANDIDATE or LISTENER
- * @param leader the leader's id; null when unknown
- * @param term the Raft term
- * @param appliedIndex the last log entry this node has applied
- * @param leaseTimeNanos the replicated clock after that entry
- * @param members all members that the node knows of
- * @param waitsFor why this node does not serve yet; left out once it does
- * @param warning what is wrong though it serves; left out while nothing is
- * @param failure why this node does not serve any more; left out while it does
+ * @param leader the leader's id; null if unknown
+ * @param leaseTimeNanos the replicated clock at the applied index
+ * @param waitsFor why the node is not serving yet; otherwise omitted
+ * @param warning a problem that does not prevent it from serving; otherwise omitted
+ * @param failure why the node has stopped serving; otherwise omitted
  */
 public record StatusView(
     String node,
@@ -32,11 +30,14 @@ public record StatusView(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String failure) {
 
   public StatusView {
+    requireNonNull(node, "node");
     members = List.copyOf(members);
   }
 
-  /** What the store says, as it goes over the wire. */
-  public static StatusView of(StoreStatus status) {
+  /**
+ * Converts the library's status.
+ */
+public static StatusView of(StoreStatus status) {
     return new StatusView(
         status.node(),
         status.role().name(),
@@ -58,8 +59,10 @@ public record StatusView(
         status.failure().orElse(null));
   }
 
-  /** This without a member that has been removed, of which the node may not have heard yet. */
-  public StatusView without(String removed) {
+  /**
+ * Returns a copy without a removed member, whose removal the node may not have applied yet.
+ */
+public StatusView without(String removed) {
     return new StatusView(
         node,
         role,
@@ -73,22 +76,22 @@ public record StatusView(
         failure);
   }
 
-  /** This without its own warning, for who says all that is wrong in another place. */
-  StatusView withoutWarning() {
+  /**
+ * Returns a copy without the warning, for a view that has its own field of that name.
+ */
+StatusView withoutWarning() {
     return new StatusView(
         node, role, leader, term, appliedIndex, leaseTimeNanos, members, waitsFor, null, failure);
   }
 
   /**
-   * One member.
-   *
-   * @param id its name
-   * @param address where the others reach it
-   * @param listener whether it does not vote; left out where it does
-   * @param warning what is wrong with it as far as the node that was asked can tell; left out while
-   *     nothing is
-   */
-  public record MemberView(
+ * One member.
+ * 
+ * @param address the Raft address
+ * @param listener whether the member is non-voting; omitted if false
+ * @param warning the problem that the responding node observes with this member; omitted if none
+ */
+public record MemberView(
       String id,
       String address,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean listener,

@@ -12,15 +12,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.regex.Pattern;
 
-/** JSON in and out. Safe for many threads. */
+/**
+ * Reads and writes JSON. Thread-safe.
+ */
 public final class Wire {
 
   private static final ObjectMapper MAPPER =
       JsonMapper.builder()
           .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          // Members added by a newer node do not trouble an older caller; requests are checked
-          // field by field where they come in.
+          // A newer node may add fields. Requests are validated separately, field by field.
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .disable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS.mappedFeature())
           .build();
@@ -50,8 +51,10 @@ public final class Wire {
     }
   }
 
-  /** Reads a value of a type. */
-  public static <T> T read(String text, Class<T> type) {
+  /**
+ * Parses JSON as the given type.
+ */
+public static <T> T read(String text, Class<T> type) {
     try {
       return MAPPER.readValue(text, type);
     } catch (JsonProcessingException e) {
@@ -61,11 +64,11 @@ public final class Wire {
   }
 
   /**
-   * Reads anything.
-   *
-   * @throws IOException when it is not one JSON value
-   */
-  public static JsonNode tree(byte[] text) throws IOException {
+ * Parses any JSON.
+ * 
+ * @throws IOException unless the text is exactly one JSON value
+ */
+public static JsonNode tree(byte[] text) throws IOException {
     return MAPPER.readTree(text);
   }
 }

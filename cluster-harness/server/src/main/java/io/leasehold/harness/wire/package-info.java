@@ -1,6 +1,5 @@
 /**
- * What goes over a harness node's HTTP interface, as records: the component names are the fields of
- * the JSON. Both the node and its callers use them.
+ * The JSON of the HTTP API and the command line, as records whose component names are the field names.
  */
 @NullMarked
 package io.leasehold.harness.wire;

@@ -32,8 +32,8 @@ final class LeasesCommandTest {
         .isEqualTo(
             """
             LEASE    OWNER    NODE  TOKEN  TTL  REMAINING  WAITERS
-            größe    owner-b  n2    2      3s   3.0s       0
-            printer  a        n1    1      3s   3.0s       0
+            größe    owner-b  n2    2      3s   3s         0
+            printer  a        n1    1      3s   3s         0
             """);
   }
 
@@ -45,7 +45,7 @@ final class LeasesCommandTest {
         .isEqualTo(
             """
             LEASE           OWNER    NODE  TOKEN  TTL  REMAINING  WAITERS
-            p\\u202er\\u2028  \\u2066a  n1    1      3s   3.0s       0
+            p\\u202er\\u2028  \\u2066a  n1    1      3s   3s         0
             """);
   }
 
@@ -58,8 +58,8 @@ final class LeasesCommandTest {
         .isEqualTo(
             """
             LEASE   OWNER  NODE  TOKEN  TTL  REMAINING  WAITERS
-            e\u0301       \uff76      n1    2      3s   3.0s       0
-            印刷机  か     n1    1      3s   3.0s       0
+            e\u0301       \uff76      n1    2      3s   3s         0
+            印刷机  か     n1    1      3s   3s         0
             """);
   }
 
@@ -72,6 +72,26 @@ final class LeasesCommandTest {
     assertThat(run.out())
         .startsWith("{\"name\":\"printer\",\"holder\":{\"owner\":\"a\",\"node\":\"n1\"}")
         .endsWith("}\n");
+  }
+
+  @Test
+  void durationsAreRounded() {
+    NodeClient.await(
+        nodes.client("n1").acquire("job", "a", Duration.ofMillis(1_799_991), Duration.ZERO));
+    nodes.time.advance(Duration.ofMillis(2_900));
+
+    assertThat(Run.of("leases", http).out()).contains(" 30m  29m57s ");
+    assertThat(Run.of("leases", http, "--json").out()).contains("\"ttlMillis\":1799991");
+  }
+
+  @Test
+  void getShowsOneLeaseAndExits1IfItIsFree() {
+    NodeClient.await(nodes.client("n1").acquire("printer", "a", TTL, Duration.ZERO));
+
+    assertThat(Run.of("get", "printer", http)).isEqualTo(Run.of("leases", http));
+    assertThat(Run.of("get", "scanner", http)).isEqualTo(new Run(1, "\"scanner\" is free.\n", ""));
+    assertThat(Run.of("get", "scanner", http, "--json").out())
+        .startsWith("{\"name\":\"scanner\",\"holder\":null,");
   }
 
   @Test

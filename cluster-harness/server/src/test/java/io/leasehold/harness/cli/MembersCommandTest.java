@@ -32,7 +32,13 @@ final class MembersCommandTest {
     assertThat(Run.of("members", asked).out())
         .contains("LEADER    has not answered for 12 s: see that it runs\n");
     nodes.setStatus("n2", Optional.empty(), Optional.of("the disk is full"));
-    assertThat(Run.of("members", asked).out()).contains("-\n", "the disk is full\n");
+    assertThat(Run.of("members", asked).out()).contains("VOTER\n", "the disk is full\n");
+  }
+
+  @Test
+  void followersHaveARole() {
+    assertThat(Run.of("members", "--http=" + nodes.address("n1")).out())
+        .endsWith("n2      [::1]:9002      FOLLOWER\n");
   }
 
   @Test

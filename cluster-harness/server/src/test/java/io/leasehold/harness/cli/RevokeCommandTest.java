@@ -28,7 +28,7 @@ final class RevokeCommandTest {
 
     assertThat(run.code()).isZero();
     assertThat(run.out())
-        .startsWith("Revoked \"printer\", token 1, from b on n2. The holder is being notified");
+        .startsWith("Revoked \"printer\", token 1, from b on n2. ");
     assertThat(NodeClient.await(nodes.client("n2").find("printer", "b")).alive()).isFalse();
   }
 
@@ -52,6 +52,16 @@ final class RevokeCommandTest {
         .isEqualTo("leasehold revoke: \"printer\" is not held; nothing to revoke\n");
     assertThat(another.code()).isEqualTo(1);
     assertThat(another.err()).contains("\"printer\" is not held with token 99");
+  }
+
+  @Test
+  void bearerTokenIsExplainedAndNotRepeated() {
+    Run run = Run.of("revoke", "printer", http, "--token", "0123456789abcdef");
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err())
+        .contains("--fencing-token", "--token-file")
+        .doesNotContain("0123456789abcdef", "long");
   }
 
   @Test

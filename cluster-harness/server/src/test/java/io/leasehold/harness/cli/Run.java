@@ -2,15 +2,21 @@ package io.leasehold.harness.cli;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Map;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
-/** What a command has printed, and its code. */
+/** A command's exit code and output. */
 record Run(int code, String out, String err) {
 
   static Run of(String... args) {
+    return in(Map.of(), args);
+  }
+
+  static Run in(Map<String, String> environment, String... args) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
-    int code = execute(out, err, args);
+    int code = execute(environment, out, err, args);
     return new Run(code, out.toString(), err.toString());
   }
 
@@ -24,9 +30,27 @@ record Run(int code, String out, String err) {
   }
 
   static int execute(StringWriter out, StringWriter err, String... args) {
+    return execute(Map.of(), out, err, args);
+  }
+
+  private static int execute(
+      Map<String, String> environment, StringWriter out, StringWriter err, String... args) {
     CommandLine commandLine = LeaseholdCommand.commandLine();
     commandLine.setOut(new PrintWriter(out, true));
     commandLine.setErr(new PrintWriter(err, true));
+    CommandLine.IExecutionStrategy strategy = commandLine.getExecutionStrategy();
+    commandLine.setExecutionStrategy(
+        parsed -> {
+          parsed.asCommandLineList().forEach(each -> inject(environment, each.getCommandSpec()));
+          return strategy.execute(parsed);
+        });
     return commandLine.execute(args);
+  }
+
+  private static void inject(Map<String, String> environment, CommandSpec spec) {
+    if (spec.userObject() instanceof ClientOptions options) {
+      options.setEnvironment(environment);
+    }
+    spec.mixins().values().forEach(mixin -> inject(environment, mixin));
   }
 }

@@ -1,12 +1,8 @@
 package io.leasehold.harness.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.leasehold.harness.http.HttpNodes;
-import java.io.StringWriter;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,19 +49,14 @@ final class ValuesAndPrefixesTest {
   void watchShowsTheValuesUnderAPrefix() {
     acquire("in-1", "\"first\"");
     acquire("other", "\"\"");
-    StringWriter out = new StringWriter();
-    CompletableFuture<Integer> code =
-        CompletableFuture.supplyAsync(
-            () -> Run.execute(out, new StringWriter(), "watch", http, "--prefix=in-"));
-    await().until(() -> out.toString().contains("is held by a on n1, token 1, value \"first\""));
+    try (Watching watch = new Watching(http, "--prefix=in-")) {
+      watch.awaitOutput("is held by a on n1, token 1, value \"first\"");
+      nodes.send("n1", "DELETE", "/leases/other", "");
+      acquire("in-2", JSON_VALUE);
 
-    nodes.send("n1", "DELETE", "/leases/other", "");
-    acquire("in-2", JSON_VALUE);
-    await().until(() -> out.toString().contains("granted"));
-    nodes.close();
-
-    assertThat(code).succeedsWithin(Duration.ofSeconds(10));
-    assertThat(out.toString()).hasLineCount(3).endsWith("token 3, value \"" + SHOWN + "\"\n");
+      watch.awaitOutput("token 3, value \"" + SHOWN + "\"\n");
+      assertThat(watch.out()).hasLineCount(3);
+    }
   }
 
   @Test

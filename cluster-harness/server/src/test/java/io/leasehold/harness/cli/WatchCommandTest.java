@@ -3,14 +3,20 @@ package io.leasehold.harness.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.http.HttpNodes;
+import io.leasehold.harness.wire.EventView;
+import io.leasehold.harness.wire.Wire;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -28,46 +34,81 @@ final class WatchCommandTest {
   }
 
   @Test
-  void watchPrintsALineForEachEventUntilTheNodeEnds() {
-    StringWriter out = new StringWriter();
-    StringWriter err = new StringWriter();
-    CompletableFuture<Integer> code =
-        CompletableFuture.supplyAsync(() -> Run.execute(out, err, "watch", http, "printer"));
-    await("the first line").until(() -> out.toString().contains("n1 is the leader, term 3"));
+  void printsALineForEachEvent() {
+    try (Watching watch = new Watching(http, "printer")) {
+      watch.awaitOutput("n1 is the leader, term 3");
+      NodeClient.await(nodes.client("n2").acquire("other", "b", TTL, Duration.ZERO));
+      NodeClient.await(nodes.client("n1").acquire("printer", "a", TTL, Duration.ZERO));
+      NodeClient.await(nodes.client("n2").revoke("printer", null, "for a test", false));
 
-    NodeClient.await(nodes.client("n2").acquire("other", "b", TTL, Duration.ZERO));
-    NodeClient.await(nodes.client("n1").acquire("printer", "a", TTL, Duration.ZERO));
-    NodeClient.await(nodes.client("n2").revoke("printer", null, "for a test", false));
-    await("the last line").until(() -> out.toString().contains("lost by"));
-    nodes.close();
-
-    assertThat(code).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(1);
-    assertThat(out.toString().lines().map(line -> line.replaceAll("^[0-9:.]+  ", "")))
-        .contains(
-            "\"printer\" granted to a on n1, token 2", "\"printer\" revoked from a on n1, token 2")
-        .anyMatch(line -> line.startsWith("\"printer\" lost by a on n1, token 2: REVOKED, "))
-        .noneMatch(line -> line.contains("other"));
-    assertThat(err.toString())
-        .isEqualTo("leasehold watch: the node at " + http.substring(7) + " closed the stream\n");
+      watch.awaitOutput(
+          "  \"printer\" granted to a on n1, token 2\n", "  \"printer\" revoked from a on n1, token 2\n");
+      watch.awaitOutput("\"printer\" lost by a on n1, token 2: REVOKED, ");
+      assertThat(watch.out()).doesNotContain("other");
+      assertThat(watch.err()).isEmpty();
+    }
   }
 
   @Test
-  void watchPrintsJsonOnRequest() {
-    StringWriter out = new StringWriter();
-    CompletableFuture<Integer> code =
-        CompletableFuture.supplyAsync(
-            () -> Run.execute(out, new StringWriter(), "watch", http, "--json"));
-    await("the first line").until(() -> out.toString().contains("\n"));
-    nodes.close();
+  void printsJsonOnRequest() {
+    try (Watching watch = new Watching(http, "--json")) {
+      watch.awaitOutput("\n");
 
-    assertThat(code).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(1);
-    assertThat(out.toString().lines().findFirst().orElseThrow())
-        .matches(
-            "\\{\"time\":\"[0-9-]{10}T[0-9:.]{8,12}Z\",\"event\":\"leader\",\"leader\":\"n1\",\"term\":3}");
+      assertThat(watch.out().lines().findFirst().orElseThrow())
+          .matches(
+              "\\{\"time\":\"[0-9-]{10}T[0-9:.]{8,12}Z\",\"event\":\"leader\",\"leader\":\"n1\",\"term\":3}");
+    }
   }
 
   @Test
-  void watchEndsInOrderWhenNobodyReadsAnyMore() {
+  void reconnectsAndReportsTheGap() throws IOException {
+    AtomicLong requests = new AtomicLong();
+    HttpHandler restarting =
+        exchange -> {
+          long request = requests.incrementAndGet();
+          if (request == 2) {
+            exchange.sendResponseHeaders(503, -1);
+          } else {
+            sendLeader(exchange, request);
+          }
+          if (request < 3) {
+            exchange.close();
+          }
+        };
+    try (FakeServer server = new FakeServer(restarting);
+        Watching watch = new Watching("--http=" + server.address())) {
+      watch.awaitOutput("term 1", "may have missed events", "term 3");
+
+      assertThat(watch.out()).hasLineCount(3);
+      assertThat(watch.err())
+          .isEqualTo(
+              "leasehold watch: lost the connection to " + server.address() + "; reconnecting\n");
+    }
+  }
+
+  @Test
+  void reconnectsWhenTheStreamFallsSilent() throws IOException, InterruptedException {
+    AtomicLong requests = new AtomicLong();
+    try (FakeServer server =
+            new FakeServer(exchange -> sendLeader(exchange, requests.incrementAndGet()));
+        HttpEvents events =
+            new HttpEvents(NodeClient.of(server.address()), "", line -> {}, Duration.ofSeconds(2))) {
+      assertThat(List.of(events.next(), events.next(), events.next()))
+          .map(EventView::event)
+          .containsExactly("leader", "resumed", "leader");
+    }
+  }
+
+  private static void sendLeader(HttpExchange exchange, long term) throws IOException {
+    String frame = "data: " + Wire.text(EventView.leader("n1", term)) + "\n\n";
+    exchange.getResponseHeaders().add("Content-Type", "text/event-stream");
+    exchange.sendResponseHeaders(200, 0);
+    exchange.getResponseBody().write(frame.getBytes(StandardCharsets.UTF_8));
+    exchange.getResponseBody().flush();
+  }
+
+  @Test
+  void exitsWhenStdoutCloses() {
     CommandLine commandLine = LeaseholdCommand.commandLine();
     commandLine.setOut(new PrintWriter(new Head(), true));
 

@@ -1,0 +1,200 @@
+package io.leasehold.harness.cli;
+
+import static io.leasehold.harness.client.Responses.await;
+
+import io.leasehold.LeaseException;
+import io.leasehold.LeaseInspector;
+import io.leasehold.LeaseStatus;
+import io.leasehold.harness.client.Digests;
+import io.leasehold.harness.wire.DigestView;
+import io.leasehold.harness.wire.LeaseRow;
+import io.leasehold.harness.wire.MemberReport;
+import io.leasehold.harness.wire.RevokeAnswer;
+import io.leasehold.harness.wire.SnapshotAnswer;
+import io.leasehold.harness.wire.TransferAnswer;
+import io.leasehold.raft.ClusterAdmin;
+import io.leasehold.raft.ClusterStatus;
+import io.leasehold.raft.MemberStatus;
+import io.leasehold.raft.RemoteLeases;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.store.Member;
+import io.leasehold.text.Quoted;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reaches a cluster through its client ports. Only lease requests open a session. */
+final class ClientPortConnection implements Connection {
+  private static final int PAGE_SIZE = 1_000;
+
+  private final RemoteLeasesConfig config;
+  private @Nullable ClusterAdmin admin;
+  private @Nullable RemoteLeases leases;
+
+  ClientPortConnection(RemoteLeasesConfig config) {
+    this.config = config;
+  }
+
+  private ClusterAdmin admin() {
+    if (admin == null) {
+      admin = ClusterAdmin.connect(config);
+    }
+    return admin;
+  }
+
+  private LeaseInspector inspector() {
+    if (leases == null) {
+      leases = RemoteLeases.connect(config);
+    }
+    return leases.inspector();
+  }
+
+  private ClusterStatus clusterStatus() {
+    return await(admin().status());
+  }
+
+  @Override
+  public StatusReport status() {
+    ClusterStatus status = clusterStatus();
+    return new ClusterReport(
+        status.cluster(), status.members().stream().map(MemberReport::of).toList());
+  }
+
+  @Override
+  public List<LeaseRow> leases(String prefix) {
+    List<LeaseRow> rows = new ArrayList<>();
+    List<LeaseStatus> page;
+    do {
+      String after = rows.isEmpty() ? "" : rows.get(rows.size() - 1).name();
+      page = await(inspector().listPrefix(prefix, after, PAGE_SIZE));
+      page.forEach(lease -> rows.add(LeaseRow.of(lease)));
+    } while (page.size() == PAGE_SIZE);
+    return rows;
+  }
+
+  @Override
+  public LeaseRow find(String name) {
+    return await(inspector().find(name)).map(LeaseRow::of).orElseGet(() -> LeaseRow.free(name));
+  }
+
+  @Override
+  public RevokeAnswer revoke(String name, long fencingToken, String reason, boolean unsafe) {
+    boolean revoked =
+        await(
+            unsafe
+                ? inspector().revokeUnsafely(name, fencingToken, reason)
+                : inspector().revoke(name, fencingToken, reason));
+    return new RevokeAnswer(revoked, fencingToken);
+  }
+
+  @Override
+  public EventSource watch(@Nullable String name, String prefix, Consumer<String> warnings) {
+    return ClientPortEvents.start(config, name, prefix, warnings);
+  }
+
+  @Override
+  public Membership members() {
+    return Membership.ofCluster(clusterStatus());
+  }
+
+  @Override
+  public Membership addMember(Member member) {
+    await(admin().addMember(member));
+    try {
+      return members();
+    } catch (LeaseException e) {
+      throw new CommandFailedException(
+          member.id() + " is now a member, but the members cannot be listed: " + e.getMessage());
+    }
+  }
+
+  /** The removed member may be the only one whose address this client has. */
+  @Override
+  public Membership removeMember(String id) {
+    Membership before = members();
+    await(admin().removeMember(id));
+    try {
+      return members().without(id);
+    } catch (LeaseException e) {
+      return before.without(id);
+    }
+  }
+
+  @Override
+  public TransferAnswer transfer(String to) {
+    return await(admin().transferLeadership(to))
+        ? new TransferAnswer(true, to)
+        : new TransferAnswer(false, clusterStatus().leader().orElse(null));
+  }
+
+  @Override
+  public SnapshotAnswer snapshot(@Nullable String member) {
+    String id = member == null ? clusterStatus().reportedBy() : member;
+    return new SnapshotAnswer(id, await(admin().snapshot(id)));
+  }
+
+  @Override
+  public String backup(Path file, ClusterAdmin.Progress progress) {
+    await(admin().backup(file, progress));
+    return "cluster " + config.cluster();
+  }
+
+  @Override
+  public Optional<List<DigestView>> digests() {
+    return Digests.atSameIndex(new AllReplicas());
+  }
+
+  @Override
+  public void close() {
+    if (leases != null) {
+      leases.close();
+    }
+  }
+
+  private final class AllReplicas implements Digests.Replicas {
+    private List<String> ids = List.of();
+
+    @Override
+    public long newestIndex() {
+      List<MemberStatus> members = clusterStatus().members();
+      ids = members.stream().map(each -> each.member().id()).toList();
+      if (ids.size() < 2) {
+        throw new CommandFailedException("the cluster has one member; there is nothing to compare");
+      }
+      // Connects before the members start to wait for the index, and fails without a quorum.
+      await(inspector().list("", 1));
+      return members.stream().mapToLong(this::appliedIndex).max().orElseThrow() + 1;
+    }
+
+    private long appliedIndex(MemberStatus member) {
+      return member
+          .health()
+          .orElseThrow(
+              () ->
+                  new CommandFailedException(
+                      "member %s cannot be compared: %s"
+                          .formatted(
+                              member.member().id(), Quoted.line(member.unreachable().orElse("")))))
+          .status()
+          .appliedIndex();
+    }
+
+    @Override
+    public List<CompletableFuture<DigestView>> digestsAt(long index) {
+      return ids.stream()
+          .map(id -> admin().digestAt(id, index).thenApply(digest -> DigestView.of(id, digest)))
+          .map(CompletionStage::toCompletableFuture)
+          .toList();
+    }
+
+    @Override
+    public void read(String lease) {
+      await(inspector().find(lease).handle((status, failure) -> true));
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.leasehold.harness.cli;
+
+import static io.leasehold.harness.client.Responses.await;
+
+import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.LeaseUnavailableException;
+import io.leasehold.harness.HostPort;
+import io.leasehold.harness.client.Digests;
+import io.leasehold.harness.client.NodeCallException;
+import io.leasehold.harness.client.NodeClient;
+import io.leasehold.harness.wire.DigestView;
+import io.leasehold.harness.wire.LeaseRow;
+import io.leasehold.harness.wire.NodeView;
+import io.leasehold.harness.wire.RevokeAnswer;
+import io.leasehold.harness.wire.SnapshotAnswer;
+import io.leasehold.harness.wire.StatusView;
+import io.leasehold.harness.wire.TransferAnswer;
+import io.leasehold.raft.ClusterAdmin;
+import io.leasehold.store.Member;
+import io.leasehold.text.Quoted;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reaches standalone nodes through their HTTP API. Only a comparison uses more than the first. */
+final class HttpConnection implements Connection {
+  private static final int SERVICE_UNAVAILABLE = 503;
+
+  private final List<NodeClient> nodes;
+  private final NodeClient node;
+
+  HttpConnection(List<HostPort> addresses, Optional<String> token) {
+    nodes =
+        addresses.stream()
+            .map(NodeClient::of)
+            .map(client -> token.map(client::withToken).orElse(client))
+            .toList();
+    node = nodes.get(0);
+  }
+
+  @Override
+  public StatusReport status() {
+    StatusView status = await(node.status());
+    try {
+      return new NodeReport(NodeView.serving(status, await(node.health())));
+    } catch (NodeCallException e) {
+      if (e.status() != SERVICE_UNAVAILABLE) {
+        throw e;
+      }
+      return new NodeReport(NodeView.notServing(status, String.valueOf(e.getMessage())));
+    }
+  }
+
+  @Override
+  public List<LeaseRow> leases(String prefix) {
+    return await(prefix.isEmpty() ? node.list() : node.listPrefix(prefix));
+  }
+
+  @Override
+  public LeaseRow find(String name) {
+    return await(node.find(name));
+  }
+
+  @Override
+  public RevokeAnswer revoke(String name, long fencingToken, String reason, boolean unsafe) {
+    return await(node.revoke(name, fencingToken, reason, unsafe));
+  }
+
+  @Override
+  public EventSource watch(@Nullable String name, String prefix, Consumer<String> warnings) {
+    return new HttpEvents(node, prefix, warnings, HttpEvents.SILENCE_MAX);
+  }
+
+  @Override
+  public Membership members() {
+    return Membership.ofNode(await(node.status()));
+  }
+
+  @Override
+  public Membership addMember(Member member) {
+    return Membership.ofNode(await(node.addMember(member.id(), member.address())));
+  }
+
+  @Override
+  public Membership removeMember(String id) {
+    return Membership.ofNode(await(node.removeMember(id)));
+  }
+
+  @Override
+  public TransferAnswer transfer(String to) {
+    try {
+      return await(node.transfer(to));
+    } catch (NodeCallException e) {
+      if (e.status() != SERVICE_UNAVAILABLE) {
+        throw e;
+      }
+      String message = String.valueOf(e.getMessage());
+      throw e.certainlyNoEffect()
+          ? new LeaseUnavailableException(message, e)
+          : new LeaseIndeterminateException(message, e);
+    }
+  }
+
+  @Override
+  public SnapshotAnswer snapshot(@Nullable String member) {
+    if (member != null && !member.equals(await(node.status()).node())) {
+      throw new CommandFailedException(
+          "the node at %s is not %s; pass that member's --http address, or use --connect"
+              .formatted(node.at(), Quoted.text(member)));
+    }
+    return await(node.snapshot());
+  }
+
+  @Override
+  public String backup(Path file, ClusterAdmin.Progress progress) {
+    await(node.backup(file, progress));
+    return "the node at " + node.at();
+  }
+
+  @Override
+  public Optional<List<DigestView>> digests() {
+    return Digests.afterTheSameEntry(nodes);
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,75 @@
+package io.leasehold.harness.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.leasehold.harness.HostPort;
+import io.leasehold.harness.wire.ErrorView;
+import io.leasehold.harness.wire.Wire;
+import io.leasehold.text.Quoted;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.http.HttpHeaders;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+
+/** Turns an HTTP failure or an unexpected response into a {@link NodeCallException}. */
+final class NodeResponses {
+  static final String JSON = "application/json";
+  static final String ZIP = "application/zip";
+  static final String EVENTS = "text/event-stream";
+
+  private static final Set<String> ERRORS =
+      Set.of("invalid", "unavailable", "indeterminate", "internal");
+
+  private NodeResponses() {}
+
+  static boolean isOk(int status, HttpHeaders headers, String contentType) {
+    return status == 200 && headers.firstValue("Content-Type").orElse("").startsWith(contentType);
+  }
+
+  static NodeCallException failure(HostPort node, Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    if (cause instanceof NodeCallException call) {
+      return call;
+    }
+    String message =
+        cause instanceof ConnectException
+            ? "cannot connect to " + node + "; is the node running, and is this its --http address?"
+            : cause instanceof HttpTimeoutException
+                ? node + " did not respond in time"
+                : "the connection to "
+                    + node
+                    + " was closed: the node has stopped, or this is not its --http address";
+    return NodeCallException.unreachable(message, cause);
+  }
+
+  /** Other servers also send JSON with an {@code error} field, so its value is checked. */
+  static NodeCallException rejection(HostPort node, HttpResponse<String> response) {
+    JsonNode body;
+    try {
+      body = Wire.tree(response.body().getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      return foreign(node, response.statusCode());
+    }
+    String error = body.path("error").asText();
+    String message = body.path("message").asText();
+    if (!ERRORS.contains(error) || message.isBlank()) {
+      return foreign(node, response.statusCode());
+    }
+    return NodeCallException.rejected(
+        response.statusCode(),
+        new ErrorView(error, body.path("field").textValue(), Quoted.line(message)));
+  }
+
+  static NodeCallException foreign(HostPort node, int status) {
+    String message =
+        "%s responded with HTTP status %s, but is not a Leasehold node; check --http, or reach an embedded member's client port with --connect"
+            .formatted(node, status);
+    return NodeCallException.rejected(status, new ErrorView("internal", null, message));
+  }
+}

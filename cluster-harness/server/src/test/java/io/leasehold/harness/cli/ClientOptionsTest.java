@@ -1,0 +1,123 @@
+package io.leasehold.harness.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.harness.http.HttpNodes;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.store.TlsFiles;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+final class ClientOptionsTest {
+  private static final Map<String, String> ENVIRONMENT =
+      Map.of(
+          "LEASEHOLD_CONNECT", "127.0.0.1:1,127.0.0.1:2",
+          "LEASEHOLD_CLUSTER", "shop",
+          "LEASEHOLD_DISCOVERY", "false",
+          "LEASEHOLD_TLS_KEY", "env.key",
+          "LEASEHOLD_TLS_CERTIFICATES", "env.crt",
+          "LEASEHOLD_TLS_TRUSTED", "ca.crt",
+          "LEASEHOLD_TLS_PASSWORD", "secret");
+
+  private static RemoteLeasesConfig config(Map<String, String> environment, String... args) {
+    ClientOptions options = new ClientOptions();
+    options.setEnvironment(environment);
+    CommandLine commandLine = new CommandLine(options);
+    CommandText.register(commandLine);
+    commandLine.parseArgs(args);
+    return options.config(commandLine.getCommandSpec());
+  }
+
+  @Test
+  void variablesAreTheDefaults() {
+    RemoteLeasesConfig config = config(ENVIRONMENT);
+
+    assertThat(config.seeds()).containsExactly("127.0.0.1:1", "127.0.0.1:2");
+    assertThat(config.cluster()).isEqualTo("shop");
+    assertThat(config.discovers()).isFalse();
+    assertThat(config.tls().orElseThrow().certificates()).hasToString("env.crt");
+  }
+
+  @Test
+  void optionsReplaceVariablesAndThoseThatBelongToThem() {
+    RemoteLeasesConfig config =
+        config(
+            ENVIRONMENT,
+            "--connect=a:3",
+            "--connect=b:4",
+            "--cluster=other",
+            "--insecure",
+            "--tls-key=own.p12",
+            "--tls-password-file=password",
+            "--tls-identity=dns:{id}.example,n1=dns:alpha.example");
+
+    assertThat(config.seeds()).containsExactly("a:3", "b:4");
+    assertThat(config.cluster()).isEqualTo("other");
+    assertThat(config.insecureNetwork()).isTrue();
+    TlsFiles tls = config.tls().orElseThrow();
+    assertThat(tls.certificates()).hasToString("own.p12");
+    assertThat(tls.trusted()).hasToString("ca.crt");
+    assertThat(tls.identity().orElseThrow()).hasToString("dns:{id}.example,n1=dns:alpha.example");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"MEMBERS", "DIR", "ID", "ROLE", "MARGIN", "CLIENT_PORT", "TLS_BUNDLE", "X"})
+  void otherVariablesAreIgnored(String name) {
+    RemoteLeasesConfig config = config(Map.of("LEASEHOLD_" + name, "not valid"), "--connect=a:1");
+
+    assertThat(config.cluster()).isEqualTo("leasehold");
+    assertThat(config.tls()).isEmpty();
+  }
+
+  @Test
+  void errorsNameTheOptionOrVariable() {
+    assertThat(usageError(Map.of(), "status", "--connect=nowhere"))
+        .contains("--connect", "nowhere")
+        .doesNotContain("LEASEHOLD_");
+    assertThat(usageError(Map.of("LEASEHOLD_CONNECT", "nowhere"), "status"))
+        .contains("LEASEHOLD_CONNECT", "nowhere");
+    assertThat(usageError(Map.of(), "status", "--connect=a:1", "--tls-key=k"))
+        .contains("--tls-trusted");
+    assertThat(usageError(Map.of(), "status")).contains("--connect", "--http", "LEASEHOLD_CONNECT");
+    assertThat(usageError(Map.of(), "run", "--lease=x", "true")).contains("--connect");
+    assertThat(usageError(Map.of(), "run", "--connect=a:1", "--lease=x", "--conflict-exit-code=256", "true"))
+        .contains("0 to 255");
+  }
+
+  @Test
+  void transportsDoNotMix() {
+    assertThat(usageError(Map.of(), "status", "--http=1", "--connect=a:1", "--tls-key=k"))
+        .contains("--http cannot be combined with --connect, --tls-key");
+    assertThat(usageError(Map.of(), "status", "--connect=a:1", "--token-file=t"))
+        .contains("only to --http");
+    assertThat(usageError(Map.of(), "status", "--http=1,2")).contains("one address");
+  }
+
+  @Test
+  void misplacedAddressDoesNotFallBackToTheEnvironment() {
+    assertThat(usageError(ENVIRONMENT, "members", "--connect=127.0.0.1:3", "remove", "n1"))
+        .contains("--connect must follow 'remove'");
+    assertThat(usageError(ENVIRONMENT, "snapshot", "--http=3", "save", "file"))
+        .contains("--http must follow 'save'");
+  }
+
+  @Test
+  void httpWinsOverVariablesButReadsItsToken() {
+    try (HttpNodes nodes = new HttpNodes()) {
+      String http = "--http=" + nodes.address("n1");
+
+      assertThat(Run.in(ENVIRONMENT, "leases", http)).isEqualTo(new Run(0, "No lease is held.\n", ""));
+      assertThat(Run.in(Map.of("LEASEHOLD_TOKEN_FILE", "missing"), "leases", http).err())
+          .contains("the token in missing cannot be read");
+    }
+  }
+
+  private static String usageError(Map<String, String> environment, String... args) {
+    Run run = Run.in(environment, args);
+    assertThat(run.code()).as(run.err()).isEqualTo(2);
+    return run.err();
+  }
+}
