@@ -13,6 +13,7 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.HeldLease;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.Waiter;
+import io.leasehold.store.folder.BackupFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -123,6 +124,19 @@ final class OldFolderIT {
 
     assertThat(StoreNode.restore(copy("backup-1.zip"), config).cluster()).isEqualTo("fixture");
     assertHoldsTheFixture(config);
+  }
+
+  @Test
+  void backupWithoutAReportIsVerifiedAndCounted() throws Exception {
+    Path scratch = Files.createDirectory(root.resolve("scratch"));
+
+    BackupFile.Verified backup = new BackupFile(copy("backup-1.zip")).verify(scratch);
+
+    assertThat(backup.contents().cluster()).isEqualTo("fixture");
+    assertThat(backup.leases()).isPositive();
+    assertThat(backup.longestTtl()).isEqualTo(TTL);
+    assertThat(backup.majorityConfirmed()).isEmpty();
+    assertThat(scratch).isEmptyDirectory();
   }
 
   @Test
