@@ -91,7 +91,7 @@ final class CommandLineTest {
         .isEqualTo("leasehold leases: unknown option --htp (see leasehold leases --help)\n");
     assertThat(Run.of("lease").err())
         .startsWith(
-            "leasehold: unknown command lease; expected one of node, status, leases, watch,");
+            "leasehold: unknown command lease; expected one of node, status, leases, get, watch,");
     assertThat(Run.of("leases").err()).contains("--http");
     assertThat(Run.of("leases", "--http=1", "x").err()).contains("'x'");
   }

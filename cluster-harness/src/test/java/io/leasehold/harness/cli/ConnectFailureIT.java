@@ -36,15 +36,21 @@ final class ConnectFailureIT {
 
       Run degraded = Run.in(ops, "status");
       assertThat(degraded.code()).isZero();
-      assertThat(degraded.out()).containsPattern("n1 +- +UNREACHABLE").contains("degraded", "\nn1: ");
+      assertThat(degraded.out())
+          .containsPattern("n1 +- +UNREACHABLE")
+          .contains("degraded", "\nn1: ");
       assertThat(Run.in(ops, "compare").err()).contains("member n1 cannot be compared");
 
       cluster.startEmpty("n1");
       Run added = Run.in(ops, "members", "add", "n1=" + cluster.member("n1").address());
       assertThat(added.out()).as(added.err()).startsWith("n1 is now a member.").hasLineCount(5);
 
-      Run removed = Run.in(ops, "members", "remove", "n3", "--connect=" + cluster.clientAddress("n3"));
-      assertThat(removed.out()).as(removed.err()).startsWith("n3 is no longer a member.").hasLineCount(4);
+      Run removed =
+          Run.in(ops, "members", "remove", "n3", "--connect=" + cluster.clientAddress("n3"));
+      assertThat(removed.out())
+          .as(removed.err())
+          .startsWith("n3 is no longer a member.")
+          .hasLineCount(4);
 
       cluster.stop("n3");
       cluster.stop("n2");

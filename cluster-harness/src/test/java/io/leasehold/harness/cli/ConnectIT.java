@@ -183,7 +183,8 @@ final class ConnectIT {
 
     assertThat(taken.code()).isEqualTo(75);
     assertThat(taken.err()).contains("\"holder\" on n2 with token ");
-    assertThat(as("app", "run", "--lease=nightly", "--conflict-exit-code=0", "false").code()).isZero();
+    assertThat(as("app", "run", "--lease=nightly", "--conflict-exit-code=0", "false").code())
+        .isZero();
     assertThat(Run.in(rejected, "run", "--lease=nightly", "--conflict-exit-code=0", "true").code())
         .isEqualTo(75);
     assertThat(Run.in(rejected, "watch").code()).isEqualTo(1);

@@ -38,7 +38,10 @@ final class EmbeddedCluster implements AutoCloseable {
   void startEmpty(String id) {
     MemberConfig config =
         MemberConfig.of(
-                "shop", id, IDS.stream().map(this::member).toList(), root.resolve("data" + directories++))
+                "shop",
+                id,
+                IDS.stream().map(this::member).toList(),
+                root.resolve("data" + directories++))
             .withTls(new TlsFiles(pem(id), pem(id), pem("ca")))
             .withClientPort(ports.get(3 + IDS.indexOf(id)))
             .withClientAdmins(Set.of("ops"));
@@ -65,16 +68,24 @@ final class EmbeddedCluster implements AutoCloseable {
   Map<String, String> environment(String identity) {
     return Map.of(
         "LEASEHOLD_CONNECT",
-        "127.0.0.1:" + ports.get(6) + "," + IDS.stream().map(this::clientAddress).collect(Collectors.joining(",")),
-        "LEASEHOLD_CLUSTER", "shop",
-        "LEASEHOLD_TLS_KEY", pem(identity).toString(),
-        "LEASEHOLD_TLS_TRUSTED", pem("ca").toString(),
-        "LEASEHOLD_DIR", "/meant/for/a/member");
+        "127.0.0.1:"
+            + ports.get(6)
+            + ","
+            + IDS.stream().map(this::clientAddress).collect(Collectors.joining(",")),
+        "LEASEHOLD_CLUSTER",
+        "shop",
+        "LEASEHOLD_TLS_KEY",
+        pem(identity).toString(),
+        "LEASEHOLD_TLS_TRUSTED",
+        pem("ca").toString(),
+        "LEASEHOLD_DIR",
+        "/meant/for/a/member");
   }
 
   static Path pem(String name) {
     try {
-      return Path.of(requireNonNull(EmbeddedCluster.class.getResource("tls/" + name + ".pem")).toURI());
+      return Path.of(
+          requireNonNull(EmbeddedCluster.class.getResource("tls/" + name + ".pem")).toURI());
     } catch (URISyntaxException e) {
       throw new AssertionError(e);
     }

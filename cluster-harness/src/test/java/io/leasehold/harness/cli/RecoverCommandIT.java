@@ -39,7 +39,11 @@ final class RecoverCommandIT {
       Run run = recover(survivor);
       assertThat(run.code()).as(run.err()).isZero();
       assertThat(run.out())
-          .contains("Leases: 2, index: ", "may be missing", "(at least 7m)", "Remote clients need the new cluster name")
+          .contains(
+              "Leases: 2, index: ",
+              "may be missing",
+              "(at least 7m)",
+              "Remote clients need the new cluster name")
           .doesNotContain("Warning");
     }
     String dir = "--dir=" + root.resolve("restored");
@@ -53,7 +57,11 @@ final class RecoverCommandIT {
                     MEMBERS,
                     dir)
                 .out())
-        .contains("Leases: 1, index: ", "A majority confirmed", "(at least 2m)", "Remote clients need the new cluster name");
+        .contains(
+            "Leases: 1, index: ",
+            "A majority confirmed",
+            "(at least 2m)",
+            "Remote clients need the new cluster name");
   }
 
   private Run recover(Path survivor) {

@@ -30,12 +30,18 @@ final class ClientOptions {
   /** The variables that an option replaces besides its own. */
   private static final Map<String, String> REPLACED =
       Map.of(
-          CONNECT, "LEASEHOLD_CONNECT_.*",
-          "LEASEHOLD_INSECURE_NETWORK", "LEASEHOLD_INSECURE",
-          "LEASEHOLD_TLS_KEY", "LEASEHOLD_TLS_CERTIFICATES?", // they belong to another key
-          "LEASEHOLD_TLS_CERTIFICATES", "LEASEHOLD_TLS_CERTIFICATE",
-          "LEASEHOLD_TLS_PASSWORD_FILE", "LEASEHOLD_TLS_PASSWORD",
-          "LEASEHOLD_TLS_TRUSTED_PASSWORD_FILE", "LEASEHOLD_TLS_TRUSTED_PASSWORD");
+          CONNECT,
+          "LEASEHOLD_CONNECT_.*",
+          "LEASEHOLD_INSECURE_NETWORK",
+          "LEASEHOLD_INSECURE",
+          "LEASEHOLD_TLS_KEY",
+          "LEASEHOLD_TLS_CERTIFICATES?", // they belong to another key
+          "LEASEHOLD_TLS_CERTIFICATES",
+          "LEASEHOLD_TLS_CERTIFICATE",
+          "LEASEHOLD_TLS_PASSWORD_FILE",
+          "LEASEHOLD_TLS_PASSWORD",
+          "LEASEHOLD_TLS_TRUSTED_PASSWORD_FILE",
+          "LEASEHOLD_TLS_TRUSTED_PASSWORD");
 
   @Option(
       names = "--connect",
@@ -48,7 +54,9 @@ final class ClientOptions {
       names = "--cluster",
       paramLabel = "NAME",
       description =
-          "The cluster's name (default: LEASEHOLD_CLUSTER, or " + NodeCommand.DEFAULT_CLUSTER + ").")
+          "The cluster's name (default: LEASEHOLD_CLUSTER, or "
+              + NodeCommand.DEFAULT_CLUSTER
+              + ").")
   private @Nullable String cluster;
 
   @Option(

@@ -1,8 +1,6 @@
 package io.leasehold.harness.cli;
 
-/**
- * A failure that is reported by its message alone, with exit code 1.
- */
+/** A failure that is reported by its message alone, with exit code 1. */
 final class CommandFailedException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

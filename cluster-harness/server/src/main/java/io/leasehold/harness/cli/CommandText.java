@@ -11,9 +11,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/**
- * Converts option values, and reports an invalid one in one line.
- */
+/** Converts option values, and reports an invalid one in one line. */
 final class CommandText {
 
   private CommandText() {}
@@ -21,10 +19,8 @@ final class CommandText {
   /** The members of a cluster, as one option value. */
   record Members(List<Member> list) {}
 
-  /**
- * Registers the converters for the option types of this project.
- */
-static void register(CommandLine commandLine) {
+  /** Registers the converters for the option types of this project. */
+  static void register(CommandLine commandLine) {
     commandLine.registerConverter(Duration.class, validating(DurationNotation::parse));
     commandLine.registerConverter(TlsIdentity.class, validating(TlsIdentity::parse));
     commandLine.registerConverter(HostPort.class, validating(HostPort::parse));

@@ -61,7 +61,8 @@ final class ConnectionOptions {
       return new HttpConnection(http, file.map(TokenFile::read));
     }
     if (!client.hasAddress()) {
-      throw usage(command, "no address is given; pass --connect or --http, or set LEASEHOLD_CONNECT");
+      throw usage(
+          command, "no address is given; pass --connect or --http, or set LEASEHOLD_CONNECT");
     }
     if (tokenFile != null) {
       throw usage(command, "--token-file applies only to --http; the client port uses --tls-key");

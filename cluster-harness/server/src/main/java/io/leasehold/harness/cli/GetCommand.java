@@ -37,7 +37,8 @@ final class GetCommand implements Callable<Integer> {
       json.print(
           spec,
           List.of(lease),
-          colors -> held ? LeaseTable.of(List.of(lease), colors) : Quoted.text(name) + " is free.\n");
+          colors ->
+              held ? LeaseTable.of(List.of(lease), colors) : Quoted.text(name) + " is free.\n");
       return held ? 0 : 1;
     }
   }

@@ -38,6 +38,7 @@ public final class LeaseholdCommand implements Callable<Integer> {
           NodeCommand.class,
           StatusCommand.class,
           LeasesCommand.class,
+          GetCommand.class,
           WatchCommand.class,
           RevokeCommand.class,
           RunCommand.class,

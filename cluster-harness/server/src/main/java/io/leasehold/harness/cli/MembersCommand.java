@@ -12,7 +12,6 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "List, add or remove cluster members.",
-      
       "Membership can be changed while the cluster runs and leases are held."
     },
     synopsisSubcommandLabel = "[COMMAND]",

@@ -85,7 +85,9 @@ final class RevokeCommand implements Callable<Integer> {
           spec,
           List.of(response),
           colors ->
-              "Revoked %s, token %s%s. %s".formatted(Quoted.text(name), token, holder, outcome(connection, token)) + "\n");
+              "Revoked %s, token %s%s. %s"
+                      .formatted(Quoted.text(name), token, holder, outcome(connection, token))
+                  + "\n");
       return 0;
     }
   }

@@ -19,7 +19,11 @@ import picocli.CommandLine.Spec;
       "The subcommands save a backup, verify it, and restore it into a new cluster."
     },
     synopsisSubcommandLabel = "[COMMAND]",
-    subcommands = {SnapshotSaveCommand.class, SnapshotStatusCommand.class, SnapshotRestoreCommand.class})
+    subcommands = {
+      SnapshotSaveCommand.class,
+      SnapshotStatusCommand.class,
+      SnapshotRestoreCommand.class
+    })
 final class SnapshotCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
@@ -45,7 +49,8 @@ final class SnapshotCommand implements Callable<Integer> {
       json.print(
           spec,
           List.of(taken),
-          colors -> "The newest snapshot of " + taken.node() + " is at index " + taken.index() + ".\n");
+          colors ->
+              "The newest snapshot of " + taken.node() + " is at index " + taken.index() + ".\n");
       return 0;
     }
   }

@@ -16,8 +16,6 @@ import picocli.CommandLine.Spec;
     })
 final class StatusCommand implements Callable<Integer> {
 
-  
-
   @Spec private CommandSpec spec;
 
   @Mixin private ConnectionOptions target;

@@ -5,9 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import picocli.CommandLine.Help.Ansi.Style;
 
-/**
- * A text table whose columns are as wide as their widest cells.
- */
+/** A text table whose columns are as wide as their widest cells. */
 final class Table {
 
   private final List<Cell[]> rows = new ArrayList<>();
@@ -16,19 +14,15 @@ final class Table {
     rows.add(cells(Style.bold, heading));
   }
 
-  /**
- * A cell, with its style on a terminal.
- */
-record Cell(String text, Style style) {
+  /** A cell, with its style on a terminal. */
+  record Cell(String text, Style style) {
 
     static Cell plain(String text) {
       return new Cell(text, Style.reset);
     }
 
-    /**
- * Returns the width in terminal columns.
- */
-int width() {
+    /** Returns the width in terminal columns. */
+    int width() {
       return text.codePoints().map(Cell::width).sum();
     }
 
@@ -39,10 +33,8 @@ int width() {
       };
     }
 
-    /**
- * Terminals give East Asian characters and emoji two columns.
- */
-private static boolean isWide(int c) {
+    /** Terminals give East Asian characters and emoji two columns. */
+    private static boolean isWide(int c) {
       return switch (Character.UnicodeScript.of(c)) {
         case HAN, HIRAGANA, KATAKANA, HANGUL, BOPOMOFO, YI -> c < 0xFF61 || c > 0xFFDC;
         default ->

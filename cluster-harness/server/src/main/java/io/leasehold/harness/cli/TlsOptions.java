@@ -20,7 +20,6 @@ import picocli.CommandLine.Spec;
 final class TlsOptions {
   @Spec private CommandSpec spec;
 
-
   @Option(
       names = "--tls-key",
       paramLabel = "FILE",
@@ -35,10 +34,7 @@ final class TlsOptions {
               + " URI:leasehold-client:CLUSTER/ID (client) or a mapped one (default: the key file).")
   private @Nullable Path certificate;
 
-  @Option(
-      names = "--tls-trusted",
-      paramLabel = "FILE",
-      description = "Trusted CA certificates.")
+  @Option(names = "--tls-trusted", paramLabel = "FILE", description = "Trusted CA certificates.")
   private @Nullable Path trusted;
 
   @Option(
@@ -88,7 +84,9 @@ final class TlsOptions {
     if (key == null || trusted == null) {
       throw new ParameterException(
           spec.commandLine(),
-          "Missing required argument(s): " + (key == null ? "--tls-key" : "--tls-trusted") + "=FILE");
+          "Missing required argument(s): "
+              + (key == null ? "--tls-key" : "--tls-trusted")
+              + "=FILE");
     }
     return new TlsFiles(
         key,

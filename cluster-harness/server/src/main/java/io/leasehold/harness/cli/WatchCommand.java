@@ -47,8 +47,6 @@ final class WatchCommand implements Callable<Integer> {
       description = "Only this lease (and leader changes).")
   private @Nullable String name;
 
-  
-
   @SuppressWarnings("NullAway.Init") // picocli fills the fields
   WatchCommand() {}
 

@@ -58,7 +58,9 @@ public final class Digests {
   private static List<DigestView> at(Replicas replicas, long index) {
     List<CompletableFuture<DigestView>> pending = replicas.digestsAt(index);
     while (!pending.stream().allMatch(CompletableFuture::isDone)) {
-      pending.stream().filter(CompletableFuture::isCompletedExceptionally).forEach(Responses::await);
+      pending.stream()
+          .filter(CompletableFuture::isCompletedExceptionally)
+          .forEach(Responses::await);
       replicas.read(READ_LEASE);
     }
     return pending.stream().map(Responses::await).toList();

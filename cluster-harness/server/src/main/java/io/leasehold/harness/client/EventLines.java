@@ -1,6 +1,5 @@
 package io.leasehold.harness.client;
 
-import io.leasehold.Subscription;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -3,9 +3,7 @@ package io.leasehold.harness.client;
 import io.leasehold.harness.wire.ErrorView;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A request to a node failed or was rejected. The message is one line.
- */
+/** A request to a node failed or was rejected. The message is one line. */
 public final class NodeCallException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -28,24 +26,18 @@ public final class NodeCallException extends RuntimeException {
     return new NodeCallException(message, 0, null, cause);
   }
 
-  /**
- * Returns the HTTP status, or 0 if there was no response.
- */
-public int status() {
+  /** Returns the HTTP status, or 0 if there was no response. */
+  public int status() {
     return status;
   }
 
-  /**
- * Returns the {@link ErrorView#error} code, or {@code unreachable} if there was no response.
- */
-public String error() {
+  /** Returns the {@link ErrorView#error} code, or {@code unreachable} if there was no response. */
+  public String error() {
     return error == null ? "unreachable" : error.error();
   }
 
-  /**
- * Returns whether the request certainly had no effect.
- */
-public boolean certainlyNoEffect() {
+  /** Returns whether the request certainly had no effect. */
+  public boolean certainlyNoEffect() {
     return error != null
         && (error.error().equals("invalid") || error.error().equals("unavailable"));
   }

@@ -41,7 +41,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A typed client for one node's HTTP API. Futures fail with {@link NodeCallException}, and cancelling one closes its connection. Thread-safe.
+ * A typed client for one node's HTTP API. Futures fail with {@link NodeCallException}, and
+ * cancelling one closes its connection. Thread-safe.
  */
 public final class NodeClient {
 
@@ -62,24 +63,18 @@ public final class NodeClient {
     this.token = token;
   }
 
-  /**
- * Creates a client without connecting.
- */
-public static NodeClient of(HostPort at) {
+  /** Creates a client without connecting. */
+  public static NodeClient of(HostPort at) {
     return of(newHttp(), at);
   }
 
-  /**
- * Creates a client that shares an HTTP client.
- */
-public static NodeClient of(HttpClient http, HostPort at) {
+  /** Creates a client that shares an HTTP client. */
+  public static NodeClient of(HttpClient http, HostPort at) {
     return new NodeClient(http, at, TIMEOUT, Optional.empty());
   }
 
-  /**
- * Creates an HTTP client with the settings of {@link #of(HostPort)}.
- */
-public static HttpClient newHttp() {
+  /** Creates an HTTP client with the settings of {@link #of(HostPort)}. */
+  public static HttpClient newHttp() {
     return HttpClient.newBuilder()
         .proxy(HttpClient.Builder.NO_PROXY)
         .version(HttpClient.Version.HTTP_1_1)
@@ -87,39 +82,29 @@ public static HttpClient newHttp() {
         .build();
   }
 
-  /**
- * Returns a copy with another request timeout. An acquire adds its wait to it.
- */
-public NodeClient withTimeout(Duration newTimeout) {
+  /** Returns a copy with another request timeout. An acquire adds its wait to it. */
+  public NodeClient withTimeout(Duration newTimeout) {
     return new NodeClient(http, at, newTimeout, token);
   }
 
-  /**
- * Returns a copy that sends a bearer token.
- */
-public NodeClient withToken(String newToken) {
+  /** Returns a copy that sends a bearer token. */
+  public NodeClient withToken(String newToken) {
     return new NodeClient(http, at, timeout, Optional.of(newToken));
   }
 
-  /**
- * Returns the node's address.
- */
-public HostPort at() {
+  /** Returns the node's address. */
+  public HostPort at() {
     return at;
   }
 
-  /**
- * Acquires a lease, queueing for at most {@code wait}.
- */
-public CompletableFuture<AcquireAnswer> acquire(
+  /** Acquires a lease, queueing for at most {@code wait}. */
+  public CompletableFuture<AcquireAnswer> acquire(
       String name, String owner, Duration ttl, Duration wait) {
     return acquire(name, owner, ttl, wait, false);
   }
 
-  /**
- * Acquires a lease, optionally reclaiming it from an earlier process of the same owner.
- */
-public CompletableFuture<AcquireAnswer> acquire(
+  /** Acquires a lease, optionally reclaiming it from an earlier process of the same owner. */
+  public CompletableFuture<AcquireAnswer> acquire(
       String name, String owner, Duration ttl, Duration wait, boolean reclaim) {
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("owner", owner);
@@ -134,10 +119,8 @@ public CompletableFuture<AcquireAnswer> acquire(
     return call(request, text -> Wire.read(text, AcquireAnswer.class));
   }
 
-  /**
- * Releases a lease that this node holds for the owner.
- */
-public CompletableFuture<ReleaseAnswer> release(String name, String owner) {
+  /** Releases a lease that this node holds for the owner. */
+  public CompletableFuture<ReleaseAnswer> release(String name, String owner) {
     HttpRequest request =
         request(lease(name) + "/release")
             .POST(BodyPublishers.ofString(Wire.text(Map.of("owner", owner))))
@@ -145,19 +128,15 @@ public CompletableFuture<ReleaseAnswer> release(String name, String owner) {
     return call(request, text -> Wire.read(text, ReleaseAnswer.class));
   }
 
-  /**
- * Returns an owner's local view of a lease on this node.
- */
-public CompletableFuture<HandleView> find(String name, String owner) {
+  /** Returns an owner's local view of a lease on this node. */
+  public CompletableFuture<HandleView> find(String name, String owner) {
     return call(
         request(lease(name) + "?owner=" + encoded(owner)).build(),
         text -> Wire.read(text, HandleView.class));
   }
 
-  /**
- * Returns the store's view of a lease.
- */
-public CompletableFuture<LeaseRow> find(String name) {
+  /** Returns the store's view of a lease. */
+  public CompletableFuture<LeaseRow> find(String name) {
     return call(request(lease(name)).build(), text -> Wire.read(text, LeaseRow.class));
   }
 
@@ -166,7 +145,8 @@ public CompletableFuture<LeaseRow> find(String name) {
     return listPrefix("")
         .exceptionallyCompose(
             failure ->
-                NodeResponses.failure(at, failure).status() == 400 // An older node rejects the paging parameters.
+                NodeResponses.failure(at, failure).status()
+                        == 400 // An older node rejects the paging parameters.
                     ? rows("/leases")
                     : CompletableFuture.failedFuture(failure));
   }
@@ -209,11 +189,11 @@ public CompletableFuture<LeaseRow> find(String name) {
   }
 
   /**
- * Revokes a lease.
- * 
- * @param token the fencing token of the hold to revoke; null for the current hold
- */
-public CompletableFuture<RevokeAnswer> revoke(
+   * Revokes a lease.
+   *
+   * @param token the fencing token of the hold to revoke; null for the current hold
+   */
+  public CompletableFuture<RevokeAnswer> revoke(
       String name, @Nullable Long token, String reason, boolean unsafe) {
     String query =
         "?reason="
@@ -224,26 +204,20 @@ public CompletableFuture<RevokeAnswer> revoke(
         request(lease(name) + query).DELETE().build(), text -> Wire.read(text, RevokeAnswer.class));
   }
 
-  /**
- * Returns the node's view of itself and the cluster.
- */
-public CompletableFuture<StatusView> status() {
+  /** Returns the node's view of itself and the cluster. */
+  public CompletableFuture<StatusView> status() {
     return call(request("/status").build(), text -> Wire.read(text, StatusView.class));
   }
 
-  /**
- * Transfers leadership to a member.
- */
-public CompletableFuture<TransferAnswer> transfer(String to) {
+  /** Transfers leadership to a member. */
+  public CompletableFuture<TransferAnswer> transfer(String to) {
     HttpRequest request =
         request("/transfer").POST(BodyPublishers.ofString(Wire.text(Map.of("to", to)))).build();
     return call(request, text -> Wire.read(text, TransferAnswer.class));
   }
 
-  /**
- * Adds a member, and returns the resulting status.
- */
-public CompletableFuture<StatusView> addMember(String id, String address) {
+  /** Adds a member, and returns the resulting status. */
+  public CompletableFuture<StatusView> addMember(String id, String address) {
     HttpRequest request =
         request("/members")
             .timeout(MEMBERSHIP_TIMEOUT)
@@ -252,30 +226,26 @@ public CompletableFuture<StatusView> addMember(String id, String address) {
     return call(request, text -> Wire.read(text, StatusView.class));
   }
 
-  /**
- * Removes a member, and returns the resulting status.
- */
-public CompletableFuture<StatusView> removeMember(String id) {
+  /** Removes a member, and returns the resulting status. */
+  public CompletableFuture<StatusView> removeMember(String id) {
     return call(
         request("/members/" + encoded(id)).timeout(MEMBERSHIP_TIMEOUT).DELETE().build(),
         text -> Wire.read(text, StatusView.class));
   }
 
-  /**
- * Takes a snapshot on the node.
- */
-public CompletableFuture<SnapshotAnswer> snapshot() {
+  /** Takes a snapshot on the node. */
+  public CompletableFuture<SnapshotAnswer> snapshot() {
     return call(
         request("/snapshot").POST(BodyPublishers.noBody()).build(),
         text -> Wire.read(text, SnapshotAnswer.class));
   }
 
   /**
- * Downloads a backup.
- * 
- * @param file must not exist
- */
-public CompletableFuture<Path> backup(Path file) {
+   * Downloads a backup.
+   *
+   * @param file must not exist
+   */
+  public CompletableFuture<Path> backup(Path file) {
     return backup(file, (written, total) -> {});
   }
 
@@ -288,24 +258,18 @@ public CompletableFuture<Path> backup(Path file) {
         Path::of);
   }
 
-  /**
- * Returns the replica's digest at an index, or at a later one if it is already past it.
- */
-public CompletableFuture<DigestView> digestAt(long index) {
+  /** Returns the replica's digest at an index, or at a later one if it is already past it. */
+  public CompletableFuture<DigestView> digestAt(long index) {
     return call(request("/digest?at=" + index).build(), text -> Wire.read(text, DigestView.class));
   }
 
-  /**
- * Returns the node's health; fails if it is not serving.
- */
-public CompletableFuture<HealthView> health() {
+  /** Returns the node's health; fails if it is not serving. */
+  public CompletableFuture<HealthView> health() {
     return call(request("/health").build(), text -> Wire.read(text, HealthView.class));
   }
 
-  /**
- * Waits for {@link #health()}. Returns false if the node is not serving or does not respond.
- */
-public boolean isHealthy() {
+  /** Waits for {@link #health()}. Returns false if the node is not serving or does not respond. */
+  public boolean isHealthy() {
     try {
       return await(health()).healthy();
     } catch (NodeCallException noAnswer) {
@@ -314,9 +278,11 @@ public boolean isHealthy() {
   }
 
   /**
- * Reads the event stream. The future completes when the stream ends, and fails if the reader throws; cancelling it closes the connection. The reader runs on the HTTP client's threads, one event at a time.
- */
-public CompletableFuture<Void> events(Consumer<EventView> reader) {
+   * Reads the event stream. The future completes when the stream ends, and fails if the reader
+   * throws; cancelling it closes the connection. The reader runs on the HTTP client's threads, one
+   * event at a time.
+   */
+  public CompletableFuture<Void> events(Consumer<EventView> reader) {
     return events("", reader);
   }
 
@@ -341,7 +307,8 @@ public CompletableFuture<Void> events(Consumer<EventView> reader) {
     BodyHandler<String> body =
         info ->
             NodeResponses.isOk(info.statusCode(), info.headers(), NodeResponses.EVENTS)
-                ? BodySubscribers.fromLineSubscriber(lines, done -> "", StandardCharsets.UTF_8, null)
+                ? BodySubscribers.fromLineSubscriber(
+                    lines, done -> "", StandardCharsets.UTF_8, null)
                 : BodySubscribers.ofString(StandardCharsets.UTF_8);
     CompletableFuture<HttpResponse<String>> sent = http.sendAsync(request, body);
     var unusedResponse =
@@ -377,11 +344,11 @@ public CompletableFuture<Void> events(Consumer<EventView> reader) {
   }
 
   /**
- * Waits for a response.
- * 
- * @throws NodeCallException if there was none, or the node rejected the request
- */
-public static <T> T await(CompletableFuture<T> response) {
+   * Waits for a response.
+   *
+   * @throws NodeCallException if there was none, or the node rejected the request
+   */
+  public static <T> T await(CompletableFuture<T> response) {
     return Responses.await(response);
   }
 
@@ -401,7 +368,8 @@ public static <T> T await(CompletableFuture<T> response) {
             (response, failure) -> {
               if (failure != null) {
                 result.completeExceptionally(NodeResponses.failure(at, failure));
-              } else if (NodeResponses.isOk(response.statusCode(), response.headers(), contentType)) {
+              } else if (NodeResponses.isOk(
+                  response.statusCode(), response.headers(), contentType)) {
                 try {
                   result.complete(requireNonNull(reader.apply(response.body())));
                 } catch (RuntimeException e) {

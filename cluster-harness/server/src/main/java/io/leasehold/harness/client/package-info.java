@@ -1,6 +1,4 @@
-/**
- * The client of the HTTP API.
- */
+/** The client of the HTTP API. */
 @NullMarked
 package io.leasehold.harness.client;
 

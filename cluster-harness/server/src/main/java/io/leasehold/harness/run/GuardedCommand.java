@@ -139,7 +139,9 @@ public final class GuardedCommand {
     return acquired.join() ? Acquisition.ACQUIRED : Acquisition.TAKEN;
   }
 
-  /** A wait can also run out during an outage, so a conflict counts only if the cluster responds. */
+  /**
+   * A wait can also run out during an outage, so a conflict counts only if the cluster responds.
+   */
   private int reportConflict(Lease lease, LeaseInspector inspector, Signals signals) {
     CompletableFuture<Optional<LeaseStatus>> found =
         inspector.find(lease.settings().name()).toCompletableFuture();

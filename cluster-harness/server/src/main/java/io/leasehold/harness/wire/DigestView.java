@@ -6,7 +6,7 @@ import io.leasehold.store.TableDigest;
 
 /**
  * A replica's digest after one log entry.
- * 
+ *
  * @param leaseTimeNanos the replicated clock at that index
  * @param lastToken the highest fencing token granted up to that index
  * @param sha256 the hash of the whole lease table

@@ -5,8 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The response to a rejected or failed request.
- * 
- * @param error {@code invalid}: bad input; {@code unavailable}: the request had no effect; {@code indeterminate}: it may have had one; {@code internal}: a fault that the node has logged
+ *
+ * @param error {@code invalid}: bad input; {@code unavailable}: the request had no effect; {@code
+ *     indeterminate}: it may have had one; {@code internal}: a fault that the node has logged
  * @param field the invalid part of the request; omitted for other errors
  * @param message the cause and the remedy, in one line
  */

@@ -3,17 +3,13 @@ package io.leasehold.harness.wire;
 import io.leasehold.text.Quoted;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Describes events, with control characters escaped.
- */
+/** Describes events, with control characters escaped. */
 public final class EventText {
 
   private EventText() {}
 
-  /**
- * Returns a one-line description.
- */
-public static String of(EventView event) {
+  /** Returns a one-line description. */
+  public static String of(EventView event) {
     String who = line(event.owner()) + " on " + line(event.node());
     String lease = "\"" + line(event.name()) + "\"";
     String token = ", token " + event.fencingToken();

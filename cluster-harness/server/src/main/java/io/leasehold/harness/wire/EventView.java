@@ -10,8 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One event of a watch. Fields that do not apply are omitted.
- * 
- * @param event {@code current} or {@code free}: the initial state; {@code granted}, {@code released}, {@code expired}, {@code taken-over} or {@code revoked}: a change; {@code lost}: an owner on this node was notified of a loss; {@code leader}: the known leader changed; {@code behind}: events were dropped for a slow reader, which should list the leases again; {@code resumed}: the {@code watch} command restarted from the current state
+ *
+ * @param event {@code current} or {@code free}: the initial state; {@code granted}, {@code
+ *     released}, {@code expired}, {@code taken-over} or {@code revoked}: a change; {@code lost}: an
+ *     owner on this node was notified of a loss; {@code leader}: the known leader changed; {@code
+ *     behind}: events were dropped for a slow reader, which should list the leases again; {@code
+ *     resumed}: the {@code watch} command restarted from the current state
  * @param name the lease name
  * @param owner the new holder of a grant, otherwise the former holder
  * @param node that holder's process
@@ -55,10 +59,8 @@ public record EventView(
     this(event, name, owner, node, fencingToken, reason, message, leader, term, missed, null);
   }
 
-  /**
- * Converts the library's event.
- */
-public static EventView of(LeaseEvent event) {
+  /** Converts the library's event. */
+  public static EventView of(LeaseEvent event) {
     return new EventView(
         event.kind().name().toLowerCase(Locale.ROOT).replace('_', '-'),
         event.name(),
@@ -73,10 +75,8 @@ public static EventView of(LeaseEvent event) {
         event.value().isEmpty() ? null : event.value());
   }
 
-  /**
- * A loss that an owner on this node was notified of.
- */
-public static EventView lost(LeaseLost lost, String node) {
+  /** A loss that an owner on this node was notified of. */
+  public static EventView lost(LeaseLost lost, String node) {
     return new EventView(
         "lost",
         lost.lease(),
@@ -90,10 +90,8 @@ public static EventView lost(LeaseLost lost, String node) {
         null);
   }
 
-  /**
- * A leader change; null means that no leader is known.
- */
-public static EventView leader(@Nullable String leader, long term) {
+  /** A leader change; null means that no leader is known. */
+  public static EventView leader(@Nullable String leader, long term) {
     return new EventView("leader", null, null, null, null, null, null, leader, term, null);
   }
 

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An owner's local view of a lease.
- * 
+ *
  * @param alive whether this owner considers the lease valid, which the node decides without I/O
  * @param fencingToken null unless alive
  * @param remainingMillis the time until the local deadline; 0 unless alive

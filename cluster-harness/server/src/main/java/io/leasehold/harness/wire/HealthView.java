@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The response to a health or liveness probe.
- * 
+ *
  * @param error {@code unavailable} if the node is not serving; otherwise omitted
  * @param message why the node is not serving; otherwise omitted
  * @param healthy whether the node is serving
@@ -26,10 +26,8 @@ public record HealthView(
     @Nullable String leader,
     @Nullable String warning) {
 
-  /**
- * Converts the library's health.
- */
-public static HealthView of(NodeHealth health) {
+  /** Converts the library's health. */
+  public static HealthView of(NodeHealth health) {
     return new HealthView(
         health.serves() ? null : "unavailable",
         health.serves() ? null : health.reason(),

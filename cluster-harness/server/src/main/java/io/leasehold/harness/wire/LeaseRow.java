@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The store's view of a lease. The holder, token and times are null if the lease is free.
- * 
+ *
  * @param remainingMillis the time until expiry unless renewed
  * @param waiters the number of queued waiters
  * @param revoked whether the lease is revoked but still held; omitted if false
@@ -40,17 +40,13 @@ public record LeaseRow(
     this(name, holder, fencingToken, ttlMillis, remainingMillis, waiters, revoked, null);
   }
 
-  /**
- * The row of a free lease.
- */
-public static LeaseRow free(String name) {
+  /** The row of a free lease. */
+  public static LeaseRow free(String name) {
     return new LeaseRow(name, null, null, null, null, 0, false);
   }
 
-  /**
- * The row of a held lease.
- */
-public static LeaseRow of(LeaseStatus status) {
+  /** The row of a held lease. */
+  public static LeaseRow of(LeaseStatus status) {
     return new LeaseRow(
         status.name(),
         new HolderView(status.owner(), status.node()),

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The response to a revocation.
- * 
+ *
  * @param revoked whether the hold existed
  * @param fencingToken the token of the targeted hold; omitted if the lease was free
  */

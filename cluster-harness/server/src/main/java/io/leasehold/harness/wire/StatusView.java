@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node's view of itself and the cluster.
- * 
+ *
  * @param role LEADER, FOLLOWER, CANDIDATE or LISTENER
  * @param leader the leader's id; null if unknown
  * @param leaseTimeNanos the replicated clock at the applied index
@@ -34,10 +34,8 @@ public record StatusView(
     members = List.copyOf(members);
   }
 
-  /**
- * Converts the library's status.
- */
-public static StatusView of(StoreStatus status) {
+  /** Converts the library's status. */
+  public static StatusView of(StoreStatus status) {
     return new StatusView(
         status.node(),
         status.role().name(),
@@ -59,10 +57,8 @@ public static StatusView of(StoreStatus status) {
         status.failure().orElse(null));
   }
 
-  /**
- * Returns a copy without a removed member, whose removal the node may not have applied yet.
- */
-public StatusView without(String removed) {
+  /** Returns a copy without a removed member, whose removal the node may not have applied yet. */
+  public StatusView without(String removed) {
     return new StatusView(
         node,
         role,
@@ -76,22 +72,20 @@ public StatusView without(String removed) {
         failure);
   }
 
-  /**
- * Returns a copy without the warning, for a view that has its own field of that name.
- */
-StatusView withoutWarning() {
+  /** Returns a copy without the warning, for a view that has its own field of that name. */
+  StatusView withoutWarning() {
     return new StatusView(
         node, role, leader, term, appliedIndex, leaseTimeNanos, members, waitsFor, null, failure);
   }
 
   /**
- * One member.
- * 
- * @param address the Raft address
- * @param listener whether the member is non-voting; omitted if false
- * @param warning the problem that the responding node observes with this member; omitted if none
- */
-public record MemberView(
+   * One member.
+   *
+   * @param address the Raft address
+   * @param listener whether the member is non-voting; omitted if false
+   * @param warning the problem that the responding node observes with this member; omitted if none
+   */
+  public record MemberView(
       String id,
       String address,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean listener,

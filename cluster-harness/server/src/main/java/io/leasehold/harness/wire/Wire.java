@@ -12,9 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.regex.Pattern;
 
-/**
- * Reads and writes JSON. Thread-safe.
- */
+/** Reads and writes JSON. Thread-safe. */
 public final class Wire {
 
   private static final ObjectMapper MAPPER =
@@ -51,10 +49,8 @@ public final class Wire {
     }
   }
 
-  /**
- * Parses JSON as the given type.
- */
-public static <T> T read(String text, Class<T> type) {
+  /** Parses JSON as the given type. */
+  public static <T> T read(String text, Class<T> type) {
     try {
       return MAPPER.readValue(text, type);
     } catch (JsonProcessingException e) {
@@ -64,11 +60,11 @@ public static <T> T read(String text, Class<T> type) {
   }
 
   /**
- * Parses any JSON.
- * 
- * @throws IOException unless the text is exactly one JSON value
- */
-public static JsonNode tree(byte[] text) throws IOException {
+   * Parses any JSON.
+   *
+   * @throws IOException unless the text is exactly one JSON value
+   */
+  public static JsonNode tree(byte[] text) throws IOException {
     return MAPPER.readTree(text);
   }
 }

@@ -1,5 +1,6 @@
 /**
- * The JSON of the HTTP API and the command line, as records whose component names are the field names.
+ * The JSON of the HTTP API and the command line, as records whose component names are the field
+ * names.
  */
 @NullMarked
 package io.leasehold.harness.wire;

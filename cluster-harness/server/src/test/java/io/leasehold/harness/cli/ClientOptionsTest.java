@@ -64,7 +64,8 @@ final class ClientOptionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"MEMBERS", "DIR", "ID", "ROLE", "MARGIN", "CLIENT_PORT", "TLS_BUNDLE", "X"})
+  @ValueSource(
+      strings = {"MEMBERS", "DIR", "ID", "ROLE", "MARGIN", "CLIENT_PORT", "TLS_BUNDLE", "X"})
   void otherVariablesAreIgnored(String name) {
     RemoteLeasesConfig config = config(Map.of("LEASEHOLD_" + name, "not valid"), "--connect=a:1");
 
@@ -83,7 +84,9 @@ final class ClientOptionsTest {
         .contains("--tls-trusted");
     assertThat(usageError(Map.of(), "status")).contains("--connect", "--http", "LEASEHOLD_CONNECT");
     assertThat(usageError(Map.of(), "run", "--lease=x", "true")).contains("--connect");
-    assertThat(usageError(Map.of(), "run", "--connect=a:1", "--lease=x", "--conflict-exit-code=256", "true"))
+    assertThat(
+            usageError(
+                Map.of(), "run", "--connect=a:1", "--lease=x", "--conflict-exit-code=256", "true"))
         .contains("0 to 255");
   }
 
@@ -109,7 +112,8 @@ final class ClientOptionsTest {
     try (HttpNodes nodes = new HttpNodes()) {
       String http = "--http=" + nodes.address("n1");
 
-      assertThat(Run.in(ENVIRONMENT, "leases", http)).isEqualTo(new Run(0, "No lease is held.\n", ""));
+      assertThat(Run.in(ENVIRONMENT, "leases", http))
+          .isEqualTo(new Run(0, "No lease is held.\n", ""));
       assertThat(Run.in(Map.of("LEASEHOLD_TOKEN_FILE", "missing"), "leases", http).err())
           .contains("the token in missing cannot be read");
     }

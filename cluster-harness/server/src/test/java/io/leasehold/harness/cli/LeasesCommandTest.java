@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.http.HttpNodes;
+import io.leasehold.harness.wire.HolderView;
+import io.leasehold.harness.wire.LeaseRow;
+import io.leasehold.harness.wire.Wire;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -75,13 +79,12 @@ final class LeasesCommandTest {
   }
 
   @Test
-  void durationsAreRounded() {
-    NodeClient.await(
-        nodes.client("n1").acquire("job", "a", Duration.ofMillis(1_799_991), Duration.ZERO));
-    nodes.time.advance(Duration.ofMillis(2_900));
+  void textRoundsDurationsAndJsonDoesNot() {
+    LeaseRow lease =
+        new LeaseRow("job", new HolderView("a", "n1"), 1L, 1_799_991L, 1_797_100L, 0, false);
 
-    assertThat(Run.of("leases", http).out()).contains(" 30m  29m57s ");
-    assertThat(Run.of("leases", http, "--json").out()).contains("\"ttlMillis\":1799991");
+    assertThat(LeaseTable.of(List.of(lease), new Colors(false))).contains(" 30m  29m57s ");
+    assertThat(Wire.text(lease)).contains("\"ttlMillis\":1799991,\"remainingMillis\":1797100");
   }
 
   @Test

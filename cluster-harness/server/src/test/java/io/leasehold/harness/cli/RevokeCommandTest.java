@@ -27,8 +27,7 @@ final class RevokeCommandTest {
     Run run = Run.of("revoke", "printer", http, "--reason", "for a test");
 
     assertThat(run.code()).isZero();
-    assertThat(run.out())
-        .startsWith("Revoked \"printer\", token 1, from b on n2. ");
+    assertThat(run.out()).startsWith("Revoked \"printer\", token 1, from b on n2. ");
     assertThat(NodeClient.await(nodes.client("n2").find("printer", "b")).alive()).isFalse();
   }
 

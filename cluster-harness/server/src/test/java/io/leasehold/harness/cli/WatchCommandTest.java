@@ -1,7 +1,6 @@
 package io.leasehold.harness.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
@@ -42,7 +41,8 @@ final class WatchCommandTest {
       NodeClient.await(nodes.client("n2").revoke("printer", null, "for a test", false));
 
       watch.awaitOutput(
-          "  \"printer\" granted to a on n1, token 2\n", "  \"printer\" revoked from a on n1, token 2\n");
+          "  \"printer\" granted to a on n1, token 2\n",
+          "  \"printer\" revoked from a on n1, token 2\n");
       watch.awaitOutput("\"printer\" lost by a on n1, token 2: REVOKED, ");
       assertThat(watch.out()).doesNotContain("other");
       assertThat(watch.err()).isEmpty();
@@ -92,7 +92,8 @@ final class WatchCommandTest {
     try (FakeServer server =
             new FakeServer(exchange -> sendLeader(exchange, requests.incrementAndGet()));
         HttpEvents events =
-            new HttpEvents(NodeClient.of(server.address()), "", line -> {}, Duration.ofSeconds(2))) {
+            new HttpEvents(
+                NodeClient.of(server.address()), "", line -> {}, Duration.ofSeconds(2))) {
       assertThat(List.of(events.next(), events.next(), events.next()))
           .map(EventView::event)
           .containsExactly("leader", "resumed", "leader");
