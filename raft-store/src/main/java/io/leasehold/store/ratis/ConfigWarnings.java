@@ -33,7 +33,10 @@ final class ConfigWarnings {
   static List<String> of(StoreConfig config) {
     List<String> warnings = new ArrayList<>();
     checkMembers(config.members(), warnings);
-    paths(config).forEach((path, setting) -> checkPath(setting, path, warnings));
+    List<String> directory = new ArrayList<>();
+    checkPath("The data directory", config.folder(), directory);
+    directory.forEach(warning -> warnings.add(warning + ", and move the existing data there"));
+    config.tls().ifPresent(tls -> paths(tls).forEach((path, name) -> checkPath(name, path, warnings)));
     config
         .clientPort()
         .flatMap(port -> port.advertisedAddress())
@@ -79,11 +82,8 @@ final class ConfigWarnings {
   }
 
   /** Names each path once, since one file can serve several settings. */
-  private static Map<Path, String> paths(StoreConfig config) {
+  private static Map<Path, String> paths(TlsFiles tls) {
     Map<Path, String> paths = new LinkedHashMap<>();
-    paths.put(config.folder(), "The data directory");
-    if (config.tls().isPresent()) {
-      TlsFiles tls = config.tls().get();
       paths.putIfAbsent(tls.key(), "The TLS key file");
       paths.putIfAbsent(tls.certificates(), "The TLS certificate file");
       paths.putIfAbsent(tls.trusted(), "The file of trusted certificates");
@@ -93,7 +93,6 @@ final class ConfigWarnings {
       tls.trustedPassword()
           .flatMap(TlsPassword::file)
           .ifPresent(file -> paths.putIfAbsent(file, "The trust store's password file"));
-    }
     return paths;
   }
 

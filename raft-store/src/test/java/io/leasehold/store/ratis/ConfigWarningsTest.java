@@ -27,7 +27,7 @@ final class ConfigWarningsTest {
         "n1=a:1,N1=b:1 | data | n1 and N1 differ only in case",
         "n1=$(POD).shop:1 | data | The host of member n1 contains the unexpanded variable $(POD)",
         "n1=a:1 | ~/leases | The data directory contains ~",
-        "n1=a:1 | ~ | contains ~",
+        "n1=a:1 | ~ | write an absolute path, and move the existing data there",
         "n1=a:1 | /srv/~shop/leases/store | contains ~",
         "n1=a:1 | $HOME/leases | unexpanded variable $HOME,",
         "n1=a:1 | /data/${POD}/leases | unexpanded variable ${POD},",
