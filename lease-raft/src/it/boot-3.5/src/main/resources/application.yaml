@@ -9,7 +9,7 @@ leasehold:
   request-timeout: 1m30s # leaves time to start the other instances
 
 management:
-  endpoints.web.exposure.include: health,metrics
+  endpoints.web.exposure.include: health,leasehold,metrics
   endpoint.health.show-details: always
 
 server.address: 127.0.0.1

@@ -61,7 +61,7 @@ final class RemoteClientIT {
             classPath,
             Client.class.getName(),
             "--leasehold.connect=127.0.0.1:" + clientPort,
-            "--leasehold.members=",
+            "--leasehold.role=auto",
             "--leasehold.id=pod-7",
             "--server.port=" + httpPort,
             "--shop.report-cron=-")) {
@@ -86,6 +86,8 @@ final class RemoteClientIT {
             .containsExactly("daily-report", "locks/stock", "orders");
         assertThat(actuator(httpPort, "health/leasehold"))
             .contains("\"UP\"", "\"member\":\"n1\"", "pod-7");
+        assertThat(actuator(httpPort, "leasehold"))
+            .contains("\"role\":\"client\"", "\"UP\"", "clusterUnavailable", "client-admins");
         assertThat(actuator(httpPort, "metrics/leasehold.acquires")).contains("COUNT", "acquired");
       }
 

@@ -48,6 +48,12 @@ final class ShopIT {
   }
 
   @Test
+  void reportsTheClusterStatus() {
+    assertThat(actuator("leasehold"))
+        .contains("\"role\":\"member\"", "\"members\":[{\"id\":\"n1\"", "\"role\":\"LEADER\"");
+  }
+
+  @Test
   void publishesMeters() throws Exception {
     assertThat(actuator("metrics/leasehold.acquires")).contains("COUNT", "acquired");
   }

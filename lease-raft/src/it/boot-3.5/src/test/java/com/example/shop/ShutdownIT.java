@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.example.support.JavaProcess;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.RaftLeasesConfig;
+import io.leasehold.raft.MemberConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +66,7 @@ final class ShutdownIT {
 
   @Test
   void jobsThatOutlastTheShutdownKeepTheirLocks(@TempDir Path directory) throws Exception {
-    RaftLeasesConfig config;
+    MemberConfig config;
     try (var application =
         SingleNode.start(
             SlowJobs.class,
@@ -78,7 +78,7 @@ final class ShutdownIT {
             "spring.main.web-application-type=none",
             "spring.task.scheduling.pool.size=2")) {
       assertThat(application.containsBean("leaseholdHealthIndicator")).isFalse();
-      config = application.getBean(RaftLeasesConfig.class);
+      config = application.getBean(MemberConfig.class);
       assertThat(acquire(application.getBean(RaftLeases.class), "idle")).isTrue();
       await().atMost(JavaProcess.TIMEOUT).until(() -> RUNNING.getCount() == 0);
     }

@@ -1,0 +1,28 @@
+package io.leasehold.raft.spring;
+
+import io.leasehold.raft.ClusterAdmin;
+import io.leasehold.raft.RaftLeases;
+import io.leasehold.raft.RemoteLeases;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.context.annotation.Bean;
+
+/** Configures the {@link ClusterAdmin} of a node or a remote client. */
+@AutoConfiguration(after = LeaseholdAutoConfiguration.class)
+public final class LeaseholdAdminAutoConfiguration {
+
+  @Bean
+  @ConditionalOnSingleCandidate(RaftLeases.class)
+  @ConditionalOnMissingBean
+  ClusterAdmin leaseholdClusterAdmin(RaftLeases leases) {
+    return leases.admin();
+  }
+
+  @Bean("leaseholdClusterAdmin")
+  @ConditionalOnSingleCandidate(RemoteLeases.class)
+  @ConditionalOnMissingBean
+  ClusterAdmin remoteClusterAdmin(RemoteLeases leases) {
+    return leases.admin();
+  }
+}
