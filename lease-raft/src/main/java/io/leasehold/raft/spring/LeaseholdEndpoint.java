@@ -46,7 +46,8 @@ final class LeaseholdEndpoint {
     try {
       fields.put("cluster", describe(cluster.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)));
     } catch (ExecutionException e) {
-      fields.put("clusterUnavailable", String.valueOf(requireNonNullElse(e.getCause(), e).getMessage()));
+      fields.put(
+          "clusterUnavailable", String.valueOf(requireNonNullElse(e.getCause(), e).getMessage()));
     } catch (TimeoutException e) {
       fields.put("clusterUnavailable", "No member responded within " + DurationText.of(TIMEOUT));
     }
@@ -70,7 +71,12 @@ final class LeaseholdEndpoint {
     member.clientAddress().ifPresent(address -> fields.put("clientAddress", address));
     fields.put("listener", member.isListener());
     fields.put("state", member.health().map(own -> own.state().name()).orElse("UNREACHABLE"));
-    fields.put("reasons", member.health().map(NodeHealth::reasons).orElseGet(() -> member.unreachable().stream().toList()));
+    fields.put(
+        "reasons",
+        member
+            .health()
+            .map(NodeHealth::reasons)
+            .orElseGet(() -> member.unreachable().stream().toList()));
     member
         .health()
         .map(NodeHealth::status)

@@ -22,7 +22,8 @@ public final class LeaseholdEndpointAutoConfiguration {
   @ConditionalOnSingleCandidate(RaftLeases.class)
   @ConditionalOnMissingBean(name = "leaseholdEndpoint")
   LeaseholdEndpoint leaseholdEndpoint(RaftLeases leases) {
-    return new LeaseholdEndpoint(Role.MEMBER, () -> HealthReport.of(leases.health()), leases.admin());
+    return new LeaseholdEndpoint(
+        Role.MEMBER, () -> HealthReport.of(leases.health()), leases.admin());
   }
 
   @Bean("leaseholdEndpoint")

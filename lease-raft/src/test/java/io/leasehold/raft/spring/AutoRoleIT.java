@@ -66,8 +66,14 @@ final class AutoRoleIT {
     assertThat(second).isInstanceOf(RaftLeases.class);
     assertThat(member.getBean(LeaseProvider.class)).isInstanceOf(RaftLeases.class);
     assertThat(client.getBean(LeaseProvider.class)).isInstanceOf(RemoteLeases.class);
-    for (Class<?> type : List.of(ClusterAdmin.class, LeaseholdHealthIndicator.class, LockRegistry.class, LockProvider.class)) {
-      assertThat(List.of(member, client)).allSatisfy(context -> assertThat(context.getBeansOfType(type)).hasSize(1));
+    for (Class<?> type :
+        List.of(
+            ClusterAdmin.class,
+            LeaseholdHealthIndicator.class,
+            LockRegistry.class,
+            LockProvider.class)) {
+      assertThat(List.of(member, client))
+          .allSatisfy(context -> assertThat(context.getBeansOfType(type)).hasSize(1));
     }
     assertThat(status(member))
         .as("status needs no quorum")
@@ -120,7 +126,9 @@ final class AutoRoleIT {
                       })
                   .start());
 
-      assertThat(leases.lease(LeaseSettings.of(id, id, LIMIT)).acquire()).succeedsWithin(LIMIT).isEqualTo(true);
+      assertThat(leases.lease(LeaseSettings.of(id, id, LIMIT)).acquire())
+          .succeedsWithin(LIMIT)
+          .isEqualTo(true);
 
       closing(leases.inspector().watch(id, event -> {}));
       await().atMost(LIMIT).until(() -> callbacks.get() > 0);
@@ -133,8 +141,13 @@ final class AutoRoleIT {
     new ApplicationContextRunner()
         .withUserConfiguration(Application.class)
         .withClassLoader(new FilteredClassLoader("org.springframework.boot.actuate"))
-        .withPropertyValues("leasehold.role=client", "leasehold.cluster=shop", "leasehold.connect=" + seed)
-        .run(context -> assertThat(context).hasSingleBean(ClusterAdmin.class).doesNotHaveBean("leaseholdEndpoint"));
+        .withPropertyValues(
+            "leasehold.role=client", "leasehold.cluster=shop", "leasehold.connect=" + seed)
+        .run(
+            context ->
+                assertThat(context)
+                    .hasSingleBean(ClusterAdmin.class)
+                    .doesNotHaveBean("leaseholdEndpoint"));
   }
 
   /** On one host, each member needs its own client port. */
@@ -142,14 +155,22 @@ final class AutoRoleIT {
     String clientAddress = id.equals("n1") ? seed : FreeMembers.named(id).address();
     return new HashMap<>(
         Map.of(
-            "leasehold.role", "auto",
-            "leasehold.cluster", "shop",
-            "leasehold.id", id,
-            "leasehold.members", Member.textOf(members),
-            "leasehold.dir", directory.resolve(id).toString(),
-            "leasehold.request-timeout", "30s",
-            "leasehold.client-port", port(clientAddress),
-            "leasehold.connect", seed));
+            "leasehold.role",
+            "auto",
+            "leasehold.cluster",
+            "shop",
+            "leasehold.id",
+            id,
+            "leasehold.members",
+            Member.textOf(members),
+            "leasehold.dir",
+            directory.resolve(id).toString(),
+            "leasehold.request-timeout",
+            "30s",
+            "leasehold.client-port",
+            port(clientAddress),
+            "leasehold.connect",
+            seed));
   }
 
   private static String port(String address) {
@@ -175,10 +196,14 @@ final class AutoRoleIT {
   }
 
   private static long token(Singleton singleton) {
-    return await().atMost(LIMIT).until(singleton::fencingToken, OptionalLong::isPresent).orElseThrow();
+    return await()
+        .atMost(LIMIT)
+        .until(singleton::fencingToken, OptionalLong::isPresent)
+        .orElseThrow();
   }
 
-  private static Map<String, Object> status(ConfigurableApplicationContext context) throws Exception {
+  private static Map<String, Object> status(ConfigurableApplicationContext context)
+      throws Exception {
     return context.getBean(LeaseholdEndpoint.class).status();
   }
 

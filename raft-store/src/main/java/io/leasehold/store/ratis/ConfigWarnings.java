@@ -36,7 +36,9 @@ final class ConfigWarnings {
     List<String> directory = new ArrayList<>();
     checkPath("The data directory", config.folder(), directory);
     directory.forEach(warning -> warnings.add(warning + ", and move the existing data there"));
-    config.tls().ifPresent(tls -> paths(tls).forEach((path, name) -> checkPath(name, path, warnings)));
+    config
+        .tls()
+        .ifPresent(tls -> paths(tls).forEach((path, name) -> checkPath(name, path, warnings)));
     config
         .clientPort()
         .flatMap(port -> port.advertisedAddress())
@@ -84,15 +86,15 @@ final class ConfigWarnings {
   /** Names each path once, since one file can serve several settings. */
   private static Map<Path, String> paths(TlsFiles tls) {
     Map<Path, String> paths = new LinkedHashMap<>();
-      paths.putIfAbsent(tls.key(), "The TLS key file");
-      paths.putIfAbsent(tls.certificates(), "The TLS certificate file");
-      paths.putIfAbsent(tls.trusted(), "The file of trusted certificates");
-      tls.password()
-          .flatMap(TlsPassword::file)
-          .ifPresent(file -> paths.putIfAbsent(file, "The TLS password file"));
-      tls.trustedPassword()
-          .flatMap(TlsPassword::file)
-          .ifPresent(file -> paths.putIfAbsent(file, "The trust store's password file"));
+    paths.putIfAbsent(tls.key(), "The TLS key file");
+    paths.putIfAbsent(tls.certificates(), "The TLS certificate file");
+    paths.putIfAbsent(tls.trusted(), "The file of trusted certificates");
+    tls.password()
+        .flatMap(TlsPassword::file)
+        .ifPresent(file -> paths.putIfAbsent(file, "The TLS password file"));
+    tls.trustedPassword()
+        .flatMap(TlsPassword::file)
+        .ifPresent(file -> paths.putIfAbsent(file, "The trust store's password file"));
     return paths;
   }
 

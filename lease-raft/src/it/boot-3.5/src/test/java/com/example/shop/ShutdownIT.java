@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.example.support.JavaProcess;
 import io.leasehold.LeaseSettings;
-import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.MemberConfig;
+import io.leasehold.raft.RaftLeases;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

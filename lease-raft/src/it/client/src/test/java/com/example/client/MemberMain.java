@@ -1,7 +1,7 @@
 package com.example.client;
 
-import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.MemberConfig;
+import io.leasehold.raft.RaftLeases;
 import io.leasehold.store.Member;
 import java.nio.file.Path;
 
@@ -11,7 +11,9 @@ public final class MemberMain {
   private MemberMain() {}
 
   public static void main(String[] args) {
-    RaftLeases.start(MemberConfig.of("shop", "n1", Member.parseAll("n1=127.0.0.1:" + args[0]), Path.of("leases")).withClientPort(Integer.parseInt(args[1])));
+    RaftLeases.start(
+        MemberConfig.of("shop", "n1", Member.parseAll("n1=127.0.0.1:" + args[0]), Path.of("leases"))
+            .withClientPort(Integer.parseInt(args[1])));
     System.out.println("Started");
   }
 }
