@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
       "0:All checks passed.",
-      "1:A rule was violated; the operations involved are printed.",
+      "1:A rule was violated or a replacement was missed; the details are printed.",
       "2:The run could not be completed."
     })
 @SuppressWarnings("NullAway.Init") // picocli fills the annotated fields before it calls.
@@ -102,6 +102,13 @@ public final class ChaosCommand implements ExtraCommand {
   private boolean noDiscovery;
 
   @Option(
+      names = "--auto-replace",
+      description =
+          "Let the leader replace wiped members, and kill a member when it starts to. The run"
+              + " fails if a replacement is overdue.")
+  private boolean autoReplace;
+
+  @Option(
       names = "--leases",
       defaultValue = "20",
       paramLabel = "COUNT",
@@ -130,7 +137,8 @@ public final class ChaosCommand implements ExtraCommand {
     PrintWriter out = spec.commandLine().getOut();
     try {
       ChaosSettings settings = settings();
-      Optional<Path> recorded = record(settings, out);
+      ReplacementTally replacements = new ReplacementTally();
+      Optional<Path> recorded = record(settings, replacements, out);
       if (recorded.isEmpty()) {
         return CheckCommand.UNREADABLE;
       }
@@ -140,11 +148,16 @@ public final class ChaosCommand implements ExtraCommand {
       judgement.writeReport(report);
       out.println();
       judgement.print(out);
+      if (autoReplace) {
+        out.println("replaced " + replacements.summary());
+      }
       out.println("report   " + report);
       out.println("history  " + history);
       out.println("rerun    " + settings.command());
       out.flush();
-      return judgement.verdict().holds() ? CheckCommand.HELD : CheckCommand.BROKEN;
+      return judgement.verdict().holds() && !replacements.hasMissed()
+          ? CheckCommand.HELD
+          : CheckCommand.BROKEN;
     } catch (IOException | UnreadableHistoryException e) {
       PrintWriter err = spec.commandLine().getErr();
       err.println(spec.qualifiedName() + ": " + e.getMessage());
@@ -154,9 +167,10 @@ public final class ChaosCommand implements ExtraCommand {
   }
 
   /** Runs, and returns the history; of a run that was broken off it only says where that is. */
-  private static Optional<Path> record(ChaosSettings settings, PrintWriter out)
+  private static Optional<Path> record(
+      ChaosSettings settings, ReplacementTally replacements, PrintWriter out)
       throws IOException, UnreadableHistoryException {
-    try (ChaosRun run = ChaosRun.open(settings, System::nanoTime, out)) {
+    try (ChaosRun run = ChaosRun.open(settings, replacements, System::nanoTime, out)) {
       Path history = run.run();
       if (!run.isBrokenOff()) {
         return Optional.of(history);
@@ -180,6 +194,7 @@ public final class ChaosCommand implements ExtraCommand {
           clients,
           balancer,
           !noDiscovery,
+          autoReplace,
           leases,
           checkedTtl(),
           SNAPSHOT_LOG_BYTES,
@@ -234,6 +249,7 @@ public final class ChaosCommand implements ExtraCommand {
     return "java -jar cluster-harness/target/cluster-harness.jar chaos --duration %s --seed %s --faults %s --nodes %s --clients %s --leases %s --ttl %s"
             .formatted(duration, seed, String.join(",", faults), nodes, clients, leases, ttl)
         + (balancer ? " --balancer" : "")
-        + (noDiscovery ? " --no-discovery" : "");
+        + (noDiscovery ? " --no-discovery" : "")
+        + (autoReplace ? " --auto-replace" : "");
   }
 }

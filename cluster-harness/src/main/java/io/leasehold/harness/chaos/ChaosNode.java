@@ -89,6 +89,10 @@ final class ChaosNode {
     return control;
   }
 
+  Path logFile() {
+    return around.settings().folder().resolve(id + ".log");
+  }
+
   List<HistoryMerge.Part> parts() {
     placeInTime();
     return parts;
@@ -97,6 +101,11 @@ final class ChaosNode {
   /** Whether it is up and able to respond. */
   boolean isRunning() {
     return worker != null && worker.isAlive() && !paused && !heapExhausted;
+  }
+
+  /** Whether it is running and has started its store, as a member or not. */
+  boolean isServingCommands() {
+    return worker != null && isRunning() && worker.hasSaid("ready");
   }
 
   /** Whether it is there to be killed. */
@@ -110,6 +119,11 @@ final class ChaosNode {
       kill();
       worker.endsWithin(END_LIMIT);
     }
+    if (forgotten && worker != null && worker.hasSaid("dismissed")) {
+      // It received the start of its addition, which a new leader then discarded.
+      around.log().say("%s was dismissed during its addition; emptying it again", id);
+      deleteData();
+    }
     placeInTime();
     run++;
     ready = false;
@@ -117,11 +131,10 @@ final class ChaosNode {
     heapExhausted = false;
     paused = false;
     Path part = around.work().resolve(id + "-" + run + ".part.jsonl");
-    Path output = around.settings().folder().resolve(id + ".log");
     around.log().life(id, run, Step.START);
     startedAt = around.log().now();
     long ahead = around.time().aheadNanos(place, run);
-    worker = Worker.start(command(part), output, around.log()::now);
+    worker = Worker.start(command(part), logFile(), around.log()::now);
     clock = NodeClock.ahead(ahead);
     parts.add(new HistoryMerge.Part(part, clock));
   }
@@ -160,6 +173,9 @@ final class ChaosNode {
     options.add("--members=" + Member.textOf(around.network().members(id)));
     options.add("--dir=" + disk().state());
     options.add("--snapshot-log-bytes=" + around.settings().snapshotLogBytes());
+    if (around.settings().autoReplace()) {
+      options.add("--auto-replace-millis=" + ReplacementTally.DELAY.toMillis());
+    }
     if (around.settings().clients() > 0) {
       options.add("--client-port=" + around.network().clientPort(id).port());
       around.network().advertisedAddress(id).ifPresent(at -> options.add("--advertised=" + at));
@@ -203,11 +219,20 @@ final class ChaosNode {
   }
 
   private boolean isMember() {
-    if (forgotten && status().contains("member")) {
+    if (forgotten && status().contains("member") && isAdditionCommitted()) {
       forgotten = false;
       around.log().say("%s is a member again", id);
     }
     return !forgotten;
+  }
+
+  /** Until then, a second wipe would destroy the majority of the old configuration. */
+  private boolean isAdditionCommitted() {
+    try {
+      return Boolean.parseBoolean(ask("committed", ANSWER_LIMIT));
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /** Whether it has lost all that it had, and is not a member again. */
@@ -237,8 +262,12 @@ final class ChaosNode {
   void wipe() throws IOException {
     kill();
     vanish();
-    Shell.run("rm", "-rf", disk().state().toString());
+    deleteData();
     forgotten = true;
+  }
+
+  private void deleteData() throws IOException {
+    Shell.run("rm", "-rf", disk().state().toString());
   }
 
   /** Whether it is up, ready and not paused. */
@@ -359,7 +388,7 @@ final class ChaosNode {
    * and the task.
    */
   List<String> status() {
-    if (worker == null || !isRunning() || !worker.hasSaid("ready")) {
+    if (!isServingCommands()) {
       return List.of();
     }
     try {

@@ -14,8 +14,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -35,6 +37,7 @@ final class ChaosRun implements AutoCloseable {
   private static final Duration PUT_OFF_LIMIT = Duration.ofSeconds(15);
 
   private final ChaosSettings settings;
+  private final ReplacementTally replacements;
   private final Ticker clock;
   private final PrintWriter out;
   private final WorkFolder folder;
@@ -43,6 +46,9 @@ final class ChaosRun implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread hook = new Thread(this::breakOff, "chaos-break-off");
   private final PriorityQueue<Due> due = new PriorityQueue<>(Comparator.comparing(Due::at));
+
+  /** Runs in every step of the run's loop. */
+  private Action watch = () -> {};
 
   /** Something to be done at a time since the start of the faults' clock. */
   private record Due(Duration at, Action action) {}
@@ -55,8 +61,14 @@ final class ChaosRun implements AutoCloseable {
   /**
    * @param folder for what nobody wants to keep
    */
-  private ChaosRun(ChaosSettings settings, WorkFolder folder, Ticker clock, PrintWriter out) {
+  private ChaosRun(
+      ChaosSettings settings,
+      ReplacementTally replacements,
+      WorkFolder folder,
+      Ticker clock,
+      PrintWriter out) {
     this.settings = settings;
+    this.replacements = replacements;
     this.folder = folder;
     this.cluster = new ChaosCluster(settings, folder.path());
     this.clock = clock;
@@ -64,8 +76,11 @@ final class ChaosRun implements AutoCloseable {
   }
 
   /** Prepares a run; nothing is started. */
-  static ChaosRun open(ChaosSettings settings, Ticker clock, PrintWriter out) throws IOException {
-    ChaosRun run = new ChaosRun(settings, WorkFolder.create("chaos-work"), clock, out);
+  static ChaosRun open(
+      ChaosSettings settings, ReplacementTally replacements, Ticker clock, PrintWriter out)
+      throws IOException {
+    ChaosRun run =
+        new ChaosRun(settings, replacements, WorkFolder.create("chaos-work"), clock, out);
     Runtime.getRuntime().addShutdownHook(run.hook);
     return run;
   }
@@ -177,6 +192,10 @@ final class ChaosRun implements AutoCloseable {
     for (Planned fault : plan.faults()) {
       due.add(new Due(fault.at(), () -> begin(fault, faults, log, begin, plan.end())));
     }
+    if (settings.autoReplace()) {
+      ReplacementWatch wipes = new ReplacementWatch(cluster.members(), replacements, log);
+      watch = () -> killDuringReplacement(wipes, faults, log, begin, plan.end());
+    }
     workUntil(log, begin, plan.end());
     faults.endAll();
     awaitRecovery(log, begin);
@@ -184,6 +203,15 @@ final class ChaosRun implements AutoCloseable {
     log.say("fault injection finished");
     Duration calm = FaultPlan.calmAtTheEnd(settings.duration());
     workUntil(log, begin, Duration.ofNanos(log.now() - begin).plus(calm));
+  }
+
+  private void killDuringReplacement(
+      ReplacementWatch wipes, FaultRunner faults, RunLog log, long begin, Duration end)
+      throws IOException {
+    Optional<Planned> kill = wipes.look(faults.isIdle(), Duration.ofNanos(log.now() - begin));
+    if (kill.isPresent()) {
+      begin(kill.get(), faults, log, begin, end);
+    }
   }
 
   /** Begins a fault; one for which nobody is fit, as while all are down, is put off for a while. */
@@ -239,10 +267,11 @@ final class ChaosRun implements AutoCloseable {
           log.say("%s exited unexpectedly; restarting it", node.id());
           due.add(new Due(now.plus(RESTART_PAUSE), node::start));
         }
-        if (node.isToBeAdded()) {
+        if ((!settings.autoReplace() || replacements.needsOperator()) && node.isToBeAdded()) {
           add(node);
         }
       }
+      watch.run();
       if (passes(STEP)) {
         throw new IOException("interrupted");
       }
@@ -299,6 +328,10 @@ final class ChaosRun implements AutoCloseable {
     List<HistoryMerge.Part> parts = new ArrayList<>();
     parts.add(new HistoryMerge.Part(ofHarness, NodeClock.ahead(0)));
     cluster.nodes().forEach(node -> parts.addAll(node.parts()));
+    Map<String, String> notes = new TreeMap<>(cluster.notes());
+    if (settings.autoReplace()) {
+      notes.put("replacements", replacements.summary());
+    }
     HistoryHeader header =
         new HistoryHeader(
             HistoryHeader.FORMAT,
@@ -307,7 +340,7 @@ final class ChaosRun implements AutoCloseable {
             "",
             cluster.nodes().stream().map(ChaosNode::id).toList(),
             HistoryHeader.Parameters.defaults(),
-            cluster.notes());
+            notes);
     Path history = settings.folder().resolve("history.jsonl");
     HistoryMerge.write(history, header, log.start(), parts);
     return history;

@@ -11,6 +11,7 @@ import java.util.Set;
  *
  * @param balancer whether clients reach the members only through a TCP balancer
  * @param discovery whether clients may use the addresses that members advertise
+ * @param autoReplace whether the leader replaces wiped members
  * @param command how to run it again, for the history
  * @param folder where everything of the run goes; the history and the report stay there
  */
@@ -22,6 +23,7 @@ record ChaosSettings(
     int clients,
     boolean balancer,
     boolean discovery,
+    boolean autoReplace,
     int leases,
     Duration ttl,
     long snapshotLogBytes,
@@ -43,6 +45,10 @@ record ChaosSettings(
     if (clients == 0 && balancer) {
       throw new IllegalArgumentException(
           "--balancer needs a client, but --clients is 0; raise it or omit --balancer");
+    }
+    if (autoReplace && (nodes < 3 || !kinds.contains(FaultKind.WIPE))) {
+      throw new IllegalArgumentException(
+          "--auto-replace needs the wipe fault and at least 3 nodes; change --faults or --nodes, or omit it");
     }
     if (leases < 1 || leases > 1_000) {
       throw new IllegalArgumentException("leases must be 1 to 1000: " + leases);

@@ -120,6 +120,11 @@ final class FaultRunner {
     }
   }
 
+  /** Whether no fault is active. */
+  boolean isIdle() {
+    return active.isEmpty();
+  }
+
   private boolean isHarmed(ChaosNode node) {
     return active.values().stream().anyMatch(harm -> harm.targets().contains(node.id()));
   }

@@ -49,6 +49,13 @@ class ChaosCommandTest {
   }
 
   @Test
+  void autoReplaceNeedsWipesAndAMajority() {
+    assertThat(run("--auto-replace", "--faults", "kill")).isEqualTo(2);
+    assertThat(run("--auto-replace", "--nodes", "2")).isEqualTo(2);
+    assertThat(err.toString()).contains("--auto-replace needs the wipe fault and at least 3 nodes");
+  }
+
+  @Test
   void helpNamesEveryFault() {
     String help = new CommandLine(new ChaosCommand()).setUsageHelpWidth(500).getUsageMessage();
 

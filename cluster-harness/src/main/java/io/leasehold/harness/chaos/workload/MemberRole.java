@@ -6,6 +6,7 @@ import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /** A member, which also records its replica's digests and exits when its store fails. */
 final class MemberRole implements Role {
@@ -19,6 +20,7 @@ final class MemberRole implements Role {
   private final RaftLeases leases;
   private final LargeSession large;
   private final PrintStream answers;
+  private CompletableFuture<Boolean> committed = CompletableFuture.completedFuture(false);
 
   MemberRole(
       String id, RaftLeases leases, ReplicaWatch replica, WorkTimer timer, PrintStream answers) {
@@ -58,6 +60,7 @@ final class MemberRole implements Role {
                     (done, failure) ->
                         answers.println("@transfer " + (failure == null ? done : failure)));
       }
+      case "committed" -> answers.println("@committed " + isAdditionCommitted());
       case "block" -> answers.println("@block " + large.block());
       case "grow" -> answers.println("@grow " + large.grow());
       case "unblock" -> large.unblock();
@@ -75,11 +78,31 @@ final class MemberRole implements Role {
     return true;
   }
 
+  /**
+   * A node is a member as soon as it has received the joint configuration. Reads go through the
+   * log, so the first commits that configuration and the second the final one. Does not block.
+   */
+  private boolean isAdditionCommitted() {
+    if (committed.isDone() && !committed.join()) {
+      committed =
+          leases
+              .inspector()
+              .find(id)
+              .thenCompose(first -> leases.inspector().find(id))
+              .handle((second, failure) -> failure == null)
+              .toCompletableFuture();
+    }
+    return committed.getNow(false);
+  }
+
   private void endIfFailed(StoreStatus status) {
     status
         .failure()
         .ifPresent(
             why -> {
+              if (status.dismissed()) {
+                answers.println("@dismissed");
+              }
               answers.println("@failed " + why.replace('\n', ' '));
               Runtime.getRuntime().halt(WorkloadCommand.STORE_FAILED);
             });

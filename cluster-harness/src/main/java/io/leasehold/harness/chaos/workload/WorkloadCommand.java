@@ -3,13 +3,11 @@ package io.leasehold.harness.chaos.workload;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.harness.check.history.HistoryWriter;
+import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
-import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
-import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
-import io.leasehold.store.StoreConfig;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -87,6 +85,9 @@ public final class WorkloadCommand implements Callable<Integer> {
   @Option(names = "--snapshot-log-bytes")
   private long snapshotLogBytes;
 
+  @Option(names = "--auto-replace-millis")
+  private long autoReplaceMillis;
+
   @Option(names = "--seed", required = true)
   private long seed;
 
@@ -107,20 +108,24 @@ public final class WorkloadCommand implements Callable<Integer> {
   }
 
   private Role startMember(List<Member> all, Path directory, Recorder recorder) {
-    StoreConfig store =
-        StoreConfig.of(CLUSTER, id, all, directory)
+    MemberConfig config =
+        MemberConfig.of(CLUSTER, id, all, directory)
             .withSnapshotLogBytes(snapshotLogBytes)
             .withInsecureNetwork(); // The namespaces are private.
     if (clientPort != 0) {
-      ClientPortConfig port =
-          ClientPortConfig.of(clientPort)
-              .withRevokers(Set.of("*"))
-              .withMaxLeasesPerClient(CLIENT_LEASES_MAX);
-      store =
-          store.withClientPort(advertised == null ? port : port.withAdvertisedAddress(advertised));
+      config =
+          config
+              .withClientPort(clientPort)
+              .withClientRevokers(Set.of("*"))
+              .withClientMaxLeases(CLIENT_LEASES_MAX);
     }
-    RaftLeases leases =
-        RaftLeases.start(RaftLeasesConfig.of(CLUSTER, id, all, directory).withStore(store));
+    if (advertised != null) {
+      config = config.withClientAdvertisedAddress(advertised);
+    }
+    if (autoReplaceMillis != 0) {
+      config = config.withAutoReplaceAfter(Duration.ofMillis(autoReplaceMillis));
+    }
+    RaftLeases leases = RaftLeases.start(config);
     return new MemberRole(id, leases, new ReplicaWatch(id, run, leases, recorder), timer, answers);
   }
 

@@ -1,0 +1,113 @@
+package io.leasehold.harness.chaos;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Decides whether a wiped member is left to the leader or added manually, and counts the outcomes.
+ * Follows one wiped member at a time. Does no I/O. Not thread-safe.
+ */
+final class ReplacementTally {
+
+  /** The members' {@code auto-replace-after}. */
+  static final Duration DELAY = Duration.ofSeconds(2);
+
+  /** A replacement is missed after this long without a fault. */
+  static final Duration DUE = DELAY.plusSeconds(15);
+
+  /** The members whose replacement a leader has started at some time in the run. */
+  private final Set<String> started = new HashSet<>();
+
+  private final List<String> missed = new ArrayList<>();
+  private int automatic;
+  private int limited;
+  private State state = State.NONE;
+  private String member = "";
+  private boolean mayBeLimited;
+  private long disturbedNanos;
+
+  private enum State {
+    NONE,
+    WAITING,
+    REPLACING,
+    LIMITED,
+    MISSED
+  }
+
+  void wiped(String id, long nowNanos) {
+    member = id;
+    state = State.WAITING;
+    mayBeLimited = started.contains(id);
+    disturbedNanos = nowNanos;
+  }
+
+  /**
+   * Reads a line of a member's log.
+   *
+   * @return whether it reports the first attempt to replace the wiped member
+   */
+  boolean logged(String line, long nowNanos) {
+    if (state == State.NONE) {
+      return false;
+    }
+    if (line.contains("process or disk stalled")) {
+      disturbedNanos = nowNanos; // The host is overloaded, and a leader restarts its wait.
+    } else if (line.contains("replacing member " + member + "=")) {
+      started.add(member);
+      if (state == State.WAITING) {
+        state = State.REPLACING;
+        return true;
+      }
+    } else if (state == State.WAITING
+        && mayBeLimited
+        && line.contains(": " + member + " has a new")
+        && line.contains("at most once an hour")) {
+      state = State.LIMITED;
+    }
+    return false;
+  }
+
+  /**
+   * Notes that the wiped member is still outside the cluster.
+   *
+   * @param calm whether all members run, one leads and no fault is active
+   * @return whether its replacement has just become overdue
+   */
+  boolean stillOutside(boolean calm, long nowNanos) {
+    if (!calm) {
+      disturbedNanos = nowNanos;
+    }
+    if (needsOperator() || nowNanos - disturbedNanos <= DUE.toNanos()) {
+      return false;
+    }
+    state = State.MISSED;
+    missed.add(member);
+    return true;
+  }
+
+  boolean needsOperator() {
+    return state == State.LIMITED || state == State.MISSED;
+  }
+
+  /** Notes that the wiped member is a member again. */
+  void returned() {
+    if (state == State.LIMITED) {
+      limited++;
+    } else if (state != State.MISSED) {
+      automatic++;
+    }
+    state = State.NONE;
+  }
+
+  boolean hasMissed() {
+    return !missed.isEmpty();
+  }
+
+  String summary() {
+    return "%s automatic, %s manual because of the hourly limit, %s missed%s"
+        .formatted(automatic, limited, missed.size(), missed.isEmpty() ? "" : " " + missed);
+  }
+}
