@@ -1,4 +1,4 @@
-# Prometheus alerts for Leasehold nodes. metrics.md describes the meters.
+# Prometheus alerts for Leasehold members and clients. metrics.md describes the meters.
 groups:
   - name: leasehold
     rules:
@@ -54,3 +54,12 @@ groups:
         annotations:
           summary: "{{ $labels.node }} of {{ $labels.cluster }} is low on disk space or is not compacting its Raft log"
           remedy: "A full disk stops the member. Free some space, but never delete files in the data directory. The Raft log grows while a member lags or snapshots fail: check this node's log output and try RaftLeases.snapshot."
+
+      - alert: LeaseholdCertificateExpiring
+        expr: leasehold_certificate_expiry_seconds < 7 * 24 * 3600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A TLS certificate of {{ $labels.node }} in {{ $labels.cluster }} has {{ $value | humanizeDuration }} left"
+          remedy: "Renew the file that the log of this member or client names; no restart is needed (security.md, Renewal and rotation). After the expiry, new connections fail and leases are lost."

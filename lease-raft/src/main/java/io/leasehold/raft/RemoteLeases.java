@@ -19,6 +19,7 @@ import io.leasehold.raft.internal.runtime.SystemClocks;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.raft.meters.RemoteMeters;
 import io.leasehold.store.admin.AdminEndpoint;
+import io.leasehold.store.guard.ClientTls;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -49,8 +50,14 @@ public final class RemoteLeases implements LeaseProvider {
   private final ClientProvider provider;
   private final QuorumProbe quorum;
   private final ClusterAdmin admin;
+  private final Optional<ClientTls> tls;
 
-  RemoteLeases(RemoteTransport transport, ClientProvider provider, AdminEndpoint endpoint) {
+  RemoteLeases(
+      RemoteTransport transport,
+      ClientProvider provider,
+      AdminEndpoint endpoint,
+      Optional<ClientTls> tls) {
+    this.tls = tls;
     this.admin = new EndpointAdmin(endpoint, provider.runtime());
     this.transport = transport;
     this.provider = provider;
@@ -107,6 +114,14 @@ public final class RemoteLeases implements LeaseProvider {
     return provider
         .runtime()
         .relay(quorum.probe().thenApply(this::healthAfter), UnaryOperator.identity());
+  }
+
+  /**
+   * Returns a problem that needs attention even if this client serves: its certificate, an
+   * intermediate or the CA expires within seven days, or is invalid. Does no I/O.
+   */
+  public Optional<String> warning() {
+    return tls.flatMap(ClientTls::warning);
   }
 
   private ClientHealth healthAfter(Optional<String> probeFailure) {
@@ -186,12 +201,13 @@ public final class RemoteLeases implements LeaseProvider {
       Consumer<Throwable> onFatalError = error -> requireNonNull(abort.get()).accept(error);
       SharedTimer.Share timer = SystemClocks.sharedTimer(onFatalError);
       assembly.closeLast(timer);
+      assembly.closeFirst(network.watchTls(timer));
       ClientRuntime runtime = assembly.startRuntime(timer, callbacks, onFatalError);
       RemoteTransport transport =
           new RemoteTransport(network, runtime, config.remoteSettings(name), random);
       abort.set(transport::abort);
       assembly.closeFirst(transport);
-      ClientMetrics metrics = measure(transport, assembly);
+      ClientMetrics metrics = measure(transport, network.tls(), assembly);
       ClientProvider provider =
           assembly.startProvider(
               transport,
@@ -207,17 +223,22 @@ public final class RemoteLeases implements LeaseProvider {
       return new RemoteLeases(
           transport,
           provider,
-          new RemoteAdmin(network, config.cluster(), name, addresses, config.requestTimeout()));
+          new RemoteAdmin(network, config.cluster(), name, addresses, config.requestTimeout()),
+          network.tls());
     }
 
-    private ClientMetrics measure(RemoteTransport transport, ProviderAssembly assembly) {
+    private ClientMetrics measure(
+        RemoteTransport transport, Optional<ClientTls> tls, ProviderAssembly assembly) {
       if (meters == null) {
         return ClientMetrics.NONE;
       }
       RemoteMeters measured = new RemoteMeters(meters, config.cluster(), transport.node());
       assembly.closeFirst(measured);
       return measured.register(
-          () -> transport.status().member().isPresent(), transport::connections, metersByLease);
+          () -> transport.status().member().isPresent(),
+          transport::connections,
+          () -> tls.map(ClientTls::timeToExpiry),
+          metersByLease);
     }
 
     /** Asking the JVM for the host name could block on the name service. */

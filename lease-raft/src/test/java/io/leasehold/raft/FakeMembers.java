@@ -110,7 +110,8 @@ final class FakeMembers implements Network {
             "shop",
             "",
             List::of, // the fakes have no ports
-            config.requestTimeout()));
+            config.requestTimeout()),
+        Optional.empty());
   }
 
   ClientRuntime runtime() {

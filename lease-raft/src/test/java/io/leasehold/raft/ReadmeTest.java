@@ -7,6 +7,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +41,28 @@ final class ReadmeTest {
         }
         """
             .formatted(example("docs/guide.md", "Lease invoices")));
+  }
+
+  @Test
+  void securityExamplesCompile() throws IOException {
+    List<String> blocks =
+        Pattern.compile("(?s)```java\n(.*?)```")
+            .matcher(read("docs/security.md"))
+            .results()
+            .map(block -> "{ " + block.group(1) + " }")
+            .toList();
+
+    assertThat(blocks).isNotEmpty();
+    assertCompiles(
+        "Example",
+        """
+        import io.leasehold.raft.*;
+        import io.leasehold.store.*;
+        import java.nio.file.Path;
+        import java.util.*;
+        class Example { void run(List<Member> members) { %s } }
+        """
+            .formatted(String.join("\n", blocks)));
   }
 
   @Test

@@ -85,6 +85,14 @@ public interface LeaseStore {
   }
 
   /**
+   * Returns the time until this node's certificate, an intermediate or its CA expires: negative
+   * afterwards, and empty without TLS. Does no I/O.
+   */
+  default Optional<Duration> timeToCertificateExpiry() {
+    return Optional.empty();
+  }
+
+  /**
    * Asks the leader to transfer leadership. Takes at most a few seconds, during which batches may
    * be rejected.
    *

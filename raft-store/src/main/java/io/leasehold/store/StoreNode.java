@@ -17,6 +17,7 @@ import io.leasehold.store.ratis.StartChecks;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -70,6 +71,11 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
   @Override
   public int connectedClients() {
     return replica.connectedClients();
+  }
+
+  @Override
+  public Optional<Duration> timeToCertificateExpiry() {
+    return replica.timeToCertificateExpiry();
   }
 
   @Override

@@ -29,6 +29,7 @@ import io.leasehold.store.guard.ConnectionFilter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -124,7 +125,7 @@ final class ClientPortIT {
   }
 
   private static Optional<SslContext> tls(TlsFiles files) throws IOException {
-    return Optional.of(new ClientTls("test", files).context());
+    return Optional.of(new ClientTls("client", "test", files, Instant::now).context());
   }
 
   private RawClient connect(String member, TlsFiles files, String name) throws Exception {
@@ -202,7 +203,9 @@ final class ClientPortIT {
   @Test
   void aClientRejectsAnotherClustersMember() throws Exception {
     assertThat(
-            dial(port("n1"), Optional.of(new ClientTls("other", billing).context()))
+            dial(
+                    port("n1"),
+                    Optional.of(new ClientTls("client", "other", billing, Instant::now).context()))
                 .end()
                 .getCause())
         .hasMessageContaining("not a member of cluster other");

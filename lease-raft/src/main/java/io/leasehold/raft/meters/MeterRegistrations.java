@@ -9,11 +9,14 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /** Registers a node's meters and removes them on close. Thread-safe. */
@@ -92,6 +95,14 @@ final class MeterRegistrations implements AutoCloseable {
     Gauge unused =
         track(
             (meter.unit().isEmpty() ? builder : builder.baseUnit(meter.unit())).register(registry));
+  }
+
+  /** Registers the gauge even without TLS, so that all nodes export the same meters. */
+  void certificateExpiry(Supplier<Optional<Duration>> timeLeft) {
+    gauge(
+        NodeMeter.CERTIFICATE_EXPIRY,
+        Tags.empty(),
+        () -> timeLeft.get().map(left -> (double) left.toSeconds()).orElse(Double.NaN));
   }
 
   /** Takes over a registered meter and the object that it polls. */

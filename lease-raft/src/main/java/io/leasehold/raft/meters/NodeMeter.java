@@ -144,7 +144,13 @@ public enum NodeMeter {
       Kind.GAUGE,
       "seconds",
       "",
-      "Time for which pending Raft log writes have not been flushed");
+      "Time for which pending Raft log writes have not been flushed"),
+  CERTIFICATE_EXPIRY(
+      "leasehold.certificate.expiry",
+      Kind.GAUGE,
+      "seconds",
+      "",
+      "Time until the certificate, an intermediate or the CA expires; negative afterwards, and NaN without TLS");
 
   private final String meterName;
   private final Kind kind;

@@ -126,6 +126,7 @@ public final class NodeMeters implements AutoCloseable {
         Tags.empty(),
         store,
         now -> seconds(now.diskStoodStill()));
+    registrations.certificateExpiry(store::timeToCertificateExpiry);
   }
 
   private static void status(

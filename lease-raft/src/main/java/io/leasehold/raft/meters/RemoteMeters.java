@@ -4,10 +4,13 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 
-/** The meters of a remote client: those of any holder, and two for its connection. Thread-safe. */
+/** The meters of a remote client: those of any holder, and those of its connection. Thread-safe. */
 public final class RemoteMeters implements AutoCloseable {
 
   private final MeterRegistry registry;
@@ -22,7 +25,10 @@ public final class RemoteMeters implements AutoCloseable {
 
   /** Registers the meters, and returns the recorder for the client. */
   public ClientMetrics register(
-      BooleanSupplier connected, DoubleSupplier connections, boolean taggedWithLease) {
+      BooleanSupplier connected,
+      DoubleSupplier connections,
+      Supplier<Optional<Duration>> timeToCertificateExpiry,
+      boolean taggedWithLease) {
     registrations.add(
         Gauge.builder(
                 "leasehold.remote.connected", connected, source -> source.getAsBoolean() ? 1 : 0)
@@ -37,6 +43,7 @@ public final class RemoteMeters implements AutoCloseable {
             .tags(tags)
             .register(registry),
         connections);
+    registrations.certificateExpiry(timeToCertificateExpiry);
     return new MicrometerClientMetrics(registrations, taggedWithLease);
   }
 

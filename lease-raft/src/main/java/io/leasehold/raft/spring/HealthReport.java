@@ -45,6 +45,7 @@ record HealthReport(String status, Map<String, Object> details) {
     details.put("client", client.name());
     health.member().ifPresent(member -> details.put("member", member));
     health.leader().ifPresent(leader -> details.put("leader", leader));
+    client.warning().ifPresent(warning -> details.put("warning", warning));
     health.problem().ifPresent(problem -> details.put("reason", problem));
     return new HealthReport(health.serves() ? "UP" : "DOWN", details);
   }

@@ -4,13 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.leasehold.raft.NodeHealth;
+import io.leasehold.raft.RemoteLeases;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
+import io.leasehold.store.TestCertificates;
+import io.leasehold.store.TlsFiles;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
@@ -55,6 +62,21 @@ final class LeaseholdHealthIndicatorTest {
 
     assertThat(health.getStatus()).isEqualTo(Status.UP);
     assertThat(health.getDetails()).containsEntry("warning", "the disk is slow; n3 is silent");
+  }
+
+  @Test
+  void clientShowsItsExpiringCertificate(@TempDir Path directory) throws Exception {
+    TlsFiles files =
+        new TestCertificates(directory)
+            .authority("ca")
+            .certificate("a", "ca", "leasehold-client:shop/a", "-validity", "1");
+    try (RemoteLeases client =
+        RemoteLeases.connect(
+            RemoteLeasesConfig.of("shop", FreeMembers.named("none").address()).withTls(files))) {
+      assertThat(HealthReport.of(client).details().get("warning"))
+          .asString()
+          .contains(files.certificates() + " is valid until");
+    }
   }
 
   @Test

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -41,11 +40,6 @@ public final class ClientTls {
   private volatile Loaded loaded;
 
   private record Loaded(List<Object> stamps, SslContext context, Validity validity) {}
-
-  /** Reads the files for a client without a name, on the system clock. */
-  public ClientTls(String cluster, TlsFiles files) throws IOException {
-    this("of " + cluster, cluster, files, Instant::now);
-  }
 
   /**
    * Reads the files, which may block. An expired certificate is accepted, since it can be renewed

@@ -10,7 +10,13 @@ public final class MemberFailures {
 
   private MemberFailures() {}
 
-  /** Returns a clause about the member; empty if the failure looks like a member that is down. */
+  /** Whether the failure is normal for a member that has not started yet. */
+  public static boolean isDown(Throwable failure) {
+    ConnectCause cause = ConnectCause.of(Status.fromThrowable(failure));
+    return cause == ConnectCause.REFUSED || cause == ConnectCause.UNKNOWN_HOST;
+  }
+
+  /** Returns a clause about the member; empty for silence, which has many causes. */
   public static Optional<String> explain(Throwable failure) {
     Status status = Status.fromThrowable(failure);
     String detail = ConnectCause.detail(status);
@@ -19,8 +25,7 @@ public final class MemberFailures {
           case UNREACHABLE, SILENT, OTHER -> null;
           case UNKNOWN_HOST ->
               "its host name does not resolve: check that it is running, and the spelling";
-          case REFUSED ->
-              "nothing listens on its port: check that it is running and reachable at that address";
+          case REFUSED -> "nothing listens on its port: check that it is running and reachable";
           case CLOSED ->
               "it closes the connection without a response: %s, and that both nodes use TLS or neither"
                   .formatted(CHECK_PORT);

@@ -1,9 +1,8 @@
 package io.leasehold.store.members;
 
-import io.leasehold.text.Quoted;
+import io.leasehold.store.guard.MemberFailures;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Ticker;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -12,11 +11,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import javax.net.ssl.SSLException;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.NotSslRecordException;
 
 /**
  * Derives health warnings about other members from periodic peer info requests and, on the leader,
@@ -91,24 +87,8 @@ final class MemberWatch {
   }
 
   void unanswered(String member, Throwable failure) {
-    Optional<String> obstacle = obstacle(failure);
+    Optional<String> obstacle = MemberFailures.explain(failure);
     heard.computeIfPresent(member, (id, last) -> last.with(obstacle));
-  }
-
-  /** Explains TLS failures; others are indistinguishable from a member being down. */
-  private static Optional<String> obstacle(Throwable failure) {
-    Throwable cause = Throwables.getRootCause(failure);
-    String text = Quoted.line(String.valueOf(cause.getMessage()));
-    if (cause instanceof NotSslRecordException) {
-      return Optional.of("it uses plaintext: configure its TLS files");
-    } else if (!(cause instanceof GeneralSecurityException || cause instanceof SSLException)) {
-      return Optional.empty();
-    } else if (text.startsWith("Received fatal alert")) {
-      return Optional.of(
-          "it rejects this node's certificate (%s): check the TLS files of both nodes"
-              .formatted(text));
-    }
-    return Optional.of("its certificate is rejected (%s): check its TLS files".formatted(text));
   }
 
   private Optional<String> wrong(String member, PeerInfo answer, RaftGroupId group) {

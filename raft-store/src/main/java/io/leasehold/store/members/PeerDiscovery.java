@@ -2,12 +2,14 @@ package io.leasehold.store.members;
 
 import io.leasehold.concurrent.Threads;
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.guard.MemberFailures;
 import io.leasehold.time.Timer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.slf4j.Logger;
@@ -26,6 +28,10 @@ final class PeerDiscovery implements AutoCloseable {
   private final boolean mayBootstrap;
   private final Roster roster;
   private final Timer timer;
+
+  /** Why members that seem to be running do not respond, by name. */
+  private final Map<String, String> obstacles = new ConcurrentSkipListMap<>();
+
   private volatile String waitsFor;
   private volatile boolean closed;
 
@@ -89,6 +95,7 @@ final class PeerDiscovery implements AutoCloseable {
                             failure -> {
                               LOG.debug(
                                   "Peer info request to {} failed", link.member().id(), failure);
+                              noteObstacle(link.member().id(), failure);
                               return null;
                             }))
             .toArray(CompletableFuture[]::new);
@@ -103,7 +110,17 @@ final class PeerDiscovery implements AutoCloseable {
                 });
   }
 
+  /** Keeps the first explanation, because each change is logged. */
+  private void noteObstacle(String member, Throwable failure) {
+    if (MemberFailures.isDown(failure)) {
+      obstacles.remove(member);
+    } else {
+      MemberFailures.explain(failure).ifPresent(why -> obstacles.putIfAbsent(member, why));
+    }
+  }
+
   private void decide(Map<String, PeerInfo> answers, Found found) {
+    obstacles.keySet().removeAll(answers.keySet());
     if (closed) {
       return;
     }
@@ -125,10 +142,12 @@ final class PeerDiscovery implements AutoCloseable {
   }
 
   private void report(ClusterBootstrap.Wait wait) {
-    if (wait.why().equals(waitsFor)) {
+    StringBuilder why = new StringBuilder(wait.why());
+    obstacles.forEach((member, obstacle) -> why.append("; %s: %s".formatted(member, obstacle)));
+    if (waitsFor.contentEquals(why)) {
       return;
     }
-    waitsFor = wait.why();
+    waitsFor = why.toString();
     if (wait.equals(ClusterBootstrap.NO_BOOTSTRAP)) {
       LOG.warn("node {} is waiting: {}", config.nodeId(), waitsFor);
     } else {

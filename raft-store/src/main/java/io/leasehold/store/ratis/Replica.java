@@ -223,6 +223,11 @@ public final class Replica implements LeaseStore, AutoCloseable {
   }
 
   @Override
+  public Optional<Duration> timeToCertificateExpiry() {
+    return parts.tls.map(MemberTls::timeToExpiry);
+  }
+
+  @Override
   public long clientRejections() {
     return clients.map(ClientPort::rejections).orElse(0L);
   }

@@ -7,6 +7,7 @@ import io.leasehold.store.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +23,11 @@ final class ClientTlsTest {
             .certificate("billing", "ca", "leasehold-client:shop/billing");
     Path trusted = Files.copy(issued.trusted(), directory.resolve("trusted.crt"));
     ClientTls tls =
-        new ClientTls("shop", new TlsFiles(issued.key(), issued.certificates(), trusted));
+        new ClientTls(
+            "client",
+            "shop",
+            new TlsFiles(issued.key(), issued.certificates(), trusted),
+            Instant::now);
     SslContext first = tls.context();
     assertThat(tls.context()).isSameAs(first);
 

@@ -95,17 +95,18 @@ final class MemberWatchTest {
     watch.unanswered(
         "n2", new IOException("io", new SSLException("Received fatal alert: unknown_ca")));
     watch.unanswered("n3", new IOException("io", new CertificateException("no path\u202e")));
-    watch.unanswered("n4", new IOException("io", new NotSslRecordException("48545450")));
+    watch.unanswered(
+        "n4", new IOException("io", new NotSslRecordException("not an SSL/TLS record: 00001204")));
     watch.unanswered("n5", new IOException("refused"));
     time.advance(MemberWatch.SILENCE_MAX);
 
     assertThat(watch.warnings(Optional.empty(), 0))
         .containsEntry(
             "n2",
-            "has not responded for 11 s: it rejects this node's certificate (Received fatal alert: unknown_ca): check the TLS files of both nodes")
+            "has not responded for 11 s: it rejects this node's certificate, and its log says why: check the TLS files of both nodes, and that its address is not a client port")
         .containsEntry(
             "n3",
-            "has not responded for 11 s: its certificate is rejected (no path\\u202e): check its TLS files")
+            "has not responded for 11 s: the server's certificate is not trusted (no path\\u202e): check that the trusted file contains the members' CA")
         .containsEntry(
             "n4", "has not responded for 11 s: it uses plaintext: configure its TLS files")
         .containsEntry("n5", "has not responded for 11 s: check that it is running and reachable");

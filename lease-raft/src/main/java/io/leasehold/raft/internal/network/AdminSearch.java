@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.network;
 
 import io.leasehold.raft.internal.remote.Address;
+import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.store.admin.AdminCodec;
 import io.leasehold.store.admin.AdminProtocol;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
@@ -83,7 +84,7 @@ final class AdminSearch implements AutoCloseable {
     try {
       return GrpcNetwork.lookUp(seed);
     } catch (UncheckedIOException e) {
-      failures.add(seed + ": the host name is unknown; check its spelling and the name service");
+      failures.add(seed + ": " + Network.UNKNOWN_HOST);
       return List.of();
     }
   }
@@ -119,7 +120,7 @@ final class AdminSearch implements AutoCloseable {
     }
     Metadata trailers = Status.trailersFromThrowable(failure);
     return ConnectFailures.explain(
-        status, trailers != null && !trailers.keys().isEmpty(), network.usesTls());
+        status, trailers != null && !trailers.keys().isEmpty(), network.tls());
   }
 
   private boolean accept(Result result, Predicate<AdminResponse> preferred) {

@@ -37,6 +37,10 @@ final class ConnectFailures {
    */
   static String explain(Status status, boolean fromServer, boolean tls) {
     String detail = ConnectCause.detail(status);
+    if (detail.contains(ClientProtocol.CONNECT.getFullMethodName() + " is not offered")
+        || detail.contains("is restricted to members")) {
+      return "this is a member's Raft port; " + CHECK_PORT;
+    }
     return switch (ConnectCause.of(status)) {
       case UNKNOWN_HOST -> Network.UNKNOWN_HOST;
       case REFUSED ->
@@ -57,10 +61,8 @@ final class ConnectFailures {
       case TLS -> "this port uses TLS, but the client uses plaintext; " + GIVE_TLS;
       case OTHER_PROTOCOL -> "this port uses another protocol; " + CHECK_PORT;
       case OTHER_SERVICE ->
-          detail.contains(ClientProtocol.CONNECT.getFullMethodName())
-              ? "this port does not serve clients; " + CHECK_PORT
-              : "this port does not offer the request; %s, and that the member's version supports it"
-                  .formatted(CHECK_PORT);
+          "this port does not offer the request; %s, and that the member's version supports it"
+              .formatted(CHECK_PORT);
       case OWN_CERTIFICATE ->
           "the server rejected this client's certificate, and its log says why; check that this is a client port, not a Raft port, and that the certificate names a client of this cluster and comes from a CA that the members trust";
       case PEER_CERTIFICATE -> ConnectCause.certificateProblem(status);

@@ -6,6 +6,8 @@ import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
+import io.leasehold.store.guard.ClientTls;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
@@ -18,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 final class GrpcConnection extends ClientCall.Listener<Response> implements Network.Connection {
 
   private final Network.Listener listener;
-  private final boolean tls;
+  private final Optional<ClientTls> tls;
   private final CompletableFuture<ManagedChannel> channel = new CompletableFuture<>();
   private volatile @Nullable ClientCall<Request, Response> call;
   private volatile boolean responded;
   private volatile boolean established;
 
-  GrpcConnection(Network.Listener listener, boolean tls) {
+  GrpcConnection(Network.Listener listener, Optional<ClientTls> tls) {
     this.listener = listener;
     this.tls = tls;
   }

@@ -1,5 +1,6 @@
 package io.leasehold.raft.internal.network;
 
+import io.leasehold.Subscription;
 import io.leasehold.concurrent.Threads;
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.Network;
@@ -8,11 +9,13 @@ import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.guard.ClientTls;
 import io.leasehold.store.workaround.GrpcLogging;
+import io.leasehold.time.Timer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +48,10 @@ public final class GrpcNetwork implements Network, AutoCloseable {
     this.insecureNetwork = insecureNetwork;
     GrpcLogging.hideStartupMessage();
     try {
-      this.tls = tls.isEmpty() ? Optional.empty() : Optional.of(new ClientTls(cluster, tls.get()));
+      this.tls =
+          tls.isEmpty()
+              ? Optional.empty()
+              : Optional.of(new ClientTls(name, cluster, tls.get(), Instant::now));
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "The client's TLS files cannot be used: " + e.getMessage(), e);
@@ -82,7 +88,7 @@ public final class GrpcNetwork implements Network, AutoCloseable {
 
   @Override
   public Connection open(Address address, Request hello, Listener listener) {
-    GrpcConnection connection = new GrpcConnection(listener, tls.isPresent());
+    GrpcConnection connection = new GrpcConnection(listener, tls);
     // With gRPC loaded, a plaintext connection to an IP address starts without blocking.
     Executor starter =
         loaded && tls.isEmpty() && NetUtil.isValidIpV4Address(address.host())
@@ -102,8 +108,19 @@ public final class GrpcNetwork implements Network, AutoCloseable {
     return connection;
   }
 
-  boolean usesTls() {
-    return tls.isPresent();
+  /** Returns the client's TLS state; empty for plaintext. */
+  public Optional<ClientTls> tls() {
+    return tls;
+  }
+
+  /** Checks the TLS files for renewal and expiry until the result is closed. */
+  public Subscription watchTls(Timer timer) {
+    if (tls.isEmpty()) {
+      return () -> {};
+    }
+    TlsRefresh refresh = new TlsRefresh(tls.get(), timer, blocking);
+    refresh.start();
+    return refresh::close;
   }
 
   /** Returns a channel that connects on first use. May block. */

@@ -1,0 +1,289 @@
+package io.leasehold.raft;
+
+import static io.leasehold.raft.ServingCluster.LIMIT;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import io.leasehold.Lease;
+import io.leasehold.LeaseSettings;
+import io.leasehold.store.FreeMembers;
+import io.leasehold.store.Member;
+import io.leasehold.store.TestCertificates;
+import io.leasehold.store.TlsFiles;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** What clients and members say about expiring certificates and wrong ports, on real sockets. */
+final class ConnectionProblemsIT {
+
+  private static final Logger GUARD = (Logger) LoggerFactory.getLogger("io.leasehold.store.guard");
+  private static final List<String> LOGGED = new CopyOnWriteArrayList<>();
+  private static final AppenderBase<ILoggingEvent> APPENDER =
+      new AppenderBase<>() {
+        @Override
+        protected void append(ILoggingEvent event) {
+          LOGGED.add(event.getFormattedMessage());
+        }
+      };
+
+  private static TestCertificates certificates;
+  private static TlsFiles ofMember;
+  private static TlsFiles valid;
+
+  @TempDir Path directory;
+
+  private final MeterRegistry meters = new SimpleMeterRegistry();
+  private final List<RaftLeases> started = new ArrayList<>();
+  private final int port = FreeMembers.named("clients").port();
+
+  @BeforeAll
+  static void issue(@TempDir Path issued) {
+    certificates = new TestCertificates(issued).authority("ca", "-validity", "365");
+    ofMember = certificates.certificate("n1", "ca", "leasehold:dev/n1", "-validity", "30");
+    valid = certificates.certificate("valid", "ca", "leasehold-client:dev/billing");
+    APPENDER.start();
+    GUARD.setLevel(Level.WARN);
+    GUARD.addAppender(APPENDER);
+  }
+
+  @AfterEach
+  void closeMembers() {
+    started.forEach(RaftLeases::close);
+  }
+
+  @AfterAll
+  static void stopRecording() {
+    GUARD.detachAppender(APPENDER);
+    GUARD.setLevel(null);
+  }
+
+  @Test
+  void expiringClientWarnsWhileItServesAndIsRenewedInPlace() throws Exception {
+    TlsFiles soon = install(client("soon", "-validity", "3"));
+    String until = "is valid until " + read(soon).getNotAfter().toInstant();
+    RaftLeases member = start(member().withTls(ofMember));
+    try (RemoteLeases client =
+        RemoteLeases.builder(at(port).withTls(soon).withName("c1")).meters(meters).connect()) {
+      Lease lease = client.lease(LeaseSettings.of("invoices", "a", Duration.ofMinutes(1)));
+      assertThat(lease.acquire().toCompletableFuture().join()).isTrue();
+
+      assertThat(client.health().toCompletableFuture().join().serves()).isTrue();
+      assertThat(client.warning().orElseThrow()).contains(soon.certificates() + " " + until);
+      awaitLog("Client c1: ", soon.certificates() + " " + until);
+      awaitLog("node n1: client billing is connected", until);
+      assertThat(daysLeft("c1")).isEqualTo(2);
+      assertThat(daysLeft("n1")).isEqualTo(29);
+      assertThat(member.status().warning()).isEmpty();
+
+      install(valid);
+      await().atMost(LIMIT).until(() -> client.warning().isEmpty());
+      assertThat(daysLeft("c1")).isEqualTo(89);
+      assertThat(lease.checkAlive()).isTrue();
+    }
+  }
+
+  @Test
+  void bothSidesNameAnExpiredClientCertificateAndRenewalReconnects() throws Exception {
+    TlsFiles old = install(client("old", "-startdate", "-3d", "-validity", "1"));
+    String expired = " expired at " + read(old).getNotAfter().toInstant();
+    start(member().withTls(ofMember));
+    try (RemoteLeases client = RemoteLeases.connect(at(port).withTls(old))) {
+      assertExplains(at(port).withTls(old), old.certificates() + expired);
+      awaitLog("node n1 rejected", "\"URI:leasehold-client:dev/billing\"" + expired);
+
+      install(valid);
+      await().atMost(LIMIT).until(() -> client.health().toCompletableFuture().join().serves());
+    }
+  }
+
+  @Test
+  void bothSidesNameAClientCertificateThatIsNotValidYet() throws Exception {
+    TlsFiles early = client("early", "-startdate", "+1d");
+    String notYet = " is not valid before " + read(early).getNotBefore().toInstant();
+    start(member().withTls(ofMember));
+    assertExplains(at(port).withTls(early), early.certificates() + notYet);
+    awaitLog("node n1 rejected", "\"URI:leasehold-client:dev/billing\"" + notYet);
+  }
+
+  /** A member does not start with an expired certificate, so a bare server presents it. */
+  @Test
+  void clientNamesAnExpiredMemberCertificate() throws Exception {
+    TlsFiles old =
+        certificates.certificate(
+            "n2", "ca", "leasehold:dev/n2", "-startdate", "-3d", "-validity", "1");
+    Server server =
+        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
+            .useTransportSecurity(old.certificates().toFile(), old.key().toFile())
+            .build()
+            .start();
+    try {
+      assertExplains(
+          at(port).withTls(valid),
+          "\"URI:leasehold:dev/n2\" expired at " + read(old).getNotAfter().toInstant());
+    } finally {
+      server.shutdownNow();
+    }
+  }
+
+  @Test
+  void explainsThePortsOfAPlaintextMember() {
+    MemberConfig config = member();
+    start(config);
+    assertExplains(at(port).withTls(valid), "this port uses plaintext, but the client uses TLS");
+    assertExplains(at(config.bindPort()), "this is a member's Raft port");
+    assertMemberExplains(port, "its address is a client port");
+    assertThat(meters.get("leasehold.certificate.expiry").gauge().value()).isNaN();
+  }
+
+  @Test
+  void explainsThePortsOfATlsMember() {
+    MemberConfig config = member().withTls(ofMember);
+    start(config);
+    assertExplains(at(port), "as a TLS port does for a plaintext client");
+    assertExplains(at(config.bindPort()).withTls(valid), "Raft");
+    assertMemberExplains(config.bindPort(), "both nodes use TLS or neither");
+  }
+
+  @Test
+  void explainsAClosedOrSilentPort() throws IOException {
+    assertExplains(at(port), "nothing listens on this port");
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      assertClientExplains(
+          at(silent.getLocalPort()), "no response; check that this is a member's client port");
+    }
+  }
+
+  @Test
+  void explainsAnHttpPort() throws IOException {
+    try (ServerSocket http = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      new Thread(() -> respondUntilClosed(http)).start();
+
+      assertExplains(at(http.getLocalPort()), "this is an HTTP port");
+      assertExplains(at(http.getLocalPort()).withTls(valid), "this is an HTTP port");
+      assertMemberExplains(http.getLocalPort(), "its address is an HTTP port");
+    }
+  }
+
+  private static void respondUntilClosed(ServerSocket server) {
+    while (!server.isClosed()) {
+      try (Socket socket = server.accept()) {
+        socket.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(US_ASCII));
+        var unused = socket.getInputStream().readAllBytes();
+      } catch (IOException ignored) {
+        // The client has reset the connection, or the test has ended.
+      }
+    }
+  }
+
+  /** Checks the message of a lease client and of an admin. */
+  private static void assertExplains(RemoteLeasesConfig config, String expected) {
+    assertClientExplains(config, expected);
+    assertThatThrownBy(() -> ClusterAdmin.connect(config).status().toCompletableFuture().join())
+        .hasMessageContaining(expected);
+  }
+
+  /** Checks the status of a new plaintext member whose peer has the given port. */
+  private void assertMemberExplains(int peerPort, String expected) {
+    List<Member> members =
+        List.of(new Member("n1", "127.0.0.1", peerPort), FreeMembers.named("n2"));
+    try (RaftLeases member =
+        RaftLeases.builder(MemberConfig.of("dev", "n2", members, directory.resolve("n2")))
+            .start()) {
+      await()
+          .atMost(LIMIT)
+          .untilAsserted(
+              () ->
+                  assertThat(member.status().waitsFor().orElseThrow())
+                      .contains("; n1: ", expected));
+    }
+  }
+
+  private static void assertClientExplains(RemoteLeasesConfig config, String expected) {
+    try (RemoteLeases client =
+        RemoteLeases.connect(config.withRequestTimeout(Duration.ofMillis(100)))) {
+      Lease lease = client.lease(LeaseSettings.of("invoices", "a", Duration.ofMinutes(1)));
+      await()
+          .atMost(LIMIT)
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(() -> lease.acquire().toCompletableFuture().join())
+                      .hasMessageContaining(expected)
+                      .hasMessageNotContainingAny(
+                          "error(", "Hex dump", "unknown reason", "SSL/TLS record"));
+    }
+  }
+
+  private static void awaitLog(String start, String part) {
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () ->
+                assertThat(LOGGED).anyMatch(line -> line.startsWith(start) && line.contains(part)));
+  }
+
+  private long daysLeft(String node) {
+    double seconds = meters.get("leasehold.certificate.expiry").tag("node", node).gauge().value();
+    return Duration.ofSeconds((long) seconds).toDays();
+  }
+
+  private MemberConfig member() {
+    return MemberConfig.of("dev", "n1", List.of(FreeMembers.named("n1")), directory.resolve("n1"))
+        .withClientPort(port);
+  }
+
+  private RaftLeases start(MemberConfig config) {
+    RaftLeases member = RaftLeases.builder(config).meters(meters).start();
+    started.add(member);
+    return member;
+  }
+
+  private static RemoteLeasesConfig at(int port) {
+    return RemoteLeasesConfig.of("dev", "127.0.0.1:" + port).withRequestTimeout(LIMIT);
+  }
+
+  private static TlsFiles client(String alias, String... validity) {
+    return certificates.certificate(alias, "ca", "leasehold-client:dev/billing", validity);
+  }
+
+  private TlsFiles install(TlsFiles issued) throws IOException {
+    return new TlsFiles(
+        Files.copy(issued.key(), directory.resolve("tls.key"), REPLACE_EXISTING),
+        Files.copy(issued.certificates(), directory.resolve("tls.crt"), REPLACE_EXISTING),
+        issued.trusted());
+  }
+
+  private static X509Certificate read(TlsFiles files) throws Exception {
+    try (InputStream in = Files.newInputStream(files.certificates())) {
+      return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
+    }
+  }
+}
