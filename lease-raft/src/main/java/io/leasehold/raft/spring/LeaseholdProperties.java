@@ -8,13 +8,14 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.TlsPassword;
+import io.leasehold.text.ProcessName;
 import io.leasehold.time.DurationText;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -239,9 +240,11 @@ record LeaseholdProperties(
     return checked("leasehold.locks.*", () -> LeaseSettings.of(locks.prefix(), lockOwner(), ttl));
   }
 
-  /** Falls back to a random name: an application with its own provider need not set an id. */
+  /** Falls back to a unique name that shows the host, because an id is optional for a client. */
   String lockOwner() {
-    return text(locks.owner()).or(() -> text(id)).orElseGet(() -> UUID.randomUUID().toString());
+    return text(locks.owner())
+        .or(() -> text(id))
+        .orElseGet(() -> ProcessName.generate(new SecureRandom()));
   }
 
   private static Duration duration(String name, String value, Duration ifBlank) {

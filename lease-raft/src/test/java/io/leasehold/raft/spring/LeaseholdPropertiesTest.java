@@ -53,6 +53,15 @@ final class LeaseholdPropertiesTest {
   }
 
   @Test
+  void defaultLockOwnerNamesTheProcessAndIsUnique() {
+    LeaseholdProperties properties = with(Map.of("leasehold.id", ""));
+
+    assertThat(properties.lockOwner())
+        .matches(".+-" + ProcessHandle.current().pid() + "-[0-9a-f]{12}")
+        .isNotEqualTo(properties.lockOwner());
+  }
+
+  @Test
   void everyPropertyGetsToItsPlace() {
     LeaseholdProperties properties =
         with(

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Add a member, or replace one that lost its data directory.",
       "Start the new node first, with an empty data directory and all members in"
-          + " --members. Send this command to an existing member. It returns once the"
+          + " --members. With --http, send this command to an existing member. It returns once the"
           + " node has caught up and, unless it was started with --listener, become a voter."
     })
 final class MembersAddCommand implements Callable<Integer> {
