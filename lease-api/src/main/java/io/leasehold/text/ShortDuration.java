@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * Formats rounded durations for operators: {@code 250ms}, {@code 2.5s}, {@code 29m57s}. {@link
- * DurationText#parse} reads them.
+ * io.leasehold.time.DurationText#parse} reads them.
  *
  * @hidden
  */
