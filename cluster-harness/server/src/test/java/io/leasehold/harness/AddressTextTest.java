@@ -23,7 +23,7 @@ final class AddressTextTest {
     "http://127.0.0.1:8081, 127.0.0.1, 8081",
     "http://127.0.0.1:8081/, 127.0.0.1, 8081"
   })
-  void addressIsRead(String text, String host, int port) {
+  void addressIsParsed(String text, String host, int port) {
     assertThat(HostPort.parse(text)).isEqualTo(new HostPort(host, port));
   }
 
@@ -46,14 +46,14 @@ final class AddressTextTest {
         "a:80/x",
         "[a:80"
       })
-  void addressIsRefusedInOneLine(String text) {
+  void invalidAddressIsRejectedInOneLine(String text) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> HostPort.parse(text))
         .withMessageNotContaining("\n");
   }
 
   @Test
-  void addressIsWrittenAsItIsRead() {
+  void addressRoundTrips() {
     for (String text : List.of("localhost:8081", "[::1]:8081")) {
       assertThat(HostPort.parse(text)).hasToString(text);
       assertThat(HostPort.parse(text).uri()).hasToString("http://" + text);
@@ -61,7 +61,7 @@ final class AddressTextTest {
   }
 
   @Test
-  void membersAreReadAndWritten() {
+  void membersRoundTrip() {
     String text = "n1=10.0.0.1:7101,n2=[::1]:7102,n3=host.example:7103";
 
     List<Member> members = MemberList.parse(text);
@@ -90,14 +90,14 @@ final class AddressTextTest {
         "n1=a:1,n2=a:1",
         "n1=::1:80"
       })
-  void membersAreRefusedInOneLine(String text) {
+  void invalidMembersAreRejectedInOneLine(String text) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> MemberList.parse(text))
         .withMessageNotContaining("\n");
   }
 
   @Test
-  void foreignTextIsQuotedOnOneLine() {
+  void userInputIsQuotedOnOneLine() {
     assertThat(Quoted.text("a\nb\u0000")).isEqualTo("\"a\\u000ab\\u0000\"");
     assertThat(Quoted.text("x".repeat(100))).isEqualTo("\"" + "x".repeat(80) + "…\"");
   }

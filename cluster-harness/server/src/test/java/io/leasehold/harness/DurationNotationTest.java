@@ -25,7 +25,7 @@ final class DurationNotationTest {
     "24h, 86400000",
     "8784h, 31622400000"
   })
-  void isRead(String text, long millis) {
+  void durationIsParsed(String text, long millis) {
     assertThat(DurationNotation.parse(text)).isEqualTo(Duration.ofMillis(millis));
   }
 
@@ -46,7 +46,7 @@ final class DurationNotationTest {
         "99999999999999999999s",
         "3\ns"
       })
-  void isRefusedInOneLine(String text) {
+  void invalidDurationIsRejectedInOneLine(String text) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> DurationNotation.parse(text))
         .withMessageNotContaining("\n")
@@ -55,7 +55,7 @@ final class DurationNotationTest {
 
   @ParameterizedTest
   @CsvSource({"0, 0ms", "250, 250ms", "1500, 1500ms", "3000, 3s", "60000, 1m", "7200000, 2h"})
-  void isWrittenAsItIsRead(long millis, String text) {
+  void durationRoundTrips(long millis, String text) {
     assertThat(DurationNotation.of(Duration.ofMillis(millis))).isEqualTo(text);
     assertThat(DurationNotation.parse(text)).isEqualTo(Duration.ofMillis(millis));
   }

@@ -8,31 +8,30 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which connection goes when there are too many. */
 final class ConnectionsTest {
 
   private final VirtualTime time = new VirtualTime();
-  private final List<Integer> failure = new ArrayList<>();
-  private final Connections<Integer> connections = new Connections<>(time, failure::add);
+  private final List<Integer> aborted = new ArrayList<>();
+  private final Connections<Integer> connections = new Connections<>(time, aborted::add);
 
   @Test
-  void theOneThatHasBeenWithoutACallForLongestGoes() {
+  void longestIdleConnectionIsEvicted() {
     open(0, Connections.OPEN_MAX);
-    ask(0);
+    sendRequest(0);
     connections.requestEnded(0);
-    assertThat(failure).isEmpty();
+    assertThat(aborted).isEmpty();
 
     open(1_000, 2);
 
-    assertThat(failure).containsExactly(1, 2);
+    assertThat(aborted).containsExactly(1, 2);
     assertThat(connections.size()).isEqualTo(Connections.OPEN_MAX);
   }
 
   @Test
-  void callsUnderWayAreKeptAndTheNewOneGoesWhereAllHaveThem() {
+  void newConnectionIsClosedIfNoneIsIdle() {
     open(0, Connections.OPEN_MAX);
     for (int each = 0; each < Connections.OPEN_MAX; each++) {
-      ask(each);
+      sendRequest(each);
     }
 
     open(1_000, 1);
@@ -41,23 +40,23 @@ final class ConnectionsTest {
     connections.closed(8);
     open(1_002, 1);
 
-    assertThat(failure).containsExactly(1_000, 7);
+    assertThat(aborted).containsExactly(1_000, 7);
     assertThat(connections.size()).isEqualTo(Connections.OPEN_MAX);
   }
 
   @Test
-  void aHeadHasTenSecondsToComeAndWhatFollowsHasAllTime() {
+  void onlyTheFirstHeadersTimeOut() {
     open(0, 3);
     connections.headersReceived(1);
     connections.closed(2);
 
     time.advance(Connections.HEADER_TIMEOUT.minusNanos(1));
-    assertThat(failure).isEmpty();
+    assertThat(aborted).isEmpty();
     time.advance(Duration.ofNanos(1));
-    assertThat(failure).containsExactly(0);
+    assertThat(aborted).containsExactly(0);
     time.advance(Duration.ofHours(1));
 
-    assertThat(failure).containsExactly(0);
+    assertThat(aborted).containsExactly(0);
     assertThat(connections.size()).isEqualTo(1);
   }
 
@@ -67,7 +66,7 @@ final class ConnectionsTest {
     }
   }
 
-  private void ask(int connection) {
+  private void sendRequest(int connection) {
     connections.headersReceived(connection);
     connections.requestStarted(connection);
   }

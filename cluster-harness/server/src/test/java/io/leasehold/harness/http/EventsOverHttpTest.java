@@ -32,7 +32,7 @@ final class EventsOverHttpTest {
   }
 
   @Test
-  void grantsAndReleasesAreTold() {
+  void grantsAndReleasesArePublished() {
     List<EventView> seen = new CopyOnWriteArrayList<>();
     read(n1, seen);
 
@@ -48,7 +48,7 @@ final class EventsOverHttpTest {
   }
 
   @Test
-  void whoHoldsWhatIsToldFirst() {
+  void streamStartsWithTheCurrentHolders() {
     NodeClient.await(n1.acquire("printer", "a", TTL, Duration.ZERO));
     List<EventView> seen = new CopyOnWriteArrayList<>();
 
@@ -60,7 +60,7 @@ final class EventsOverHttpTest {
   }
 
   @Test
-  void lossOfAnOwnerHereIsToldOnceWithItsReason() {
+  void localLossIsPublishedOnceWithItsReason() {
     NodeClient.await(n1.acquire("printer", "a", TTL, Duration.ZERO));
     List<EventView> seen = new CopyOnWriteArrayList<>();
     read(n1, seen);
@@ -77,7 +77,7 @@ final class EventsOverHttpTest {
   }
 
   @Test
-  void leaderChangesAreTold() {
+  void leaderChangesArePublished() {
     List<EventView> all = new CopyOnWriteArrayList<>();
     CompletableFuture<Void> unused = n1.events(all::add);
     await("the first leader").until(() -> !all.isEmpty());
@@ -92,7 +92,7 @@ final class EventsOverHttpTest {
   }
 
   @Test
-  void slowReaderIsToldHowMuchItMissed() throws IOException {
+  void slowSubscriberIsNotifiedOfDroppedEvents() throws IOException {
     HostPort at = nodes.address("n1");
     try (Socket socket = new Socket()) {
       socket.setReceiveBufferSize(4096);
@@ -104,7 +104,7 @@ final class EventsOverHttpTest {
               "GET /events HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
       await("the stream").until(() -> metrics().contains("leasehold_http_streams 1.0"));
 
-      // Nobody reads, and far more is told than the system and the stream keep.
+      // The client does not read, and the events overflow the socket's and the stream's buffers.
       String name = "a-name-long-enough-to-fill-buffers-soon-" + "x".repeat(400);
       int told = 6 * EventStream.CHARACTERS_MAX / name.length();
       var lease = nodes.cluster.node("n2").lease(io.leasehold.LeaseSettings.of(name, "b", TTL));
@@ -126,7 +126,7 @@ final class EventsOverHttpTest {
         }
       }
 
-      // The provider may have told the state anew for some of them; nothing is missed silently.
+      // The provider may have resent the state for some of them, but no gap goes unreported.
       assertThat(granted)
           .isGreaterThanOrEqualTo(EventStream.CHARACTERS_MAX / (name.length() + 300));
       assertThat(missed).isPositive();

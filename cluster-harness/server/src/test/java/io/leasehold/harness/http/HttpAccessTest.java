@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who may call a node over HTTP, and who not. */
 final class HttpAccessTest {
 
   private static final String TOKEN = "0123456789abcdef";
@@ -56,20 +55,20 @@ final class HttpAccessTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"127.0.0.1", "127.1.2.3", "localhost", "[::1]"})
-  void aLoopbackAddressIsCalled(String host) throws IOException {
+  void loopbackHostHeaderIsAccepted(String host) throws IOException {
     assertThat(get("Host: " + host + ":8081\r\n")).contains(" 200 ");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"evil.example", "127.0.0.1.evil.example", "10.0.0.1"})
-  void aNameThatWasMadeToStandForLoopbackIsRefused(String host) throws IOException {
+  void dnsRebindingIsRejected(String host) throws IOException {
     assertThat(get("Host: " + host + "\r\n"))
         .contains(" 403 ", "\"field\":\"Host\"")
         .doesNotContain("evil");
   }
 
   @Test
-  void aPageOfAnotherServerIsRefusedAndOneOfTheNodesOwnIsNot() throws IOException {
+  void onlyTheSameOriginIsAccepted() throws IOException {
     assertThat(get("Host: 127.0.0.1:8081\r\nOrigin: http://evil.example\r\n"))
         .contains(" 403 ", "\"field\":\"Origin\"");
     assertThat(get("Host: 127.0.0.1:8081\r\nOrigin: null\r\n")).contains(" 403 ");
@@ -85,7 +84,9 @@ final class HttpAccessTest {
     assertThat(request.getResponseCode()).isEqualTo(200);
   }
 
-  /** A picture or a frame of it says no origin, and a backup would be made for it. */
+  /**
+ * An image or frame is requested without an Origin header, and could trigger a backup.
+ */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -93,7 +94,7 @@ final class HttpAccessTest {
         "Sec-Fetch-Site: cross-site\r\nSec-Fetch-Mode: navigate\r\n",
         "Sec-Fetch-Site: same-site\r\nSec-Fetch-Mode: no-cors\r\n"
       })
-  void whatAPageOfAnotherServerShowsOfTheNodeIsRefused(String headers) throws IOException {
+  void crossSiteEmbeddingIsRejected(String headers) throws IOException {
     assertThat(get("Host: 127.0.0.1:8081\r\n" + headers))
         .contains(" 403 ", "\"field\":\"Sec-Fetch-Site\"");
   }
@@ -106,7 +107,7 @@ final class HttpAccessTest {
         "Sec-Fetch-Site: same-origin\r\nSec-Fetch-Mode: cors\r\n",
         "Sec-Fetch-Site: same-site\r\nSec-Fetch-Mode: navigate\r\n"
       })
-  void whoTypesItsAddressOrFollowsALinkOfThisMachineIsNot(String headers) throws IOException {
+  void directAndSameSiteNavigationIsAccepted(String headers) throws IOException {
     assertThat(get("Host: 127.0.0.1:8081\r\n" + headers)).contains(" 200 ");
   }
 
@@ -124,12 +125,12 @@ final class HttpAccessTest {
   }
 
   @Test
-  void withATokenEverybodyLooksAndOnlyWhoKnowsItChanges() {
+  void onlyChangesNeedTheToken() {
     NodeClient stranger = NodeClient.of(new HostPort(HostPort.LOOPBACK, withToken.port()));
 
     assertThat(NodeClient.await(stranger.list())).isEmpty();
-    assertRefused(stranger);
-    assertRefused(stranger.withToken(TOKEN + "0"));
+    assertRejected(stranger);
+    assertRejected(stranger.withToken(TOKEN + "0"));
     assertThat(
             NodeClient.await(stranger.withToken(TOKEN).acquire("printer", "a", TTL, Duration.ZERO))
                 .acquired())
@@ -139,14 +140,14 @@ final class HttpAccessTest {
     NodeClient.await(stranger.withToken(TOKEN).release("printer", "a"));
   }
 
-  private static void assertRefused(NodeClient client) {
+  private static void assertRejected(NodeClient client) {
     assertThatThrownBy(() -> NodeClient.await(client.acquire("printer", "a", TTL, Duration.ZERO)))
         .isInstanceOf(NodeCallException.class)
         .hasMessageContaining("--token-file");
   }
 
   @Test
-  void whoeverListensElsewhereNeedsAToken() {
+  void nonLoopbackAddressNeedsAToken() {
     HostPort everywhere = new HostPort("0.0.0.0", 8081);
 
     assertThatThrownBy(() -> HttpAccess.of(everywhere, Optional.empty()))

@@ -37,22 +37,32 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** Two nodes' HTTP interfaces on leases in memory, whose time is turned by hand. */
+/**
+ * The HTTP APIs of two nodes, over in-memory leases on virtual time.
+ */
 public final class HttpNodes implements AutoCloseable {
 
   private static final List<Member> MEMBERS =
       List.of(new Member("n1", "127.0.0.1", 9001), new Member("n2", "::1", 9002));
 
-  /** Members that do not answer when they are to lead, and have nothing to take a snapshot of. */
+  /**
+ * Members that fail leadership transfers to them, snapshots and backups.
+ */
   public final Set<String> unable = new CopyOnWriteArraySet<>();
 
-  /** Members whose replicas are not what the others' are. */
+  /**
+ * Members whose digest differs from the others'.
+ */
   public final Set<String> diverged = new CopyOnWriteArraySet<>();
 
-  /** Members that do not take the leadership over. */
+  /**
+ * Members that respond to a transfer but do not become the leader.
+ */
   public final Set<String> unwilling = new CopyOnWriteArraySet<>();
 
-  /** What is said of a node's health, if not that it is ready. */
+  /**
+ * Overrides a node's health, which is READY by default.
+ */
   public final Map<String, NodeHealth.State> health = new ConcurrentHashMap<>();
 
   public final VirtualTime time = new VirtualTime();
@@ -78,7 +88,9 @@ public final class HttpNodes implements AutoCloseable {
     return new HostPort(HostPort.LOOPBACK, server.port());
   }
 
-  /** Sends a request as it stands. */
+  /**
+ * Sends a request without validating it.
+ */
   public HttpResponse<String> send(String node, String method, String path, String body) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(address(node).uri() + path))
@@ -93,19 +105,22 @@ public final class HttpNodes implements AutoCloseable {
     }
   }
 
-  /** A node's member of the store. */
   MemberControl control(String node) {
     return new Control(node);
   }
 
-  /** What a node's store says of itself from now on. */
+  /**
+ * Sets a node's leader and failure.
+ */
   public void setStatus(String node, Optional<String> leader, Optional<String> failure) {
     synchronized (statuses) {
       statuses.put(node, status(node, leader, failure, MEMBERS));
     }
   }
 
-  /** What a node's store says of another member from now on. */
+  /**
+ * Sets a node's warning about another member.
+ */
   public void setMemberWarning(String node, String member, String warning) {
     synchronized (statuses) {
       StoreStatus now = status(node);
@@ -128,7 +143,9 @@ public final class HttpNodes implements AutoCloseable {
     }
   }
 
-  /** A node is the only member of its store from now on, and leads it. */
+  /**
+ * Makes a node the only member of its cluster, and its leader.
+ */
   public void setSoleMember(String node) {
     synchronized (statuses) {
       Member alone = new Member(node, "127.0.0.1", 9001);
@@ -156,7 +173,9 @@ public final class HttpNodes implements AutoCloseable {
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)));
   }
 
-  /** Hands the leadership over to whoever can and will. */
+  /**
+ * A fake member, whose behaviour the public fields control.
+ */
   private final class Control implements MemberControl {
 
     private final String node;
@@ -201,7 +220,7 @@ public final class HttpNodes implements AutoCloseable {
       if (status().members().stream().noneMatch(member -> member.id().equals(removed))) {
         throw new InvalidLeaseArgumentException("member", "must be one of the members: " + removed);
       }
-      return CompletableFuture.completedFuture(null); // before this node has heard of it
+      return CompletableFuture.completedFuture(null); // The local status still lists the member.
     }
 
     @Override

@@ -33,7 +33,7 @@ final class LeasesOverHttpTest {
   }
 
   @Test
-  void answersAreWrittenAsTheContractSays() {
+  void responsesHaveTheDocumentedFormat() {
     assertThat(post("/leases/printer/acquire", "{\"owner\":\"a\",\"ttl\":\"3s\"}"))
         .isEqualTo("200 {\"acquired\":true,\"fencingToken\":1,\"ttlMillis\":3000}");
     assertThat(
@@ -134,7 +134,7 @@ final class LeasesOverHttpTest {
   }
 
   @Test
-  void waiterGetsANoWhenItsTimeIsOver() {
+  void waiterIsDeniedAfterItsTimeout() {
     acquired(n1, "a");
     CompletableFuture<AcquireAnswer> waiting =
         n2.acquire("printer", "b", TTL, Duration.ofSeconds(10));
@@ -147,7 +147,7 @@ final class LeasesOverHttpTest {
   }
 
   @Test
-  void callerThatHangsUpLeavesTheQueue() {
+  void disconnectedClientLeavesTheQueue() {
     acquired(n1, "a");
     CompletableFuture<AcquireAnswer> waiting = n2.acquire("printer", "b", TTL, LONG);
     awaitWaiters(1);
@@ -160,7 +160,7 @@ final class LeasesOverHttpTest {
   }
 
   @Test
-  void grantThatNobodyHeardOfIsGivenBack() {
+  void undeliveredGrantIsReleased() {
     nodes.cluster.disconnect("n2");
     CompletableFuture<AcquireAnswer> acquiring = n2.acquire("printer", "b", TTL, LONG);
     await("the acquire under way")
@@ -175,7 +175,7 @@ final class LeasesOverHttpTest {
   }
 
   @Test
-  void secondCallerKeepsTheQueuePlaceThatTheFirstGaveUp() {
+  void secondRequestKeepsTheQueuePositionAfterTheFirstDisconnects() {
     acquired(n1, "a");
     CompletableFuture<AcquireAnswer> first = n2.acquire("printer", "b", TTL, LONG);
     awaitWaiters(1);
@@ -191,7 +191,7 @@ final class LeasesOverHttpTest {
   }
 
   @Test
-  void hangUpDuringAConfirmingAcquireKeepsTheHold() {
+  void disconnectDuringARepeatedAcquireKeepsTheHold() {
     acquired(n2, "b");
     nodes.cluster.pause("n2");
     CompletableFuture<AcquireAnswer> confirming = n2.acquire("printer", "b", TTL, NONE);
@@ -219,7 +219,7 @@ final class LeasesOverHttpTest {
   }
 
   @Test
-  void whoseHoldIsProvenIsToldWithoutTheStore() {
+  void localHoldIsReportedWithoutTheStore() {
     acquired(n1, "a");
     nodes.cluster.disconnect("n1");
 
@@ -230,7 +230,7 @@ final class LeasesOverHttpTest {
   }
 
   @Test
-  void revocationTakesWhicheverHoldThereIs() {
+  void revocationWithoutATokenTargetsTheCurrentHold() {
     long token = acquired(n1, "a");
 
     assertThat(body(nodes.send("n2", "DELETE", "/leases/printer?reason=for+a%20test", "")))
@@ -254,7 +254,7 @@ final class LeasesOverHttpTest {
   }
 
   @Test
-  void nothingIsKeptOfNamesThatAreNotHeld() {
+  void handlesOfUnheldLeasesAreDropped() {
     for (int i = 0; i < 50; i++) {
       NodeClient.await(n1.acquire("lease-" + i, "a", TTL, NONE));
       NodeClient.await(n2.acquire("lease-" + i, "b", TTL, NONE));
@@ -269,7 +269,7 @@ final class LeasesOverHttpTest {
   }
 
   @Test
-  void cutOffNodeAnswersUnavailableOrIndeterminate() {
+  void partitionedNodeRespondsUnavailableOrIndeterminate() {
     nodes.cluster.disconnect("n1");
     CompletableFuture<AcquireAnswer> acquiring = n1.acquire("printer", "a", TTL, NONE);
     await("the acquire under way")

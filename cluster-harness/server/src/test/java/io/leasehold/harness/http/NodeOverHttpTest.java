@@ -27,7 +27,7 @@ final class NodeOverHttpTest {
   }
 
   @Test
-  void statusIsWrittenAsTheContractSays() {
+  void statusHasTheDocumentedFormat() {
     assertThat(get("n2", "/status"))
         .isEqualTo(
             "200 {\"node\":\"n2\",\"role\":\"FOLLOWER\",\"leader\":\"n1\",\"term\":3,"
@@ -44,7 +44,7 @@ final class NodeOverHttpTest {
   }
 
   @Test
-  void nodeThatIsReadyIsHealthy() {
+  void readyNodeIsHealthy() {
     assertThat(get("n2", "/health"))
         .isEqualTo(
             "200 {\"node\":\"n2\",\"healthy\":true,\"state\":\"READY\",\"needsRestart\":false,"
@@ -52,7 +52,7 @@ final class NodeOverHttpTest {
   }
 
   @Test
-  void nodeThatServesIsHealthyWithAllThatIsWrong() {
+  void degradedNodeIsHealthyWithWarnings() {
     nodes.health.put("n2", NodeHealth.State.DEGRADED);
 
     assertThat(get("n2", "/health"))
@@ -63,7 +63,7 @@ final class NodeOverHttpTest {
   }
 
   @Test
-  void nodeThatDoesNotServeSaysWhy() {
+  void unhealthyNodeReportsTheReason() {
     nodes.health.put("n1", NodeHealth.State.NOT_SERVING);
 
     assertThat(get("n1", "/health"))
@@ -75,7 +75,7 @@ final class NodeOverHttpTest {
   }
 
   @Test
-  void nodeWhoseReplicaHasEndedSaysThatItNeedsAnotherStart() {
+  void failedReplicaNeedsARestart() {
     nodes.setStatus("n1", Optional.empty(), Optional.of("the disk is full"));
 
     assertThat(get("n1", "/health"))
@@ -87,7 +87,7 @@ final class NodeOverHttpTest {
   }
 
   @Test
-  void statusSaysWhyAStoreHasFailedAndWhatIsWrongWithOthers() {
+  void statusReportsFailureAndMemberWarnings() {
     nodes.setStatus("n1", Optional.of("n1"), Optional.of("the disk is full"));
     nodes.setMemberWarning("n1", "n2", "has not answered for 12 s: see that it runs");
 
@@ -111,7 +111,7 @@ final class NodeOverHttpTest {
   }
 
   @Test
-  void digestIsOfTheEntryThatIsAskedForOrOfALaterOne() {
+  void digestIsAtTheRequestedIndexOrLater() {
     assertThat(get("n2", "/digest?at=77"))
         .isEqualTo(
             "200 {\"node\":\"n2\",\"index\":77,\"leaseTimeNanos\":7,\"lastToken\":9,\"sha256\":\"same\"}");
@@ -120,14 +120,14 @@ final class NodeOverHttpTest {
   }
 
   @Test
-  void snapshotSaysItsIndex() {
+  void snapshotReportsItsIndex() {
     assertThat(post("n2", "/snapshot", "")).isEqualTo("200 {\"node\":\"n2\",\"index\":41}");
     nodes.unable.add("n2");
     assertThat(post("n2", "/snapshot", "")).startsWith("503 {\"error\":\"unavailable\"");
   }
 
   @Test
-  void metricsAreThereFromTheStart() {
+  void metricsExistAtStartup() {
     HttpResponse<String> response = nodes.send("n1", "GET", "/metrics", "");
 
     assertThat(response.headers().firstValue("Content-Type").orElseThrow())
@@ -150,7 +150,7 @@ final class NodeOverHttpTest {
   }
 
   @Test
-  void takenPortIsOneSentence() throws IOException {
+  void portInUseIsReportedInOneSentence() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName(HostPort.LOOPBACK));
         LeaseProvider leases = InMemoryLeases.create()) {
       HostPort at = new HostPort(HostPort.LOOPBACK, taken.getLocalPort());

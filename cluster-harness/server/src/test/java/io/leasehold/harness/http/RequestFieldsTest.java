@@ -16,10 +16,12 @@ final class RequestFieldsTest {
     return RequestFields.of(body.getBytes(StandardCharsets.UTF_8), Set.of("name"));
   }
 
-  /** In an address it would be a question mark, and another lease. */
+  /**
+ * URL encoding would replace it with a question mark, which names another lease.
+ */
   @ParameterizedTest
   @ValueSource(strings = {"\\ud800", "a\\udc00", "\\udc00\\ud800"})
-  void halfACharacterIsRefusedByTheFieldsName(String name) {
+  void unpairedSurrogateIsRejected(String name) {
     RequestFields fields = fields(name);
 
     assertThatThrownBy(() -> fields.text("name"))
@@ -28,7 +30,7 @@ final class RequestFieldsTest {
   }
 
   @Test
-  void aWholeOneIsNot() {
+  void surrogatePairIsAccepted() {
     assertThat(fields("\\ud83d\\ude00").text("name")).isEqualTo("\ud83d\ude00");
   }
 }

@@ -18,8 +18,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever comes in, the answer is a refusal in the form of the contract. */
-final class RefusedRequestsTest {
+/**
+ * Every invalid request gets an error response in the documented format.
+ */
+final class InvalidRequestsTest {
 
   private static final HttpNodes NODES = new HttpNodes();
   private static final String ACQUIRE = "/leases/printer/acquire";
@@ -118,7 +120,7 @@ final class RefusedRequestsTest {
 
   @ParameterizedTest
   @MethodSource("refused")
-  void isRefused(String method, String path, String body, int status, String field)
+  void isRejected(String method, String path, String body, int status, String field)
       throws IOException {
     HttpResponse<String> response = NODES.send("n1", method, path, body);
 
@@ -132,7 +134,7 @@ final class RefusedRequestsTest {
   }
 
   @Test
-  void wrongMethodIsToldTheRightOnes() {
+  void wrongMethodListsTheAllowedOnes() {
     HttpResponse<String> response = NODES.send("n1", "PUT", "/leases/printer", GOOD);
 
     assertThat(response.headers().firstValue("Allow")).hasValue("DELETE, GET, HEAD");
@@ -146,12 +148,12 @@ final class RefusedRequestsTest {
         "GET /leases/% HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n",
         "POST /leases/x/acquire HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: -1\r\n\r\n",
       })
-  void whatNoClientSendsIsRefusedToo(String request) throws IOException {
+  void malformedRequestIsRejected(String request) throws IOException {
     assertThat(raw(request)).startsWith("HTTP/1.").contains(" 400 ").doesNotContain("Exception");
   }
 
   @Test
-  void whatARefusalRepeatsTurnsNoTextAndEndsNoLine() {
+  void errorEscapesBidiControlsAndLineBreaks() {
     HttpResponse<String> member =
         NODES.send("n1", "POST", "/transfer", "{\"to\":\"n\u202e9\u2028\"}");
     HttpResponse<String> field = NODES.send("n1", "POST", "/transfer", "{\"t\u2066o\":\"n9\"}");
@@ -163,7 +165,7 @@ final class RefusedRequestsTest {
   }
 
   @Test
-  void headBeyondAllLimitsIsRefused() throws IOException {
+  void oversizedHeadersAreRejected() throws IOException {
     assertThat(raw("GET /leases/" + "a".repeat(20_000) + " HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"))
         .contains(" 400 ", "\"error\":\"invalid\"");
   }
@@ -176,7 +178,7 @@ final class RefusedRequestsTest {
   }
 
   @Test
-  void whatIsNoRequestIsCounted() throws IOException {
+  void malformedRequestsAreCounted() throws IOException {
     double before = unreadable();
 
     assertThat(raw("nonsense\r\n\r\n")).contains("400");

@@ -21,24 +21,26 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A node to which strangers open more connections than it may have. */
-final class CrowdedPortTest {
+/**
+ * Opens more connections to a node than its limit allows.
+ */
+final class ConnectionLimitTest {
 
   private static final Duration TTL = Duration.ofSeconds(3);
 
   private final HttpNodes nodes = new HttpNodes();
-  private final List<Socket> strangers = new ArrayList<>();
+  private final List<Socket> idleSockets = new ArrayList<>();
 
   @AfterEach
   void close() throws IOException {
-    for (Socket each : strangers) {
+    for (Socket each : idleSockets) {
       each.close();
     }
     nodes.close();
   }
 
   @Test
-  void strangersCloseNoStreamAndNoWaitAndTheNodeAnswers() throws IOException {
+  void idleConnectionsEvictNoStreamOrPendingAcquire() throws IOException {
     NodeClient n1 = nodes.client("n1");
     List<EventView> seen = new CopyOnWriteArrayList<>();
     CompletableFuture<Void> stream = n1.events(seen::add);
@@ -52,7 +54,7 @@ final class CrowdedPortTest {
     for (int i = 0; i < Connections.OPEN_MAX + 50; i++) {
       Socket stranger = new Socket(at.host(), at.port());
       stranger.setSoTimeout(10_000);
-      strangers.add(stranger);
+      idleSockets.add(stranger);
       if (i % 2 == 0) { // a head that does not end
         stranger
             .getOutputStream()
@@ -60,7 +62,7 @@ final class CrowdedPortTest {
       }
     }
 
-    assertThat(isClosed(strangers.get(0))).as("the first stranger is hung up on").isTrue();
+    assertThat(isClosed(idleSockets.get(0))).as("the first stranger is hung up on").isTrue();
     assertThat(NodeClient.await(n1.status()).node()).isEqualTo("n1");
     NodeClient.await(nodes.client("n2").release("printer", "b"));
     assertThat(waiting).succeedsWithin(Duration.ofSeconds(10)).matches(AcquireAnswer::acquired);
@@ -79,9 +81,9 @@ final class CrowdedPortTest {
     long most = 0;
 
     for (int i = 0; i < crowd; i++) {
-      strangers.add(new Socket(at.host(), at.port()));
+      idleSockets.add(new Socket(at.host(), at.port()));
       if (i % 250 == 0) { // seldom, for counting takes time in which a port catches up
-        most = Math.max(most, openFiles() - strangers.size());
+        most = Math.max(most, openFiles() - idleSockets.size());
       }
     }
 
@@ -89,7 +91,7 @@ final class CrowdedPortTest {
   }
 
   @Test
-  void acquiresThatWaitLeaveRoomForShortCalls() {
+  void waitingAcquiresLeaveRoomForShortRequests() {
     NodeClient n1 = nodes.client("n1");
     NodeClient.await(nodes.client("n2").acquire("printer", "b", TTL, Duration.ZERO));
     List<CompletableFuture<AcquireAnswer>> waits = new ArrayList<>();
