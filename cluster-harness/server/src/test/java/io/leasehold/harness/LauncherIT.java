@@ -70,6 +70,25 @@ final class LauncherIT {
   }
 
   @Test
+  void runKeepsBlockedAndIgnoredSignals() throws Exception {
+    Path home = fakeJavaHome();
+    Files.writeString(home.resolve("bin/java"), "#!/bin/sh\nexec cat /proc/self/status\n");
+    environment.put("JAVA_HOME", home.toString());
+    Path env = Path.of("/usr/bin/env");
+    String blocked = "--block-signal=USR1,40";
+    String ignored = "--ignore-signal=HUP";
+
+    Result direct = run(env, blocked, ignored, home.resolve("bin/java").toString());
+    Result launched = run(env, blocked, ignored, LAUNCHER.toString(), "run");
+
+    assertThat(signalMasks(launched)).hasSize(2).isEqualTo(signalMasks(direct));
+  }
+
+  private static List<String> signalMasks(Result status) {
+    return status.out().lines().filter(line -> line.matches("Sig(Blk|Ign):.*")).toList();
+  }
+
+  @Test
   void usesItsArchiveWithTheUsersCollector() throws Exception {
     environment.put(OPTIONS, "-Xshare:on -XX:+UseParallelGC -Xlog:class+load");
 
