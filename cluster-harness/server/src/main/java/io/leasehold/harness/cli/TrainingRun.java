@@ -85,7 +85,7 @@ final class TrainingRun {
     List<String> connect = new ArrayList<>(clientTls);
     connect.add("--cluster=training");
     connect.add("--connect=" + new HostPort(HostPort.LOOPBACK, ports.get(1)));
-    // Waits for the node, and leaves `run` without control over this JVM's signals.
+    // Also waits until the node serves.
     List<String> run = new ArrayList<>(connect);
     run.addAll(List.of("--lease=training", "--wait=1m", "true"));
     execute(run, "run");
@@ -93,6 +93,7 @@ final class TrainingRun {
       execute(connect, command);
       execute(connect, command, "--json");
     }
+    execute(connect, "snapshot", "save", directory.resolve("backup.zip").toString());
     execute(List.of("--http=" + ports.get(2)), "status");
     execute(List.of(), "--help");
   }
