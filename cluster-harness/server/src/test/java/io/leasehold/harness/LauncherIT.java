@@ -95,7 +95,9 @@ final class LauncherIT {
     Result result = run(LAUNCHER, "--version");
 
     assertThat(result.code()).as(result.err()).isZero();
-    assertThat(result.out()).contains(Main.class.getName() + " source: shared objects file");
+    assertThat(result.out())
+        .contains(Main.class.getName() + " source: shared objects file")
+        .doesNotContain("logback.classic.Logger ");
   }
 
   @Test
@@ -168,7 +170,7 @@ final class LauncherIT {
     environment.forEach((name, value) -> expected.add(name + "=" + value));
     assertThat(job.err()).isEmpty();
     assertThat(job.out().split("\0", 0))
-        .filteredOn(entry -> !entry.startsWith("LEASEHOLD_"))
+        .filteredOn(entry -> !entry.matches("_?LEASEHOLD_.*"))
         .containsExactlyInAnyOrderElementsOf(expected);
   }
 

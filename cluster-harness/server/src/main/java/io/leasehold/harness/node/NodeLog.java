@@ -41,6 +41,10 @@ public final class NodeLog {
 
   /** Logs only errors, to stderr. For commands that print their own messages. */
   public static void errorsOnly() {
+    if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext)) {
+      bridgeJavaLogging(); // ErrorLogProvider needs no configuration.
+      return;
+    }
     LoggerContext context = resetContext();
     addConsole(context);
     context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.ERROR);
@@ -121,9 +125,13 @@ public final class NodeLog {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
     context.getStatusManager().add(new NopStatusListener());
+    bridgeJavaLogging();
+    return context;
+  }
+
+  private static void bridgeJavaLogging() {
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
-    return context;
   }
 
   private static PatternLayoutEncoder encoder(LoggerContext context) {

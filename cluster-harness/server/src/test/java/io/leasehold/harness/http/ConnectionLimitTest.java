@@ -21,9 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Opens more connections to a node than its limit allows.
- */
+/** Opens more connections to a node than its limit allows. */
 final class ConnectionLimitTest {
 
   private static final Duration TTL = Duration.ofSeconds(3);

@@ -84,9 +84,7 @@ final class HttpAccessTest {
     assertThat(request.getResponseCode()).isEqualTo(200);
   }
 
-  /**
- * An image or frame is requested without an Origin header, and could trigger a backup.
- */
+  /** An image or frame is requested without an Origin header, and could trigger a backup. */
   @ParameterizedTest
   @ValueSource(
       strings = {

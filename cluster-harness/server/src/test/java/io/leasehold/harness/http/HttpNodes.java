@@ -37,32 +37,22 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/**
- * The HTTP APIs of two nodes, over in-memory leases on virtual time.
- */
+/** The HTTP APIs of two nodes, over in-memory leases on virtual time. */
 public final class HttpNodes implements AutoCloseable {
 
   private static final List<Member> MEMBERS =
       List.of(new Member("n1", "127.0.0.1", 9001), new Member("n2", "::1", 9002));
 
-  /**
- * Members that fail leadership transfers to them, snapshots and backups.
- */
+  /** Members that fail leadership transfers to them, snapshots and backups. */
   public final Set<String> unable = new CopyOnWriteArraySet<>();
 
-  /**
- * Members whose digest differs from the others'.
- */
+  /** Members whose digest differs from the others'. */
   public final Set<String> diverged = new CopyOnWriteArraySet<>();
 
-  /**
- * Members that respond to a transfer but do not become the leader.
- */
+  /** Members that respond to a transfer but do not become the leader. */
   public final Set<String> unwilling = new CopyOnWriteArraySet<>();
 
-  /**
- * Overrides a node's health, which is READY by default.
- */
+  /** Overrides a node's health, which is READY by default. */
   public final Map<String, NodeHealth.State> health = new ConcurrentHashMap<>();
 
   public final VirtualTime time = new VirtualTime();
@@ -88,9 +78,7 @@ public final class HttpNodes implements AutoCloseable {
     return new HostPort(HostPort.LOOPBACK, server.port());
   }
 
-  /**
- * Sends a request without validating it.
- */
+  /** Sends a request without validating it. */
   public HttpResponse<String> send(String node, String method, String path, String body) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(address(node).uri() + path))
@@ -109,18 +97,14 @@ public final class HttpNodes implements AutoCloseable {
     return new Control(node);
   }
 
-  /**
- * Sets a node's leader and failure.
- */
+  /** Sets a node's leader and failure. */
   public void setStatus(String node, Optional<String> leader, Optional<String> failure) {
     synchronized (statuses) {
       statuses.put(node, status(node, leader, failure, MEMBERS));
     }
   }
 
-  /**
- * Sets a node's warning about another member.
- */
+  /** Sets a node's warning about another member. */
   public void setMemberWarning(String node, String member, String warning) {
     synchronized (statuses) {
       StoreStatus now = status(node);
@@ -143,9 +127,7 @@ public final class HttpNodes implements AutoCloseable {
     }
   }
 
-  /**
- * Makes a node the only member of its cluster, and its leader.
- */
+  /** Makes a node the only member of its cluster, and its leader. */
   public void setSoleMember(String node) {
     synchronized (statuses) {
       Member alone = new Member(node, "127.0.0.1", 9001);
@@ -173,9 +155,7 @@ public final class HttpNodes implements AutoCloseable {
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)));
   }
 
-  /**
- * A fake member, whose behaviour the public fields control.
- */
+  /** A fake member, whose behaviour the public fields control. */
   private final class Control implements MemberControl {
 
     private final String node;

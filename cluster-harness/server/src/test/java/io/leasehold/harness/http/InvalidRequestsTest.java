@@ -18,9 +18,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Every invalid request gets an error response in the documented format.
- */
+/** Every invalid request gets an error response in the documented format. */
 final class InvalidRequestsTest {
 
   private static final HttpNodes NODES = new HttpNodes();

@@ -16,9 +16,7 @@ final class RequestFieldsTest {
     return RequestFields.of(body.getBytes(StandardCharsets.UTF_8), Set.of("name"));
   }
 
-  /**
- * URL encoding would replace it with a question mark, which names another lease.
- */
+  /** URL encoding would replace it with a question mark, which names another lease. */
   @ParameterizedTest
   @ValueSource(strings = {"\\ud800", "a\\udc00", "\\udc00\\ud800"})
   void unpairedSurrogateIsRejected(String name) {
