@@ -10,6 +10,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.Lease;
+import io.leasehold.LeaseException;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.store.BackupReport;
@@ -70,6 +71,10 @@ final class ClusterAdminIT {
     for (String client : List.of("ops", "billing")) {
       TLS.put(client, certificates.certificate(client, "ca", "leasehold-client:test/" + client));
     }
+    TLS.put(
+        "old",
+        certificates.certificate(
+            "old", "ca", "leasehold-client:test/ops", "-startdate", "-2d", "-validity", "1"));
   }
 
   @BeforeEach
@@ -153,6 +158,11 @@ final class ClusterAdminIT {
           LeaseUnavailableException.class,
           "no right to revoke");
     }
+
+    assertFails(
+        ClusterAdmin.connect(as("old")).removeMember("n3"),
+        LeaseUnavailableException.class,
+        "expired");
 
     assertThat(audit).isEmpty();
     assertThat(lease.checkAlive()).isTrue();
@@ -266,6 +276,37 @@ final class ClusterAdminIT {
     stop("n3");
     stop("n1");
     assertThat(join(admin.backup(directory.resolve("alone.zip"))).majorityConfirmed()).isFalse();
+  }
+
+  @Test
+  void withoutAQuorumTheMemberWithDataIsPreferredToWipedOnes() {
+    LeaseSettings settings = LeaseSettings.of("invoices", "owner", Duration.ofMinutes(1));
+    assertThat(join(running.get("n3").lease(settings).acquire())).isTrue();
+    join(running.get("n3").inspector().find("invoices"));
+    stop("n1");
+    stop("n2");
+    start("n1", "n1-empty");
+    await().atMost(LIMIT).until(() -> running.get("n3").status().leader().isEmpty());
+    ClusterAdmin admin = ClusterAdmin.connect(as("ops", "n1", "n2", "n3"));
+
+    BackupReport report = join(admin.backup(directory.resolve("survivor.zip")));
+
+    assertThat(report.leases()).isEqualTo(1);
+    assertThat(report.majorityConfirmed()).isFalse();
+    assertThat(join(admin.status()).reportedBy()).isEqualTo("n3");
+  }
+
+  @Test
+  void closingAMemberEndsItsPendingChanges() {
+    Member absent = FreeMembers.named("n4");
+    CompletionStage<Void> added = running.get("n1").admin().addMember(absent);
+    CompletionStage<Void> addedDirectly = running.get("n1").addMember(absent);
+
+    stop("n1");
+
+    assertFails(added, LeaseException.class, "The request");
+    assertFails(addedDirectly, LeaseException.class, "the request");
+    assertThat(audit).filteredOn(line -> line.contains("this process failed")).hasSize(2);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.guard.Caller;
 import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.text.Quoted;
+import io.leasehold.concurrent.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -32,13 +33,12 @@ public final class AdminService {
   private final Semaphore requests = new Semaphore(AdminProtocol.IN_FLIGHT_MAX);
 
   /**
-   * Creates the service of one port.
-   *
-   * @param executor starts the requests, which keeps them off the port's threads
+   * Creates the service of one port. Each request starts on a thread of its own, because it may
+   * block on a name lookup or the log.
    */
-  public AdminService(Administration administration, Executor executor) {
+  public AdminService(String node, Administration administration) {
     this.administration = administration;
-    this.executor = executor;
+    this.executor = task -> Threads.daemon("leasehold-" + node + "-admin", task).start();
   }
 
   /** Returns the service for the Raft port, on which {@link CallerGuard} admits only members. */

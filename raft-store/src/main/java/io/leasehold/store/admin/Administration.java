@@ -37,6 +37,7 @@ public final class Administration {
   private final LeaseStore replica;
   private final Peers peers;
   private final QuorumCheck quorum;
+  private final PendingChanges changes = new PendingChanges();
 
   /** The other members. */
   public interface Peers {
@@ -60,11 +61,10 @@ public final class Administration {
     return new Session(caller);
   }
 
-  /**
-   * Ends the requests that wait for a quorum. Call it once the replica reports that it is closed.
-   */
+  /** Ends the pending requests. Call it once the replica is closed. */
   public void close() {
     quorum.close();
+    changes.close();
   }
 
   /** Executes a request that another member has forwarded, and logged. */
@@ -228,18 +228,18 @@ public final class Administration {
 
     public CompletionStage<Void> addMember(Member member) {
       return audit.record(
-          "the addition of member %s at %s".formatted(member.id(), member.address()),
-          () -> replica.addMember(member));
+          "the addition of member %s at %s".formatted(member.id(), Quoted.line(member.address())),
+          () -> changes.track(replica.addMember(member)));
     }
 
     public CompletionStage<Void> removeMember(String id) {
       return audit.record(
-          "the removal of member " + Quoted.line(id), () -> replica.removeMember(id));
+          "the removal of member " + Quoted.line(id), () -> changes.track(replica.removeMember(id)));
     }
 
     public CompletionStage<Boolean> transferLeadership(String to) {
       return audit.record(
-          "a leadership transfer to " + Quoted.line(to), () -> replica.transferLeadership(to));
+          "a leadership transfer to " + Quoted.line(to), () -> changes.track(replica.transferLeadership(to)));
     }
 
     /** Takes a snapshot on this member. */
@@ -257,7 +257,7 @@ public final class Administration {
                       response -> {
                         if (response.hasFailure()) { // so that the log shows the failure
                           throw new ProposeException(
-                              response.getFailure().getMessage(), true, null);
+                              response.getFailure().getMessage(), response.getFailure().getNotApplied(), null);
                         }
                         return response;
                       }));

@@ -6,6 +6,7 @@ import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.members.MemberChannels;
 import io.leasehold.time.DurationText;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,14 +37,21 @@ public final class MemberCalls implements Administration.Peers {
     return AdminProtocol.call(channel, request, timeout)
         .whenComplete((response, failure) -> channel.shutdown())
         .exceptionally(
-            failure ->
-                AdminCodec.rejection(
-                    Failure.Code.UNAVAILABLE,
-                    "member %s at %s %s"
-                        .formatted(
-                            member.id(),
-                            member.address(),
-                            explain(Status.fromThrowable(failure), timeout))));
+            failure -> {
+              Status status = Status.fromThrowable(failure);
+              String message =
+                  "member %s at %s %s"
+                      .formatted(member.id(), member.address(), explain(status, timeout));
+              return request.hasSnapshot() && mayHaveRun(status)
+                  ? AdminCodec.indeterminate(message)
+                  : AdminCodec.rejection(Failure.Code.UNAVAILABLE, message);
+            });
+  }
+
+  private static boolean mayHaveRun(Status status) {
+    return status.getCode() != Status.Code.UNIMPLEMENTED
+        && status.getCode() != Status.Code.PERMISSION_DENIED
+        && !(status.getCause() instanceof ConnectException);
   }
 
   private static String explain(Status status, Duration timeout) {

@@ -106,7 +106,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
             parts.timer);
     // After every step that can fail, because only a started server can be closed.
     this.server =
-        parts.newServer(ticker, new AdminService(administration, parts.timer).forMembers());
+        parts.newServer(ticker, new AdminService(config.nodeId(), administration).forMembers());
     this.shutdown = new ReplicaShutdown(parts, server, ratisGlobals);
   }
 
@@ -189,7 +189,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private ClientPort openClientPort(Ticker ticker) {
     Set<String> admins = parts.options.clientAdmins();
     ServerServiceDefinition admin =
-        new AdminService(administration, parts.timer)
+        new AdminService(node(), administration)
             .forClients(
                 parts.config, admins, new BackupSender(node(), parts.folder::unfinishedBackup));
     ClientPortConfig port = parts.config.clientPort().orElseThrow();
@@ -350,8 +350,11 @@ public final class Replica implements LeaseStore, AutoCloseable {
         clients.ifPresent(ClientPort::close); // still serves while it drains
       } finally {
         closed.set(true);
-        administration.close();
-        shutdown.close();
+        try {
+          shutdown.close();
+        } finally {
+          administration.close();
+        }
       }
     }
   }

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
@@ -40,10 +40,20 @@ final class AdminSearch implements AutoCloseable {
   private final BlockingQueue<Result> results = new LinkedBlockingQueue<>();
   private final List<String> failures = new ArrayList<>();
   private @Nullable Result fallback;
+  private Fit fallbackFit = Fit.OUTSIDE;
   private int pending;
 
   /** A member's response, and the open connection to it, which may lead through a balancer. */
   record Result(Address address, ManagedChannel channel, AdminResponse response) {}
+
+  /** How well a member suits a request. */
+  enum Fit {
+    /** It has not joined or has stopped, so it can only explain that. */
+    OUTSIDE,
+    MEMBER,
+    /** Ends the search. */
+    PREFERRED
+  }
 
   AdminSearch(GrpcNetwork network, Duration timeout) {
     this.network = network;
@@ -51,18 +61,18 @@ final class AdminSearch implements AutoCloseable {
   }
 
   /**
-   * Returns the first response that is preferred, or else the first that is no failure.
+   * Returns the first response with the best fit.
    *
-   * @throws IOException with the cause for each address, if there is neither
+   * @throws IOException with the cause for each address, if all fail
    */
-  Result run(List<Address> seeds, AdminRequest query, Predicate<AdminResponse> preferred)
+  Result run(List<Address> seeds, AdminRequest query, Function<AdminResponse, Fit> rating)
       throws IOException, InterruptedException {
     Set<Address> tried = new HashSet<>();
     for (Address seed : seeds) {
       for (Address address : resolve(seed)) {
         if (tried.size() < ADDRESSES_MAX && tried.add(address) && send(address, query)) {
           Result result = results.poll(STAGGER.toNanos(), TimeUnit.NANOSECONDS);
-          if (result != null && accept(result, preferred)) {
+          if (result != null && accept(result, rating)) {
             return result;
           }
         }
@@ -70,7 +80,7 @@ final class AdminSearch implements AutoCloseable {
     }
     while (pending > 0) {
       Result result = results.take(); // every call has a deadline
-      if (accept(result, preferred)) {
+      if (accept(result, rating)) {
         return result;
       }
     }
@@ -123,17 +133,19 @@ final class AdminSearch implements AutoCloseable {
         status, trailers != null && !trailers.keys().isEmpty(), network.tls());
   }
 
-  private boolean accept(Result result, Predicate<AdminResponse> preferred) {
+  private boolean accept(Result result, Function<AdminResponse, Fit> rating) {
     pending--;
     if (result.response().hasFailure()) {
       failures.add(
           result.address() + ": " + Quoted.line(result.response().getFailure().getMessage()));
       return false;
     }
-    if (fallback == null) {
+    Fit fit = rating.apply(result.response());
+    if (fallback == null || fit.compareTo(fallbackFit) > 0) {
       fallback = result;
+      fallbackFit = fit;
     }
-    return preferred.test(result.response());
+    return fit == Fit.PREFERRED;
   }
 
   @Override

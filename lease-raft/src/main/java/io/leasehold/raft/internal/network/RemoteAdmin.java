@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.network;
 
 import io.leasehold.concurrent.Threads;
+import io.leasehold.raft.internal.network.AdminSearch.Fit;
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.store.admin.AdminCodec;
 import io.leasehold.store.admin.AdminEndpoint;
@@ -65,7 +66,7 @@ public final class RemoteAdmin implements AdminEndpoint {
         search -> {
           if (request.hasStatus()) {
             return search
-                .run(addresses.get(), signed(request), RemoteAdmin::reporterServes)
+                .run(addresses.get(), signed(request), RemoteAdmin::reporterFit)
                 .response();
           }
           AdminSearch.Result member = findMember(search, request.getRemove());
@@ -103,22 +104,27 @@ public final class RemoteAdmin implements AdminEndpoint {
     return search.run(
         addresses.get(),
         signed(AdminRequest.newBuilder().setPing(AdminRequest.Empty.getDefaultInstance()).build()),
-        response ->
-            serves(response.getReport()) && !response.getReport().getNode().equals(leaving));
+        response -> fit(response.getReport(), leaving));
   }
 
   /** A node that has not joined, or is partitioned, may list the wrong members. */
-  private static boolean reporterServes(AdminResponse response) {
+  private static Fit reporterFit(AdminResponse response) {
     ClusterReport status = response.getStatus();
     return status.getMembersList().stream()
-        .anyMatch(
-            entry ->
-                entry.getReport().getNode().equals(status.getReportedBy())
-                    && serves(entry.getReport()));
+        .map(ClusterReport.Entry::getReport)
+        .filter(report -> report.getNode().equals(status.getReportedBy()))
+        .findFirst()
+        .map(report -> fit(report, ""))
+        .orElse(Fit.OUTSIDE);
   }
 
-  private static boolean serves(MemberReport report) {
-    return report.hasLeader() && !report.hasWaitsFor() && !report.hasNoQuorum();
+  private static Fit fit(MemberReport report, String leaving) {
+    if (report.hasWaitsFor() || report.hasFailure()) {
+      return Fit.OUTSIDE;
+    }
+    return report.hasLeader() && !report.hasNoQuorum() && !report.getNode().equals(leaving)
+        ? Fit.PREFERRED
+        : Fit.MEMBER;
   }
 
   private AdminRequest signed(AdminRequest request) {

@@ -1,0 +1,36 @@
+package io.leasehold.store.admin;
+
+import io.leasehold.store.ProposeException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Fails the changes that outlive their node, whose timer drops their retries. Thread-safe. */
+final class PendingChanges {
+
+  private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
+
+  /** Returns a stage that completes with the change, or fails on {@link #close}. */
+  <T> CompletionStage<T> track(CompletionStage<T> change) {
+    CompletableFuture<T> result = change.toCompletableFuture().copy();
+    pending.add(result);
+    var unused = result.whenComplete((value, failure) -> pending.remove(result));
+    if (closed) {
+      close();
+    }
+    return result;
+  }
+
+  void close() {
+    closed = true;
+    for (CompletableFuture<?> change : pending) {
+      change.completeExceptionally(
+          new ProposeException(
+              "the node was closed before the change ended; check the status on another member, and retry there",
+              false,
+              null));
+    }
+  }
+}
