@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
+import io.leasehold.store.core.SessionId;
 import io.leasehold.store.members.AutoReplacement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -240,6 +244,39 @@ final class AutoReplaceIT {
       assertStillHeldOn(listener);
       assertThat(listener.status().role()).isEqualTo(StoreStatus.Role.LISTENER);
       assertThat(cluster.leader().status().listeners()).containsExactly(extra.id());
+    }
+  }
+
+  @Test
+  void laterMemberIsReplacedAfterAnInterruptedCatchUp() throws Exception {
+    start("late", ON);
+    // Entries that precede the member's addition, and take a while to replicate.
+    List<Command> filler = Collections.nCopies(500, new Command.Confirm("x".repeat(200), 1));
+    for (int i = 0; i < 80; i++) {
+      StoreCluster.propose(cluster.leader(), Batch.of(new SessionId(9, 9), 1, filler));
+    }
+    Member extra = FreeMembers.named("late4");
+    List<Member> all = Stream.concat(cluster.members().stream(), Stream.of(extra)).toList();
+    StoreConfig config = StoreConfig.of("test", extra.id(), all, root.resolve(extra.id()));
+    try (StoreNode first = StoreNode.start(config, ON)) {
+      StoreCluster.get(cluster.leader().addMember(extra), LIMIT);
+      awaitMember(first);
+    }
+    StoreCluster.delete(config.folder());
+    String leader = cluster.leader().node();
+
+    try (StoreNode interrupted = StoreNode.start(config, ON)) {
+      await()
+          .atMost(LIMIT)
+          .pollInterval(Duration.ofMillis(1))
+          .until(() -> interrupted.status().appliedIndex() > 0);
+    }
+    cluster.stop(leader);
+    cluster.start(leader);
+
+    try (StoreNode restarted = StoreNode.start(config, ON)) {
+      await().atMost(LIMIT).until(() -> restarted.status().waitsFor().isEmpty());
+      assertStillHeldOn(restarted);
     }
   }
 

@@ -234,12 +234,14 @@ public final class Administration {
 
     public CompletionStage<Void> removeMember(String id) {
       return audit.record(
-          "the removal of member " + Quoted.line(id), () -> changes.track(replica.removeMember(id)));
+          "the removal of member " + Quoted.line(id),
+          () -> changes.track(replica.removeMember(id)));
     }
 
     public CompletionStage<Boolean> transferLeadership(String to) {
       return audit.record(
-          "a leadership transfer to " + Quoted.line(to), () -> changes.track(replica.transferLeadership(to)));
+          "a leadership transfer to " + Quoted.line(to),
+          () -> changes.track(replica.transferLeadership(to)));
     }
 
     /** Takes a snapshot on this member. */
@@ -257,7 +259,9 @@ public final class Administration {
                       response -> {
                         if (response.hasFailure()) { // so that the log shows the failure
                           throw new ProposeException(
-                              response.getFailure().getMessage(), response.getFailure().getNotApplied(), null);
+                              response.getFailure().getMessage(),
+                              response.getFailure().getNotApplied(),
+                              null);
                         }
                         return response;
                       }));

@@ -73,9 +73,10 @@ final class ClusterBootstrap {
       }
     }
     Map<RaftGroupId, RaftGroup> groups = new TreeMap<>(Comparator.comparing(RaftGroupId::getUuid));
-    answers
-        .values()
-        .forEach(each -> each.group().ifPresent(group -> groups.put(group.getGroupId(), group)));
+    answers.values().stream()
+        .sorted(Comparator.comparingLong(PeerInfo::changedAt)) // the newest membership wins
+        .forEachOrdered(
+            each -> each.group().ifPresent(group -> groups.put(group.getGroupId(), group)));
     if (!groups.isEmpty()) {
       return enter(self, List.copyOf(groups.values()));
     }

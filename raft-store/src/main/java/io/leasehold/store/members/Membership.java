@@ -159,6 +159,9 @@ public final class Membership implements AutoCloseable {
    * Returns the peer of this node's name that it could replace; empty if its own data directory is
    * or was a member's. The last configuration that a former member received names that member or,
    * if it removed itself as the leader, nobody of its name.
+   *
+   * <p>While a new node catches up, its log may end before its name was added. The membership that
+   * it saved on entering the group then applies.
    */
   private Optional<ConfiguredMember> predecessor() {
     RaftPeerId self = folder.identity().peer();
@@ -168,7 +171,10 @@ public final class Membership implements AutoCloseable {
             && known.getPeer(self, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;
     return isLogged || folder.identity().isNamed()
         ? Optional.empty()
-        : roster.configured(config.nodeId()).filter(member -> !member.peer().equals(self));
+        : roster
+            .configured(config.nodeId())
+            .or(() -> roster.configuredIn(folder.identity().members(), config.nodeId()))
+            .filter(member -> !member.peer().equals(self));
   }
 
   private String otherDirectory(String name, PeerInfo answer) {
@@ -266,7 +272,9 @@ public final class Membership implements AutoCloseable {
       return;
     }
     listener.membersChanged();
-    if (members.getLogEntryIndex() >= 0) {
+    // A node that has yet to be added keeps the membership that it discovered, which is newer.
+    if (members.getLogEntryIndex() >= 0
+        && (before || roster.isMember() || folder.identity().isNamed())) {
       Threads.named("leasehold-" + config.nodeId() + "-members", this::note).start();
     }
     if (roster.isMember()) {

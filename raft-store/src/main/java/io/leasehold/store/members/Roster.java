@@ -167,6 +167,11 @@ public final class Roster implements AutoCloseable {
     return Optional.ofNullable(content.entries().get(name));
   }
 
+  /** Returns a member's entry in another configuration. */
+  Optional<ConfiguredMember> configuredIn(RaftConfiguration group, String name) {
+    return entries(group).stream().filter(entry -> entry.member().id().equals(name)).findFirst();
+  }
+
   /** Returns the other members, sorted by name. */
   List<ConfiguredMember> configuredOthers() {
     return content.entries().values().stream()

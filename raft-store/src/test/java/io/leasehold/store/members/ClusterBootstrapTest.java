@@ -92,6 +92,22 @@ final class ClusterBootstrapTest {
   }
 
   @Test
+  void newDirectoryAdoptsTheNewestMembership() {
+    RaftPeerId n2 = peer("n2");
+    RaftPeerId n3 = peer("n3");
+    RaftGroup newest = group(next(peer("n1"), MEMBERS, answers(groupless(n2), groupless(n3))));
+    RaftGroup older =
+        RaftGroup.valueOf(newest.getGroupId(), newest.getPeer(n2), newest.getPeer(n3));
+
+    for (List<RaftPeerId> order : List.of(List.of(n2, n3), List.of(n3, n2))) {
+      PeerInfo current = new PeerInfo(order.get(0), 1, false, 90, Optional.of(newest));
+      PeerInfo lagging = new PeerInfo(order.get(1), 1, false, 7, Optional.of(older));
+
+      assertThat(group(next(peer("n1"), MEMBERS, answers(current, lagging))).getPeers()).hasSize(3);
+    }
+  }
+
+  @Test
   void nobodyBeginsBeforeEverybodyWasThere() {
     Step step = next(peer("n1"), MEMBERS, answers(groupless(peer("n3"))));
 
