@@ -20,9 +20,9 @@ import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.raft.meters.RemoteMeters;
 import io.leasehold.store.admin.AdminEndpoint;
 import io.leasehold.store.guard.ClientTls;
+import io.leasehold.text.ProcessName;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -80,7 +80,7 @@ public final class RemoteLeases implements LeaseProvider {
     return new Builder(config);
   }
 
-  /** Returns the configured name, or else {@code $HOSTNAME} or "client" with a random suffix. */
+  /** Returns the configured name, or else the host name and process id with a random suffix. */
   public String name() {
     return transport.node();
   }
@@ -189,7 +189,7 @@ public final class RemoteLeases implements LeaseProvider {
     /** Starts the client; see {@link RemoteLeases#connect}. */
     public RemoteLeases connect() {
       SecureRandom random = new SecureRandom();
-      String name = config.name().orElseGet(() -> generateName(random));
+      String name = config.name().orElseGet(() -> ProcessName.generate(random));
       return ProviderAssembly.run(name, assembly -> assemble(name, random, assembly));
     }
 
@@ -239,14 +239,6 @@ public final class RemoteLeases implements LeaseProvider {
           transport::connections,
           () -> tls.map(ClientTls::timeToExpiry),
           metersByLease);
-    }
-
-    /** Asking the JVM for the host name could block on the name service. */
-    private static String generateName(SecureRandom random) {
-      String host = System.getenv().getOrDefault("HOSTNAME", "");
-      return (host.matches("[A-Za-z0-9._-]{1,100}") ? host : "client")
-          + "-"
-          + HexFormat.of().toHexDigits(random.nextInt());
     }
   }
 }

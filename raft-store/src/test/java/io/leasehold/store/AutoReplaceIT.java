@@ -39,6 +39,7 @@ final class AutoReplaceIT {
   private static final Duration OBSERVED = Duration.ofSeconds(6);
 
   private static RecordedLog log;
+  private static RecordedLog audit;
 
   @TempDir Path root;
   private StoreCluster cluster;
@@ -48,11 +49,13 @@ final class AutoReplaceIT {
   @BeforeAll
   static void record() {
     log = RecordedLog.of(AutoReplacement.class);
+    audit = RecordedLog.of("io.leasehold.audit");
   }
 
   @AfterAll
   static void stopRecording() {
     log.close();
+    audit.close();
   }
 
   /** The names are unique, because concurrent tests share the log. */
@@ -112,10 +115,10 @@ final class AutoReplaceIT {
     StoreNode wiped = wipe(id);
 
     awaitMember(wiped);
-    await().atMost(LIMIT).until(() -> !log.linesWith(id + " has been replaced").isEmpty());
+    await().atMost(LIMIT).until(() -> !audit.linesWith(id + " has been replaced").isEmpty());
     String leader = cluster.leader().node();
     assertThat(log.linesWith(id + " has a new, empty data directory")).isNotEmpty();
-    assertThat(log.linesWith("replacing member " + id))
+    assertThat(audit.linesWith("replacing member " + id))
         .singleElement()
         .asString()
         .contains("WARN", "caller: leader " + leader);
@@ -128,7 +131,7 @@ final class AutoReplaceIT {
     start("limit", ON);
     String id = cluster.follower().node();
     awaitMember(wipe(id));
-    await().atMost(LIMIT).until(() -> !log.linesWith(id + " has been replaced").isEmpty());
+    await().atMost(LIMIT).until(() -> !audit.linesWith(id + " has been replaced").isEmpty());
     for (Member member : cluster.members()) {
       if (!member.id().equals(id)) {
         cluster.stop(member.id());
@@ -153,7 +156,7 @@ final class AutoReplaceIT {
     await()
         .atMost(LIMIT)
         .until(() -> other.status().memberWarnings().getOrDefault(id, "").contains("once an hour"));
-    assertThat(log.linesWith("replacing member " + id)).hasSize(1);
+    assertThat(audit.linesWith("replacing member " + id)).hasSize(1);
     StoreCluster.get(other.addMember(cluster.member(id)), LIMIT);
     assertStillHeldOn(again);
   }
@@ -177,7 +180,7 @@ final class AutoReplaceIT {
       assertThat(StoreCluster.attempt(node, new Client(2).batch(), 0)).isEmpty();
       assertThat(node.status().leader()).isEmpty();
     }
-    assertThat(log.linesWith("replacing member two")).isEmpty();
+    assertThat(audit.linesWith("replacing member two")).isEmpty();
 
     cluster.stop(lost.get(0));
     StoreCluster.delete(cluster.folder(lost.get(0)));

@@ -19,6 +19,10 @@ final class RecordedLog extends AppenderBase<ILoggingEvent> implements AutoClose
   }
 
   static RecordedLog of(Class<?> source) {
+    return of(source.getName());
+  }
+
+  static RecordedLog of(String source) {
     RecordedLog log = new RecordedLog((Logger) LoggerFactory.getLogger(source));
     log.start();
     log.logger.setLevel(Level.INFO);

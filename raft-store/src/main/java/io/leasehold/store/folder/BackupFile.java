@@ -56,15 +56,15 @@ public final class BackupFile {
     if (Files.exists(file)) {
       throw alreadyExists(null);
     }
-    Path folder = file.toAbsolutePath().resolveSibling(".");
-    Path unfinished = Files.createTempFile(folder, ".leases-", ".unfinished");
+    Path unfinished = DurableFiles.createBeside(file);
     try {
       Path copy = Files.createDirectory(scratch).resolve("table");
       BackupManifest manifest = copy(source, copy, wallClock);
       BackupArchive.write(unfinished, manifest, copy);
-      publish(unfinished);
-      DurableFiles.force(folder);
+      DurableFiles.publish(unfinished, file);
       return manifest.at().getIndex();
+    } catch (FileAlreadyExistsException e) {
+      throw alreadyExists(e);
     } catch (TableException | UnreadableEntryException e) {
       throw new IOException(e.getMessage() + "; save the backup on another node", e);
     } finally {
@@ -95,17 +95,6 @@ public final class BackupFile {
           wallClock.instant(),
           source.tokenFloor(),
           Optional.of(new BackupReport(at.index(), leases, confirmed, replay.longestTtl())));
-    }
-  }
-
-  /** Uses a hard link, which never replaces a file that was created concurrently. */
-  private void publish(Path unfinished) throws IOException {
-    try {
-      Files.createLink(file, unfinished);
-    } catch (FileAlreadyExistsException e) {
-      throw alreadyExists(e);
-    } catch (UnsupportedOperationException | FileSystemException e) {
-      Files.move(unfinished, file); // The file system has no hard links.
     }
   }
 

@@ -27,6 +27,8 @@ public final class AutoReplacement {
 
   private static final Logger LOG = LoggerFactory.getLogger(AutoReplacement.class);
 
+  private static final Logger AUDIT = LoggerFactory.getLogger("io.leasehold.audit");
+
   /** The leader polls this often while a follower has been unresponsive for as long. */
   private static final Duration POLL_PAUSE = Duration.ofSeconds(1);
 
@@ -114,7 +116,7 @@ public final class AutoReplacement {
 
   private void replace(Replace change) {
     if (lastFailure == null || !lastFailure.change().equals(change)) {
-      LOG.warn(
+      AUDIT.warn(
           "node {}: replacing member {} ({} by {}); caller: leader {} (auto-replace-after)",
           node,
           change.former().member().text(),
@@ -132,7 +134,7 @@ public final class AutoReplacement {
     policy.finished(change);
     String name = change.former().member().id();
     if (failure == null) {
-      LOG.info("node {}: member {} has been replaced", node, name);
+      AUDIT.info("node {}: member {} has been replaced", node, name);
       return;
     }
     Failure now =

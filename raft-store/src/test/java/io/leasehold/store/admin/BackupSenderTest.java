@@ -1,19 +1,20 @@
 package io.leasehold.store.admin;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
-import java.util.function.BiConsumer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.io.UncheckedIOException;
-import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class BackupSenderTest {
 

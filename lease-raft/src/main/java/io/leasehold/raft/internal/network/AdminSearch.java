@@ -124,9 +124,8 @@ final class AdminSearch implements AutoCloseable {
           .formatted(DurationText.of(timeout));
     }
     if (status.getCode() == Status.Code.UNIMPLEMENTED
-        && String.valueOf(status.getDescription())
-            .contains(AdminProtocol.CALL.getFullMethodName())) {
-      return "this server does not support administration; if it is a member, upgrade it";
+        && "there is no such method".equals(status.getDescription())) { // from release 9e6e8d9
+      return "this member does not support administration; upgrade it, or use --http if it is a standalone node";
     }
     Metadata trailers = Status.trailersFromThrowable(failure);
     return ConnectFailures.explain(
