@@ -63,7 +63,6 @@ public final class Administration {
 
   /** Ends the pending requests. Call it once the replica is closed. */
   public void close() {
-    quorum.close();
     changes.close();
   }
 
@@ -93,7 +92,14 @@ public final class Administration {
   }
 
   private CompletableFuture<AdminResponse> report() {
-    return quorum.run(HEALTH_TIMEOUT).thenApply(this::report);
+    return checkQuorum(HEALTH_TIMEOUT).thenApply(this::report);
+  }
+
+  private CompletableFuture<Optional<String>> checkQuorum(Duration timeout) {
+    return changes
+        .track(quorum.run(timeout))
+        .toCompletableFuture()
+        .exceptionally(closed -> Optional.of("the node is closed"));
   }
 
   private AdminResponse report(Optional<String> noQuorum) {
@@ -277,8 +283,7 @@ public final class Administration {
     public CompletableFuture<AdminResponse> backup(Path file, BiConsumer<Long, Long> progress) {
       return respond(
           () ->
-              quorum
-                  .run(CONFIRM_TIMEOUT)
+              checkQuorum(CONFIRM_TIMEOUT)
                   .thenCompose(noQuorum -> backup(file, noQuorum.isEmpty()))
                   .thenApply(
                       index -> {

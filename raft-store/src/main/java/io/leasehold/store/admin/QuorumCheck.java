@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Commits an entry without effect and waits until this replica has applied it. The replica then has
@@ -25,7 +24,6 @@ final class QuorumCheck {
 
   private final LeaseStore replica;
   private final Timer timer;
-  private final List<CompletableFuture<Optional<String>>> running = new CopyOnWriteArrayList<>();
 
   QuorumCheck(LeaseStore replica, Timer timer) {
     this.replica = replica;
@@ -43,18 +41,8 @@ final class QuorumCheck {
                     Optional.of(
                         "no quorum responded within %s; check that a majority of the members is running and reachable"
                             .formatted(DurationText.of(timeout)))));
-    running.add(result);
     attempt(result);
-    return result.whenComplete(
-        (outcome, failure) -> {
-          timeLimit.cancel();
-          running.remove(result);
-        });
-  }
-
-  /** Ends the running checks, whose timeouts a closed replica's timer drops. */
-  void close() {
-    running.forEach(check -> check.complete(Optional.of("the node is closed")));
+    return result.whenComplete((outcome, failure) -> timeLimit.cancel());
   }
 
   private void attempt(CompletableFuture<Optional<String>> result) {
