@@ -1,7 +1,7 @@
 package io.leasehold.store.admin;
 
 import io.leasehold.store.ProposeException;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,14 +9,15 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Fails the changes that outlive their node, whose timer drops their retries. Thread-safe. */
 final class PendingChanges {
 
-  private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
+  private final Map<Object, CompletableFuture<?>> pending = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   /** Returns a stage that completes with the change, or fails on {@link #close}. */
   <T> CompletionStage<T> track(CompletionStage<T> change) {
     CompletableFuture<T> result = change.toCompletableFuture().copy();
-    pending.add(result);
-    var unused = result.whenComplete((value, failure) -> pending.remove(result));
+    Object key = new Object();
+    pending.put(key, result);
+    var unused = result.whenComplete((value, failure) -> pending.remove(key));
     if (closed) {
       close();
     }
@@ -25,7 +26,7 @@ final class PendingChanges {
 
   void close() {
     closed = true;
-    for (CompletableFuture<?> change : pending) {
+    for (CompletableFuture<?> change : pending.values()) {
       change.completeExceptionally(
           new ProposeException(
               "the node was closed before the change ended; check the status on another member, and retry there",

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BiFunction;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -23,13 +22,10 @@ final class MemberWatchTest {
   private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 1));
   private static final Duration QUESTIONS = Duration.ofSeconds(5);
 
-  private static final BiFunction<String, PeerInfo, String> OTHER_DIRECTORY =
-      (name, answer) -> "runs with a different data directory";
-
   private final VirtualTime time = new VirtualTime();
   private final PauseDetector pauses = new PauseDetector("n1", time);
   private final MemberWatch watch =
-      new MemberWatch(pauses, time, RaftPeerId::valueOf, OTHER_DIRECTORY);
+      new MemberWatch(pauses, time, RaftPeerId::valueOf, MemberWatchTest::otherDirectory);
 
   private static PeerInfo peerInfo(String peer, Optional<RaftGroupId> group) {
     return new PeerInfo(
@@ -152,7 +148,8 @@ final class MemberWatchTest {
   @Test
   void warningEndsAsSoonAsTheMemberIsReplaced() {
     RaftPeerId[] member = {RaftPeerId.valueOf("n3")};
-    MemberWatch replacing = new MemberWatch(pauses, time, name -> member[0], OTHER_DIRECTORY);
+    MemberWatch replacing =
+        new MemberWatch(pauses, time, name -> member[0], MemberWatchTest::otherDirectory);
     replacing.asked(List.of("n3"));
     replacing.answered("n3", peerInfo("n3-new", Optional.empty()), GROUP);
     assertThat(replacing.warnings(Optional.empty(), 0)).containsOnlyKeys("n3");
@@ -181,5 +178,9 @@ final class MemberWatchTest {
     LeaderView.Follower unknown = new LeaderView.Follower("n2", true, Duration.ZERO, -1);
 
     assertThat(watch.warnings(lead(Duration.ofSeconds(4), unknown), 1_000_000)).isEmpty();
+  }
+
+  private static String otherDirectory(String name, PeerInfo answer) {
+    return "runs with a different data directory";
   }
 }
