@@ -13,6 +13,8 @@ public final class Main {
   public static void main(String[] args) {
     Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT); // Programs parse our output.
     NodeLog.errorsOnly();
-    System.exit(LeaseholdCommand.executeAsMain(args));
+    int code = LeaseholdCommand.executeAsMain(args);
+    GrpcEventLoops.pause();
+    System.exit(code);
   }
 }

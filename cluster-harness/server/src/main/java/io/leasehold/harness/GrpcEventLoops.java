@@ -1,0 +1,57 @@
+package io.leasehold.harness;
+
+import java.lang.reflect.Field;
+import java.util.Iterator;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.thirdparty.io.grpc.internal.SharedResourceHolder;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.util.concurrent.EventExecutor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Speeds up the exit of a command. HotSpot waits 300 ms for threads that are in native code, and
+ * gRPC's shared event loops stay in their selectors for a second after the last channel has closed.
+ */
+final class GrpcEventLoops {
+
+  private static final Logger LOG = LoggerFactory.getLogger(GrpcEventLoops.class);
+
+  private static final String THREAD_PREFIX = "grpc-default-worker-ELG";
+  private static final String OWNER = "org.apache.ratis.thirdparty.io.grpc.netty.Utils";
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private GrpcEventLoops() {}
+
+  /**
+   * Briefly parks the loops that have started, and returns their number. Unlike a shutdown, this
+   * rejects no task, so a shutdown hook can still use them.
+   */
+  static int pause() {
+    long started =
+        Thread.getAllStackTraces().keySet().stream()
+            .filter(thread -> thread.getName().startsWith(THREAD_PREFIX))
+            .count();
+    int paused = 0;
+    try {
+      if (started > 0) {
+        // Channels take the loops in this order, and a task would start an unused one.
+        Iterator<EventExecutor> loops = sharedGroup().iterator();
+        for (; paused < started && loops.hasNext(); paused++) {
+          loops.next().execute(() -> LockSupport.parkNanos(PAUSE_NANOS));
+        }
+      }
+    } catch (ReflectiveOperationException | RuntimeException e) {
+      LOG.debug("cannot pause gRPC's event loops", e);
+    }
+    return paused;
+  }
+
+  private static EventLoopGroup sharedGroup() throws ReflectiveOperationException {
+    Field resource = Class.forName(OWNER).getField("DEFAULT_WORKER_EVENT_LOOP_GROUP");
+    resource.setAccessible(true);
+    return (EventLoopGroup)
+        SharedResourceHolder.get((SharedResourceHolder.Resource<?>) resource.get(null));
+  }
+}
