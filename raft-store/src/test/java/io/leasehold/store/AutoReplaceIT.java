@@ -10,7 +10,6 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.store.members.AutoReplacement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +38,6 @@ final class AutoReplaceIT {
   private static final Duration OBSERVED = Duration.ofSeconds(6);
 
   private static RecordedLog log;
-  private static RecordedLog audit;
 
   @TempDir Path root;
   private StoreCluster cluster;
@@ -48,14 +46,12 @@ final class AutoReplaceIT {
 
   @BeforeAll
   static void record() {
-    log = RecordedLog.of(AutoReplacement.class);
-    audit = RecordedLog.of("io.leasehold.audit");
+    log = RecordedLog.of("io.leasehold.audit");
   }
 
   @AfterAll
   static void stopRecording() {
     log.close();
-    audit.close();
   }
 
   /** The names are unique, because concurrent tests share the log. */
@@ -115,10 +111,10 @@ final class AutoReplaceIT {
     StoreNode wiped = wipe(id);
 
     awaitMember(wiped);
-    await().atMost(LIMIT).until(() -> !audit.linesWith(id + " has been replaced").isEmpty());
+    await().atMost(LIMIT).until(() -> !log.linesWith(id + " has been replaced").isEmpty());
     String leader = cluster.leader().node();
     assertThat(log.linesWith(id + " has a new, empty data directory")).isNotEmpty();
-    assertThat(audit.linesWith("replacing member " + id))
+    assertThat(log.linesWith("replacing member " + id))
         .singleElement()
         .asString()
         .contains("WARN", "caller: leader " + leader);
@@ -131,7 +127,7 @@ final class AutoReplaceIT {
     start("limit", ON);
     String id = cluster.follower().node();
     awaitMember(wipe(id));
-    await().atMost(LIMIT).until(() -> !audit.linesWith(id + " has been replaced").isEmpty());
+    await().atMost(LIMIT).until(() -> !log.linesWith(id + " has been replaced").isEmpty());
     for (Member member : cluster.members()) {
       if (!member.id().equals(id)) {
         cluster.stop(member.id());
@@ -156,7 +152,7 @@ final class AutoReplaceIT {
     await()
         .atMost(LIMIT)
         .until(() -> other.status().memberWarnings().getOrDefault(id, "").contains("once an hour"));
-    assertThat(audit.linesWith("replacing member " + id)).hasSize(1);
+    assertThat(log.linesWith("replacing member " + id)).hasSize(1);
     StoreCluster.get(other.addMember(cluster.member(id)), LIMIT);
     assertStillHeldOn(again);
   }
@@ -180,7 +176,7 @@ final class AutoReplaceIT {
       assertThat(StoreCluster.attempt(node, new Client(2).batch(), 0)).isEmpty();
       assertThat(node.status().leader()).isEmpty();
     }
-    assertThat(audit.linesWith("replacing member two")).isEmpty();
+    assertThat(log.linesWith("replacing member two")).isEmpty();
 
     cluster.stop(lost.get(0));
     StoreCluster.delete(cluster.folder(lost.get(0)));

@@ -12,7 +12,9 @@ import io.leasehold.store.codec.proto.AdminProtos.MemberAddress;
 import io.leasehold.store.codec.proto.AdminProtos.MemberReport;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Converts between the messages of {@code admin.proto} and the store's types. */
@@ -33,9 +35,14 @@ public final class AdminCodec {
             .setAppliedIndex(status.appliedIndex())
             .setLeaseTimeNanos(status.leaseTimeNanos())
             .addAllListeners(status.listeners())
-            .putAllMemberWarnings(status.memberWarnings())
             .setDismissed(status.dismissed());
     status.members().forEach(member -> report.addMembers(toProto(member)));
+    status
+        .memberWarnings()
+        .forEach(
+            (member, text) ->
+                report.addMemberWarnings(
+                    MemberReport.Warning.newBuilder().setMember(member).setText(text)));
     status.leader().ifPresent(report::setLeader);
     status.waitsFor().ifPresent(report::setWaitsFor);
     status.warning().ifPresent(report::setWarning);
@@ -68,6 +75,8 @@ public final class AdminCodec {
   }
 
   public static StoreStatus status(MemberReport report) {
+    Map<String, String> warnings = new HashMap<>();
+    report.getMemberWarningsList().forEach(each -> warnings.put(each.getMember(), each.getText()));
     return new StoreStatus(
         report.getNode(),
         StoreStatus.Role.valueOf(report.getRole()),
@@ -79,7 +88,7 @@ public final class AdminCodec {
         List.<String>copyOf(report.getListenersList()),
         optional(report.hasWaitsFor(), report.getWaitsFor()),
         optional(report.hasWarning(), report.getWarning()),
-        report.getMemberWarningsMap(),
+        warnings,
         optional(report.hasFailure(), report.getFailure()),
         report.getDismissed());
   }

@@ -1,10 +1,14 @@
 package io.leasehold.store.core;
 
+import static java.util.Objects.requireNonNull;
+
 import io.leasehold.Internal;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * The properties of a type of command, for the code that carries commands without applying them. A
@@ -144,6 +148,9 @@ public final class CommandKind<C extends Command> {
               c -> 0,
               c -> List.of()));
 
+  private static final Map<Class<?>, CommandKind<?>> BY_TYPE =
+      ROWS.stream().collect(Collectors.toMap(row -> row.type, row -> row));
+
   private final Class<C> type;
   private final Sender sender;
   private final Usage usage;
@@ -174,12 +181,7 @@ public final class CommandKind<C extends Command> {
 
   /** Returns a command's row. */
   public static CommandKind<?> of(Command command) {
-    for (int i = 0; i < ROWS.size(); i++) {
-      if (ROWS.get(i).type == command.getClass()) {
-        return ROWS.get(i);
-      }
-    }
-    throw new IllegalStateException("no row for " + command.getClass());
+    return requireNonNull(BY_TYPE.get(command.getClass()), "a command has no row");
   }
 
   public Sender sender() {

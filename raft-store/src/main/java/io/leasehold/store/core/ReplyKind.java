@@ -1,7 +1,11 @@
 package io.leasehold.store.core;
 
+import static java.util.Objects.requireNonNull;
+
 import io.leasehold.Internal;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** What a type of reply says about its session's grants and claims. */
 @Internal
@@ -24,7 +28,13 @@ public enum ReplyKind {
       Reply.Decided.class,
       Reply.Refused.class);
 
-  private static final List<ReplyKind> ALL = List.of(values());
+  private static final Map<Class<?>, ReplyKind> BY_TYPE = new HashMap<>();
+
+  static {
+    for (ReplyKind kind : values()) {
+      kind.types.forEach(type -> BY_TYPE.put(type, kind));
+    }
+  }
 
   @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
   private final List<Class<?>> types;
@@ -35,11 +45,6 @@ public enum ReplyKind {
 
   /** Returns a reply's kind. */
   public static ReplyKind of(Reply reply) {
-    for (int i = 0; i < ALL.size(); i++) {
-      if (ALL.get(i).types.contains(reply.getClass())) {
-        return ALL.get(i);
-      }
-    }
-    throw new IllegalStateException("no kind for " + reply.getClass());
+    return requireNonNull(BY_TYPE.get(reply.getClass()), "a reply has no kind");
   }
 }

@@ -25,9 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AutoReplacement {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AutoReplacement.class);
-
-  private static final Logger AUDIT = LoggerFactory.getLogger("io.leasehold.audit");
+  private static final Logger LOG = LoggerFactory.getLogger("io.leasehold.audit");
 
   /** The leader polls this often while a follower has been unresponsive for as long. */
   private static final Duration POLL_PAUSE = Duration.ofSeconds(1);
@@ -116,7 +114,7 @@ public final class AutoReplacement {
 
   private void replace(Replace change) {
     if (lastFailure == null || !lastFailure.change().equals(change)) {
-      AUDIT.warn(
+      LOG.warn(
           "node {}: replacing member {} ({} by {}); caller: leader {} (auto-replace-after)",
           node,
           change.former().member().text(),
@@ -134,7 +132,7 @@ public final class AutoReplacement {
     policy.finished(change);
     String name = change.former().member().id();
     if (failure == null) {
-      AUDIT.info("node {}: member {} has been replaced", node, name);
+      LOG.info("node {}: member {} has been replaced", node, name);
       return;
     }
     Failure now =

@@ -64,6 +64,14 @@ final class CommandKindTest {
             new Command.ExpireSession(new SessionId(0, 0)));
   }
 
+  @Test
+  void recognisesTheFormatRejectionsOfBothReleases() {
+    assertThat(Placeholders.isFormatRejection("not every member supports this batch")).isTrue();
+    assertThat(Placeholders.isFormatRejection("AcquireProto has fields unknown to this version"))
+        .isTrue();
+    assertThat(Placeholders.isFormatRejection("no leader is known")).isFalse();
+  }
+
   /** Returns an instance of a record in which each string is the name of its component. */
   private static Object example(Class<?> type) throws ReflectiveOperationException {
     RecordComponent[] components = type.getRecordComponents();
