@@ -56,7 +56,8 @@ final class DamagedLogIT {
   @Test
   void aLeaderThatCannotReadWhatAFollowerLacksLeavesThatToTheOthers() throws Exception {
     try (StoreCluster cluster = StoreCluster.start(root, config -> config.withReadTimeout(LIMIT))) {
-      cluster.leader();
+      // Ratis does not count the vote of a member with an empty log, and n2 will need it.
+      get(cluster.node("n3").readAt(new Client(2).open(cluster.leader(), TTL).index()), LIMIT);
       cluster.stop("n3");
       long last = grantMany(cluster.leader());
       // Each term has a segment, and a start keeps only the newest ones in memory.

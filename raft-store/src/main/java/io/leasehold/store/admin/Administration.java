@@ -168,9 +168,9 @@ public final class Administration {
                 () ->
                     new InvalidLeaseArgumentException(
                         "member",
-                        "must be one of the members %s: %s"
+                        "must be one of the members %s: '%s'"
                             .formatted(
-                                members.stream().map(Member::id).toList(), Quoted.text(id))));
+                                members.stream().map(Member::id).toList(), Quoted.line(id))));
     return id.equals(replica.node())
         ? forwarded(request)
         : peers.call(member, request, AdminProtocol.FORWARD_TIMEOUT);

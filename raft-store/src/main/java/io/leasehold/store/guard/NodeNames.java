@@ -71,7 +71,7 @@ public final class NodeNames {
         || !CLIENT_ID.matcher(ids.iterator().next()).matches()
         || !candidates(certificate, config).isEmpty()) {
       throw new RejectedCertificateException(
-          "the certificate names %s, but needs exactly one client identity and no member id: issue it for %s%s/NAME, or map its name with ClientPortConfig.withIdentity"
+          "the certificate names %s, but needs exactly one client identity and no member id: issue it for %s%s/NAME, or map its name with the setting client-identity"
               .formatted(
                   Quoted.line(alternativeNames(certificate).toString()), CLIENT, config.cluster()));
     }
@@ -85,7 +85,7 @@ public final class NodeNames {
     if (ids(certificate, MEMBER + cluster + "/", mapping).isEmpty()
         || !ids(certificate, CLIENT, Optional.empty()).isEmpty()) {
       throw new RejectedCertificateException(
-          "the server's certificate names %s, which is not a member of cluster %s: check the address and the cluster name, or give the client the members' identity mapping (TlsFiles.withIdentity)"
+          "the server's certificate names %s, which is not a member of cluster %s: check the address and the cluster name, or give the client the members' identity mapping (--tls-identity; leasehold.tls.identity)"
               .formatted(Quoted.line(alternativeNames(certificate).toString()), cluster));
     }
   }

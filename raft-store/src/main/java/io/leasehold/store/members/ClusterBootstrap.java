@@ -31,7 +31,7 @@ final class ClusterBootstrap {
 
   static final Wait NO_BOOTSTRAP =
       new Wait(
-          "its data directory is empty, no reachable member has the cluster's data, and bootstrap=false: start a member with its original data directory, or restore a backup; to create a new cluster, start all members once with bootstrap=true");
+          "its data directory is empty, no other member has the cluster's data, and bootstrap=false: start a member with its original data directory, or restore a backup; to create a new cluster, start all members once with bootstrap=true");
 
   private ClusterBootstrap() {}
 
@@ -80,7 +80,26 @@ final class ClusterBootstrap {
     if (!groups.isEmpty()) {
       return enter(self, List.copyOf(groups.values()));
     }
-    return mayBootstrap ? found(self, members, others, answers) : NO_BOOTSTRAP;
+    String missing =
+        others.stream()
+            .filter(other -> !answers.containsKey(other.id()))
+            .map(other -> other.id() + " (" + other.address() + ")")
+            .collect(joining(", "));
+    String refusing = namesOf(answers, answer -> !answer.mayBootstrap());
+    if (mayBootstrap && refusing.isEmpty()) {
+      return found(self, members, missing, answers);
+    }
+    // A silent member may have the data, so suggesting a new cluster would be dangerous.
+    if (!missing.isEmpty()) {
+      return new Wait(
+          "its data directory is empty, and bootstrap=false on %s; not yet reachable: %s"
+              .formatted(mayBootstrap ? refusing : "this node", missing));
+    }
+    return mayBootstrap
+        ? new Wait(
+            "bootstrapping a new cluster needs bootstrap=true on every member, and it is false on %s: start a member with its original data directory, restore a backup, or change the setting"
+                .formatted(refusing))
+        : NO_BOOTSTRAP;
   }
 
   private static Step enter(RaftPeerId self, List<RaftGroup> groups) {
@@ -94,18 +113,7 @@ final class ClusterBootstrap {
   }
 
   private static Step found(
-      RaftPeerId self, List<Member> members, List<Member> others, Map<String, PeerInfo> answers) {
-    String refusing = namesOf(answers, answer -> !answer.mayBootstrap());
-    if (!refusing.isEmpty()) {
-      return new Wait(
-          "bootstrapping a new cluster needs bootstrap=true on every member, and it is false on %s: start a member with its original data directory, restore a backup, or change the setting"
-              .formatted(refusing));
-    }
-    String missing =
-        others.stream()
-            .filter(other -> !answers.containsKey(other.id()))
-            .map(other -> other.id() + " (" + other.address() + ")")
-            .collect(joining(", "));
+      RaftPeerId self, List<Member> members, String missing, Map<String, PeerInfo> answers) {
     if (!missing.isEmpty()) {
       return new Wait(
           "bootstrapping a new cluster needs all members running at once; not yet reachable: "

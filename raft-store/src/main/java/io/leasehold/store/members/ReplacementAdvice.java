@@ -57,7 +57,7 @@ record ReplacementAdvice(Optional<Duration> delay, ReplacementLimit limit) {
             .map(remaining -> limited(member.member(), remaining))
             .orElseGet(
                 () ->
-                    "the leader adds it after %s (auto-replace-after) if a majority is running and the cluster still has a member of this name, address and role; otherwise use 'members add %s'"
+                    "the leader adds it after %s (auto-replace-after) if a majority is running and the cluster still has a member of this name, address and role; only if that does not happen, use 'members add %s'"
                         .formatted(DurationText.of(delay.get()), member.member().text())));
   }
 

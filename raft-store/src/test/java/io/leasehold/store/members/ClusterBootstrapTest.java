@@ -131,6 +131,17 @@ final class ClusterBootstrapTest {
   }
 
   @Test
+  void suggestsANewClusterOnlyOnceAllMembersHaveReportedNoData() {
+    PeerInfo n2 = groupless(peer("n2"));
+
+    Step early = ClusterBootstrap.next(peer("n1"), false, MEMBERS, answers(n2));
+    Step late = ClusterBootstrap.next(peer("n1"), false, MEMBERS, answers(n2, groupless(peer("n3"))));
+
+    assertThat(why(early)).contains("not yet reachable: n3").doesNotContain("bootstrap=true");
+    assertThat(why(late)).contains("restore a backup", "bootstrap=true");
+  }
+
+  @Test
   void folderOfBeforeIsAMemberByItsName() {
     Map<String, PeerInfo> answers =
         answers(groupless(RaftPeerId.valueOf("n2")), groupless(peer("n3")));

@@ -141,6 +141,8 @@ public final class LeaseholdCommand implements Callable<Integer> {
       LOG.debug("{} failed", name, e);
     }
     String message = e.getMessage() == null ? e.toString() : e.getMessage();
+    // The library's message starts with the name of a Java parameter.
+    message = message.replaceFirst("^\\w+ (must be one of the members)", "the ID $1");
     commandLine.getErr().println(name + ": " + oneLine(message));
     commandLine.getErr().flush();
     return CommandLine.ExitCode.SOFTWARE;

@@ -44,7 +44,7 @@ final class TransferCommandTest {
     assertThat(unwilling.err())
         .isEqualTo("leasehold transfer: n2 did not become leader in time; n1 is the leader\n");
     assertThat(unable.err()).isEqualTo("leasehold transfer: member n2 does not answer\n");
-    assertThat(stranger.err()).contains("to must be one of the members");
+    assertThat(stranger.err()).contains("the ID must be one of the members");
     assertThat(leaderless.err()).contains("n1 has no leader");
   }
 
