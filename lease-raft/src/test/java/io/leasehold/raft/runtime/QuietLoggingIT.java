@@ -35,7 +35,9 @@ final class QuietLoggingIT {
     }
     assertThat(between(output, "DOWN", "BACK"))
         .anyMatch(line -> line.matches("WARN .*n3 does not respond.*"));
+    // The last node has really lost its majority, and may be the leader.
     assertThat(between(output, "CLOSE", "END"))
+        .filteredOn(line -> !line.endsWith("node n3 lost contact with the majority and steps down"))
         .isNotEmpty()
         .allMatch(line -> line.startsWith("INFO "));
   }

@@ -9,6 +9,7 @@ import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -42,6 +43,20 @@ public record MemberChannels(String from, Optional<SslContext> tls) {
     return builder.build();
   }
 
+  /**
+   * gRPC cancels a call with the incoming request on whose thread it was created. A request that
+   * continues after a peer's vote or append would otherwise end as soon as that is answered.
+   */
+  private static <Q, R> ClientCall<Q, R> independentCall(
+      MethodDescriptor<Q, R> method, CallOptions options, Channel channel) {
+    Context previous = Context.ROOT.attach();
+    try {
+      return channel.newCall(method, options);
+    } finally {
+      Context.ROOT.detach(previous);
+    }
+  }
+
   private static Status printable(Status status) {
     String said = status.getDescription();
     return said == null ? status : status.withDescription(Quoted.line(said));
@@ -56,7 +71,7 @@ public record MemberChannels(String from, Optional<SslContext> tls) {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(
         MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-      return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+      return new SimpleForwardingClientCall<>(independentCall(method, options, next)) {
         @Override
         public void start(Listener<R> listener, Metadata headers) {
           headers.put(CallerGuard.FROM, from);

@@ -135,7 +135,8 @@ final class ClusterBootstrapTest {
     PeerInfo n2 = groupless(peer("n2"));
 
     Step early = ClusterBootstrap.next(peer("n1"), false, MEMBERS, answers(n2));
-    Step late = ClusterBootstrap.next(peer("n1"), false, MEMBERS, answers(n2, groupless(peer("n3"))));
+    Step late =
+        ClusterBootstrap.next(peer("n1"), false, MEMBERS, answers(n2, groupless(peer("n3"))));
 
     assertThat(why(early)).contains("not yet reachable: n3").doesNotContain("bootstrap=true");
     assertThat(why(late)).contains("restore a backup", "bootstrap=true");
