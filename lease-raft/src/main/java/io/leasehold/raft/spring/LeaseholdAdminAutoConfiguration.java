@@ -7,12 +7,14 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 
 /** Configures the {@link ClusterAdmin} of a node or a remote client. */
 @AutoConfiguration(after = LeaseholdAutoConfiguration.class)
 public final class LeaseholdAdminAutoConfiguration {
 
   @Bean
+  @Lazy // like the provider, if the application defines it so
   @ConditionalOnSingleCandidate(RaftLeases.class)
   @ConditionalOnMissingBean
   ClusterAdmin leaseholdClusterAdmin(RaftLeases leases) {
@@ -20,6 +22,7 @@ public final class LeaseholdAdminAutoConfiguration {
   }
 
   @Bean("leaseholdClusterAdmin")
+  @Lazy
   @ConditionalOnSingleCandidate(RemoteLeases.class)
   @ConditionalOnMissingBean
   ClusterAdmin remoteClusterAdmin(RemoteLeases leases) {

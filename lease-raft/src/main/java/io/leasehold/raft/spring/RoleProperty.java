@@ -22,9 +22,29 @@ final class RoleProperty {
   /** Returns the role; empty if it is unset or invalid. */
   static Optional<Role> read(Environment environment) {
     try {
-      return value(environment, "role").map(Role::parse);
+      return parse(environment);
     } catch (IllegalArgumentException | BindException invalid) {
       return Optional.empty();
+    }
+  }
+
+  /** Earlier releases ignored the role, so one without members must not stop a client. */
+  private static Optional<Role> parse(Environment environment) {
+    Optional<Role> role = value(environment, "role").map(Role::parse);
+    if (role.filter(it -> it != Role.CLIENT).isPresent() && hasOnlySeeds(environment)) {
+      throw new IllegalArgumentException(
+          "the role %s needs leasehold.members, but only leasehold.connect is set"
+              .formatted(role.orElseThrow()));
+    }
+    return role;
+  }
+
+  private static boolean hasOnlySeeds(Environment environment) {
+    try {
+      return !OnRemoteClientCondition.seeds(environment).isBlank()
+          && MembersProperty.read(environment).isBlank();
+    } catch (LeaseholdPropertyException invalidMembers) {
+      return false;
     }
   }
 
@@ -49,7 +69,7 @@ final class RoleProperty {
 
   /** Logs the chosen role, or why the property is ignored. */
   static void log(Environment environment) {
-    var unused = LenientProperties.read("role", () -> value(environment, "role").map(Role::parse));
+    var unused = LenientProperties.read("role", () -> parse(environment));
     choice(environment).ifPresent(choice -> choice.log(value(environment, "dir").map(Path::of)));
   }
 

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.LeaseProvider;
 import io.leasehold.memory.InMemoryLeases;
 import io.leasehold.raft.RaftLeases;
+import io.leasehold.raft.RemoteLeases;
 import io.leasehold.shedlock.LeaseLockProvider;
 import io.leasehold.spring.FencedLock;
 import io.leasehold.spring.LeaseLockRegistry;
+import io.leasehold.store.FreeMembers;
 import io.leasehold.store.StoreStartException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.annotation.ImportCandidates;
@@ -160,6 +163,32 @@ final class LeaseholdAutoConfigurationTest {
         .withPropertyValues(NODE)
         .withPropertyValues(more)
         .run(context -> assertThat(context).hasNotFailed());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"member", "auto"})
+  void clientWithoutMembersStillStartsWhateverItsRole(String role) {
+    remoteClient()
+        .withPropertyValues("leasehold.role=" + role)
+        .run(context -> assertThat(context).hasSingleBean(RemoteLeases.class));
+  }
+
+  @Test
+  void applicationsOwnEndpointKeepsItsId() {
+    remoteClient().run(context -> assertThat(context).hasSingleBean(LeaseholdEndpoint.class));
+    remoteClient()
+        .withBean("own", OwnEndpoint.class)
+        .run(context -> assertThat(context).doesNotHaveBean(LeaseholdEndpoint.class));
+  }
+
+  @Endpoint(id = "leasehold")
+  static final class OwnEndpoint {}
+
+  private ApplicationContextRunner remoteClient() {
+    return application.withPropertyValues(
+        "leasehold.cluster=shop",
+        "leasehold.connect=127.0.0.1:" + FreeMembers.named("closed").port(),
+        "leasehold.close-timeout=0");
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLEngine;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.grpc.util.AdvancedTlsX509KeyManager;
@@ -39,7 +40,8 @@ public final class ClientTls {
   private final DailyWarning reloadLog = new DailyWarning();
   private volatile Loaded loaded;
 
-  private record Loaded(List<Object> stamps, SslContext context, Validity validity) {}
+  private record Loaded(
+      List<Object> stamps, SslContext context, Validity validity, Set<X509Certificate> trusted) {}
 
   /**
    * Reads the files, which may block. An expired certificate is accepted, since it can be renewed
@@ -94,12 +96,17 @@ public final class ClientTls {
         : CHECK_INTERVAL;
   }
 
-  /** Returns why the files were not loaded. A valid certificate never yields to an invalid one. */
+  /**
+   * Returns why the files were not loaded. A valid certificate yields to an invalid one only if a
+   * CA was removed, which must not stay trusted.
+   */
   private Optional<String> reload() {
     try {
       Loaded next = load(cluster, files);
       Optional<String> invalid = next.validity().problem(wallClock.instant());
-      if (invalid.isPresent() && problem().isEmpty()) {
+      if (invalid.isPresent()
+          && problem().isEmpty()
+          && next.trusted().containsAll(loaded.trusted())) {
         return invalid;
       }
       loaded = next;
@@ -147,6 +154,7 @@ public final class ClientTls {
     return new Loaded(
         stamps,
         GrpcSslContexts.configure(builder, SslProvider.JDK).protocols("TLSv1.3").build(),
-        Validity.of(pem, files));
+        Validity.of(pem, files),
+        Set.copyOf(List.of(pem.authorities().getAcceptedIssuers())));
   }
 }

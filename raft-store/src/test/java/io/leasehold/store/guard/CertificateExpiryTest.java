@@ -42,6 +42,7 @@ final class CertificateExpiryTest {
   private static TestCertificates certificates;
   private static TlsFiles tenDays;
   private static TlsFiles renewed;
+  private static TlsFiles future;
   private static TlsFiles behindIntermediate;
 
   @TempDir Path directory;
@@ -69,6 +70,8 @@ final class CertificateExpiryTest {
     String name = "leasehold:test/expiry-test";
     tenDays = certificates.certificate("short", "ca", name, "-validity", "10");
     renewed = certificates.certificate("renewed", "ca", name, "-validity", "365");
+    future =
+        certificates.certificate("future", "ca", "leasehold-client:test/a", "-startdate", "+1d");
     behindIntermediate = certificates.certificate("leaf", "middle", name, "-validity", "365");
   }
 
@@ -184,12 +187,26 @@ final class CertificateExpiryTest {
     ClientTls client = new ClientTls("expiry-test", "test", install(tenDays), wallClock);
     var before = client.context();
 
-    install(future());
+    install(future);
     assertThat(client.context()).isSameAs(before);
     assertThat(client.context()).isSameAs(before);
     assertThat(warnings).singleElement().asString().contains("tls.crt is not valid before");
 
     now = now.plus(Duration.ofDays(2));
+    assertThat(client.context()).isNotSameAs(before);
+  }
+
+  @Test
+  void clientDropsARemovedCaEvenIfItsNewCertificateIsNotYetValid() throws IOException {
+    now = leaf(tenDays).getNotBefore().toInstant();
+    Path trusted = Files.copy(certificates.together("ca", "middle"), directory.resolve("ca.crt"));
+    TlsFiles both = new TlsFiles(tenDays.key(), tenDays.certificates(), trusted);
+    ClientTls client = new ClientTls("expiry-test", "test", install(both), wallClock);
+    var before = client.context();
+
+    install(future);
+    Files.writeString(trusted, Files.readString(tenDays.trusted()));
+
     assertThat(client.context()).isNotSameAs(before);
   }
 
@@ -257,10 +274,6 @@ final class CertificateExpiryTest {
     }
 
     assertThat(warnings).hasSize(ExpiringClients.IDENTITIES_MAX);
-  }
-
-  private static TlsFiles future() {
-    return certificates.certificate("future", "ca", "leasehold-client:test/a", "-startdate", "+1d");
   }
 
   private MemberTls member(TlsFiles files) {

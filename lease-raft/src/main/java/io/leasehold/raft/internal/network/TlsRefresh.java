@@ -2,6 +2,7 @@ package io.leasehold.raft.internal.network;
 
 import io.leasehold.store.guard.ClientTls;
 import io.leasehold.time.Timer;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
@@ -10,6 +11,8 @@ import java.util.concurrent.Executor;
  * Thread-safe.
  */
 final class TlsRefresh implements AutoCloseable {
+
+  private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
 
   private final ClientTls tls;
   private final Timer timer;
@@ -25,15 +28,16 @@ final class TlsRefresh implements AutoCloseable {
 
   /** Checks now, and then until closed. */
   void start() {
-    blocking.execute(this::refresh);
+    try {
+      blocking.execute(() -> schedule(tls.refresh()));
+    } catch (OutOfMemoryError noThread) { // on the timer, this would stop the client
+      schedule(RETRY_DELAY);
+    }
   }
 
-  private void refresh() {
-    var pause = tls.refresh();
-    synchronized (this) {
-      if (!closed) {
-        next = timer.schedule(pause, this::start);
-      }
+  private synchronized void schedule(Duration pause) {
+    if (!closed) {
+      next = timer.schedule(pause, this::start);
     }
   }
 
