@@ -131,8 +131,9 @@ final class EndpointAdmin implements ClusterAdmin {
 
   private static NodeHealth toHealth(MemberReport report) {
     NodeHealth local = NodeHealth.of(AdminCodec.status(report));
-    return local.serves() && report.hasNoQuorum()
-        ? NodeHealth.notServing(report.getNoQuorum(), local.status())
+    return local.serves()
+        ? NodeHealth.of(
+            local.status(), AdminCodec.optional(report.hasNoQuorum(), report.getNoQuorum()))
         : local;
   }
 }

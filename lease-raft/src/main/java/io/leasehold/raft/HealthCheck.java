@@ -32,12 +32,6 @@ final class HealthCheck {
     if (!before.serves()) {
       return CompletableFuture.completedFuture(before);
     }
-    return quorum
-        .probe()
-        .thenApply(
-            silence ->
-                silence
-                    .map(why -> NodeHealth.notServing(why, status.get()))
-                    .orElseGet(() -> NodeHealth.of(status.get())));
+    return quorum.probe().thenApply(noQuorum -> NodeHealth.of(status.get(), noQuorum));
   }
 }

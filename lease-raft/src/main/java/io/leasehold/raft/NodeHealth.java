@@ -68,8 +68,11 @@ public record NodeHealth(State state, List<String> reasons, StoreStatus status) 
     return new NodeHealth(no.isPresent() ? State.NOT_SERVING : serving, reasons, status);
   }
 
-  static NodeHealth notServing(String reason, StoreStatus status) {
-    return new NodeHealth(State.NOT_SERVING, List.of(reason), status);
+  /** Adds the result of a quorum check, unless the node has stopped, which is the real cause. */
+  static NodeHealth of(StoreStatus status, Optional<String> noQuorum) {
+    return noQuorum.isEmpty() || status.failure().isPresent()
+        ? of(status)
+        : new NodeHealth(State.NOT_SERVING, List.of(noQuorum.get()), status);
   }
 
   private static Optional<String> reasonNotToServe(StoreStatus now) {

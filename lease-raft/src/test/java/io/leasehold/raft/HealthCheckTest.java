@@ -78,6 +78,17 @@ final class HealthCheckTest {
   }
 
   @Test
+  void nodeThatStopsDuringTheCheckReportsItsFailure() {
+    CompletionStage<NodeHealth> health = check.look();
+    status = with(Optional.empty(), Optional.empty(), Optional.of("a thread has ended"));
+
+    time.advance(LIMIT);
+
+    assertThat(result(health).needsRestart()).isTrue();
+    assertThat(result(health).reason()).contains("a thread has ended");
+  }
+
+  @Test
   void probeThatFailedToStartDoesNotBlockLaterChecks() {
     AtomicBoolean broken = new AtomicBoolean(true);
     HealthCheck failing =
