@@ -56,6 +56,8 @@ final class ServingCluster implements AutoCloseable {
     members.add(member);
     start(id);
     member(leader()).addMember(member).toCompletableFuture().join();
+    // The change commits with a majority, which need not include the new member.
+    await().atMost(LIMIT).until(() -> member(id).health().toCompletableFuture().join().serves());
   }
 
   RaftLeases member(String id) {
