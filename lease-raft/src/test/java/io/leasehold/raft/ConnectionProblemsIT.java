@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** What clients and members say about expiring certificates and wrong ports, on real sockets. */
+/** Error messages for expiring certificates and wrong ports, on real sockets. */
 final class ConnectionProblemsIT {
 
   private static final Logger GUARD = (Logger) LoggerFactory.getLogger("io.leasehold.store.guard");

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 @Internal
 public final class CommandKind<C extends Command> {
 
-  /** Who may send a command. */
+  /** The permitted sender of a command. */
   public enum Sender {
     SESSION,
     /** A member, or a client with the right to revoke. */
@@ -25,7 +25,7 @@ public final class CommandKind<C extends Command> {
     LEADER
   }
 
-  /** What a command is expected to do to the rows that count against a client's limits. */
+  /** A command's expected effect on a client's quota. */
   public enum Usage {
     NONE,
     ADDS_SESSION,
@@ -39,7 +39,7 @@ public final class CommandKind<C extends Command> {
     LAST
   }
 
-  /** What the time to apply a command depends on. */
+  /** The cost of applying a command. */
   public enum Cost {
     CONSTANT,
     /** Grows with the session's claims, so the batch gets a log entry of its own. */

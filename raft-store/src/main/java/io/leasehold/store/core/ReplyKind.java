@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a type of reply says about its session's grants and claims. */
+/** A reply's effect on its session's grants and claims. */
 @Internal
 public enum ReplyKind {
   GRANTED(Reply.Granted.class),

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 final class PeerInfoServiceTest {
 
-  /** What 9e6e8d9's empty request decodes to. */
+  /** The decoded form of 9e6e8d9's empty request. */
   private static final PeerQuestion OLDER = new PeerQuestion(false, Map.of());
 
   private static final Optional<RaftGroup> GROUP =

@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** What a node runs, and where it serves HTTP. Immutable. */
+/** A node's provider settings and HTTP address. Immutable. */
 @Internal
 public final class NodeSettings {
 
