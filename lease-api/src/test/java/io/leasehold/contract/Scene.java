@@ -8,6 +8,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.contract.ContractCluster.Capability;
+import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -36,6 +37,7 @@ public final class Scene {
   private static final Duration PATIENCE_MIN = Duration.ofSeconds(10);
 
   private final ContractCluster cluster;
+  private final SceneTimer timer;
   private final String name =
       "printer-"
           + Long.toString(System.nanoTime(), Character.MAX_RADIX)
@@ -45,11 +47,17 @@ public final class Scene {
   /** A rule's play on a cluster; for subjects that are put to a part of the rules only. */
   public Scene(ContractCluster cluster) {
     this.cluster = cluster;
+    this.timer = new SceneTimer(() -> cluster.time().nanos());
   }
 
   /** Returns the subject. */
   public ContractCluster cluster() {
     return cluster;
+  }
+
+  /** Returns a timer for recipes. Its tasks run while this scene waits or advances time. */
+  public Timer timer() {
+    return timer;
   }
 
   /** Aborts the rule when the subject cannot do what it needs. */
@@ -188,6 +196,7 @@ public final class Scene {
   /** Lets time pass. */
   public void advance(Duration duration) {
     cluster.advance(duration);
+    timer.runDue();
   }
 
   /** Lets news and callbacks arrive: a tenth of the ttl. */
@@ -222,7 +231,7 @@ public final class Scene {
       if (cluster.time().nanos() - start > patience) {
         Assertions.fail("waited " + Duration.ofNanos(patience) + " for " + what);
       }
-      cluster.advance(step);
+      advance(step);
       Duration doubled = step.multipliedBy(2);
       step = doubled.compareTo(ttls(0.02)) < 0 ? doubled : step;
     }
@@ -234,7 +243,7 @@ public final class Scene {
     Duration step = ttls(0.02);
     assertThat(condition.getAsBoolean()).as(what).isTrue();
     while (cluster.time().nanos() - start < duration.toNanos()) {
-      cluster.advance(step);
+      advance(step);
       assertThat(condition.getAsBoolean()).as(what).isTrue();
     }
   }
