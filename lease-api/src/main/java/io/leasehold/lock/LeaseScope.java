@@ -5,18 +5,24 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.Lease;
 import io.leasehold.LeaseException;
-import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.LeaseInspector;
+import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.holder.Arguments;
 import io.leasehold.text.Quoted;
-import io.leasehold.time.DurationText;
+import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.random.RandomGenerator;
 
 /**
- * A lease held for the duration of a try-with-resources block. Thread-safe.
+ * One or more leases held for the duration of a try-with-resources block. Thread-safe.
  *
  * <pre>{@code
  * try (LeaseScope lease = LeaseScope.acquire(leases, "invoices", ttl, maxWait)) {
@@ -29,15 +35,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>Each scope has its own generated owner, so scopes exclude each other within one process too,
  * and are not reentrant. If the provider closes while a scope is open, the lease is left to expire.
  */
-public final class LeaseScope implements AutoCloseable {
+public final class LeaseScope extends HeldLease {
 
-  private final LeaseLock lock;
-  private final long fencingToken;
-  private final AtomicBoolean closed = new AtomicBoolean();
+  /** The maximum number of names in one scope. */
+  public static final int NAMES_MAX = 100;
 
-  private LeaseScope(LeaseLock lock) {
-    this.lock = lock;
-    this.fencingToken = lock.fencingToken();
+  private LeaseScope(List<Lease> leases) {
+    super(leases);
   }
 
   /**
@@ -57,36 +61,112 @@ public final class LeaseScope implements AutoCloseable {
     Lease lease =
         leases.lease(
             LeaseSettings.of(name, "scope-" + UUID.randomUUID(), ttl).withAcquireRetries(1));
-    LeaseLock lock = new LeaseLock(lease);
-    if (!lock.tryLock(NANOSECONDS.convert(maxWait), NANOSECONDS)) {
-      throw new TimeoutException(
-          "Lease " + Quoted.text(name) + " was not acquired within " + DurationText.of(maxWait));
+    // Unlike acquireAll, the lock waits without needing a free callback thread.
+    if (new LeaseLock(lease).tryLock(NANOSECONDS.convert(maxWait), NANOSECONDS)) {
+      LeaseScope scope = new LeaseScope(List.of(lease));
+      if (scope.checkAlive()) {
+        return scope;
+      }
+      var unused = scope.release();
     }
-    return new LeaseScope(lock);
-  }
-
-  /** Returns the fencing token of this grant. It does not change after a loss or a release. */
-  public long fencingToken() {
-    return fencingToken;
-  }
-
-  /** Returns whether the lease is still held; see {@link Lease#checkAlive()}. */
-  public boolean checkAlive() {
-    return lock.checkAlive();
+    throw Acquisition.timeout("Lease " + Quoted.text(name), maxWait);
   }
 
   /**
-   * Releases the lease and waits for the store's response. Further calls have no effect.
+   * Blocks until all the leases are acquired. None is held after any exception.
    *
-   * @throws LockLostException if the lease had been lost, so another holder may have overlapped
-   *     with the block
-   * @throws LeaseIndeterminateException if the lease was held to the end but the store did not
-   *     confirm the release, which is retried in the background
+   * <p>All callers acquire in {@link LeaseInspector#NAME_ORDER}, so they cannot deadlock unless
+   * they nest scopes. The earlier names are held while waiting for a later one. If one lease is
+   * lost afterwards, the scope is no longer alive, but it keeps the others until it is closed.
+   *
+   * @param names from 1 to {@value #NAMES_MAX} lease names, in any order; duplicates count once
+   * @param ttl how long each lease outlives its last renewal; renewal is automatic
+   * @param maxWait how long to wait for all leases together; zero makes a single attempt
+   * @throws TimeoutException if the leases were not acquired within {@code maxWait}
+   * @throws LeaseException if the store is unavailable, or if one lease was lost while waiting for
+   *     another
    */
-  @Override
-  public void close() {
-    if (closed.compareAndSet(false, true)) {
-      lock.unlock();
+  public static LeaseScope acquireAll(
+      LeaseProvider leases, Collection<String> names, Duration ttl, Duration maxWait)
+      throws InterruptedException, TimeoutException {
+    return Acquisition.await(() -> acquireAllAsync(leases, names, ttl, maxWait));
+  }
+
+  /**
+   * Like {@link #acquireAll}, but does not block. The stage fails with the same exceptions.
+   * Cancelling its {@linkplain CompletionStage#toCompletableFuture() future} withdraws the request.
+   */
+  public static CompletionStage<LeaseScope> acquireAllAsync(
+      LeaseProvider leases, Collection<String> names, Duration ttl, Duration maxWait) {
+    return acquireAllAsync(
+        leases, names, ttl, maxWait, Contender.SYSTEM_TIMER, Contender.SYSTEM_RANDOM);
+  }
+
+  /**
+   * Like {@link #acquireAllAsync(LeaseProvider, Collection, Duration, Duration)}, for deterministic
+   * tests.
+   *
+   * @param timer ends the wait
+   * @param random chooses the owner's suffix
+   */
+  public static CompletionStage<LeaseScope> acquireAllAsync(
+      LeaseProvider leases,
+      Collection<String> names,
+      Duration ttl,
+      Duration maxWait,
+      Timer timer,
+      RandomGenerator random) {
+    List<String> sorted = sorted(names);
+    String first = sorted.get(0);
+    String others = sorted.size() > 1 ? " with " + (sorted.size() - 1) + " more" : "";
+    return Acquisition.start(
+        new Contender(leases, LeaseSettings.of(first, "scope", ttl), timer, random),
+        "Lease " + Quoted.text(first) + others,
+        maxWait,
+        call -> takeInOrder(call, sorted.stream().map(call::lease).toList()));
+  }
+
+  /**
+   * Returns the fencing token of one of this scope's leases. It does not change after a loss or a
+   * release.
+   *
+   * @throws InvalidLeaseArgumentException if the scope has no such lease
+   */
+  public long fencingToken(String name) {
+    Arguments.checkNotNull("name", name);
+    for (Grant grant : grants()) {
+      if (grant.name().equals(name)) {
+        return grant.token();
+      }
     }
+    throw new InvalidLeaseArgumentException(
+        "name",
+        "is not in this scope: %s; use one of its names, such as %s"
+            .formatted(Quoted.text(name), Quoted.text(grants().get(0).name())));
+  }
+
+  /** Ends an acquisition with a scope of the given leases. */
+  static CompletionStage<LeaseScope> keep(Acquisition<LeaseScope> call, List<Lease> leases) {
+    return call.keep(leases, () -> new LeaseScope(leases));
+  }
+
+  private static CompletionStage<LeaseScope> takeInOrder(
+      Acquisition<LeaseScope> call, List<Lease> leases) {
+    CompletionStage<?> taken = CompletableFuture.completedFuture(null);
+    for (Lease lease : leases) {
+      taken = taken.thenCompose(previous -> call.take(lease));
+    }
+    return taken.thenCompose(last -> keep(call, leases));
+  }
+
+  private static List<String> sorted(Collection<String> names) {
+    Arguments.checkNotNull("names", names);
+    names.forEach(name -> Arguments.check("name", LeaseLimits.faultInName(name)));
+    List<String> distinct = names.stream().distinct().sorted(LeaseInspector.NAME_ORDER).toList();
+    if (distinct.isEmpty() || distinct.size() > NAMES_MAX) {
+      throw new InvalidLeaseArgumentException(
+          "names", "must have from 1 to " + NAMES_MAX + " entries, but has " + distinct.size());
+    }
+    return distinct;
   }
 }

@@ -1,0 +1,265 @@
+package io.leasehold.lock;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseLimits;
+import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseUnavailableException;
+import io.leasehold.concurrent.Futures;
+import io.leasehold.holder.Arguments;
+import io.leasehold.text.Quoted;
+import io.leasehold.time.DurationText;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * One call of a recipe. It has its own owner and one deadline, and tracks every lease that the
+ * recipe requests, so that a timeout, failure or cancellation at any step releases them all.
+ * Thread-safe; no lock is held while calling the provider or completing a stage.
+ *
+ * @param <T> the type of the result
+ */
+final class Acquisition<T extends HeldLease> {
+
+  /** Longer waits have no deadline, which prevents overflow in timers. */
+  private static final Duration ENDLESS = Duration.ofDays(36_500);
+
+  private final Contender contender;
+  private final LeaseSettings settings;
+  private final String subject;
+  private final Duration maxWait;
+  private final CompletableFuture<T> result = new CompletableFuture<>();
+  private volatile Timer.Cancellable deadline = () -> {};
+
+  /** The leases that are held or awaited, newest first. Guarded by this, like the next fields. */
+  private final Deque<Lease> requested = new ArrayDeque<>();
+
+  private final List<CompletableFuture<?>> releases = new ArrayList<>();
+  private boolean ended;
+
+  private Acquisition(Contender contender, String subject, Duration maxWait) {
+    this.contender = contender;
+    this.settings = contender.newCaller();
+    this.subject = subject;
+    this.maxWait = maxWait;
+  }
+
+  /**
+   * Runs a recipe. Completing the returned future, as by cancelling it, withdraws the call.
+   *
+   * @param subject what is acquired, as the start of the timeout's message
+   * @param recipe the steps, of which the last is {@link #keep}
+   */
+  static <T extends HeldLease> CompletableFuture<T> start(
+      Contender contender,
+      String subject,
+      Duration maxWait,
+      Function<Acquisition<T>, CompletionStage<T>> recipe) {
+    Arguments.check("maxWait", LeaseLimits.faultInMaxWait(maxWait));
+    return new Acquisition<T>(contender, subject, maxWait).run(recipe);
+  }
+
+  /** Starts an acquisition and blocks until it ends. An interrupt withdraws it. */
+  static <T extends HeldLease> T await(Supplier<CompletionStage<T>> start)
+      throws InterruptedException, TimeoutException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    CompletableFuture<T> future = start.get().toCompletableFuture();
+    try {
+      return future.get();
+    } catch (InterruptedException interrupted) {
+      future.cancel(false);
+      var unused = future.thenAccept(HeldLease::release); // granted before the cancellation
+      throw interrupted;
+    } catch (ExecutionException failed) {
+      Throwable cause = failed.getCause();
+      if (cause instanceof TimeoutException) {
+        throw new TimeoutException(cause.getMessage()); // with the caller's stack trace
+      }
+      throw cause instanceof RuntimeException known ? known : new CompletionException(cause);
+    }
+  }
+
+  private CompletableFuture<T> run(Function<Acquisition<T>, CompletionStage<T>> recipe) {
+    // A call without a wait is limited by the provider's request timeout instead.
+    if (waits() && maxWait.compareTo(ENDLESS) < 0) {
+      deadline = contender.timer().schedule(maxWait, () -> fail(timeout()));
+    }
+    var unusedWithdrawal =
+        result.whenComplete((held, failure) -> fail(new CancellationException()));
+    var unusedSteps =
+        completedFuture(this)
+            .thenCompose(recipe)
+            .thenAccept(this::succeed)
+            .exceptionallyCompose(failure -> stepFailed(Futures.unwrap(failure)));
+    return result;
+  }
+
+  /** Returns whether this call may queue. */
+  boolean waits() {
+    return !maxWait.isZero();
+  }
+
+  /** Returns a handle for a lease that may become the result, and so has the user's value. */
+  Lease lease(String name) {
+    return handle(settings.withName(name));
+  }
+
+  /** Returns a handle for a lease that is acquired only to wait for its holder. */
+  Lease gate(String name) {
+    return handle(settings.withName(name).withValue(""));
+  }
+
+  private Lease handle(LeaseSettings named) {
+    try {
+      return contender.provider().lease(named);
+    } catch (IllegalStateException closed) {
+      throw new LeaseUnavailableException(
+          subject + " was not acquired: " + closed.getMessage(), closed);
+    }
+  }
+
+  /** Acquires a lease, waiting if this call may. Fails with the call's timeout if it is refused. */
+  CompletionStage<Lease> take(Lease lease) {
+    return request(lease, waits() ? ENDLESS : Duration.ZERO)
+        .thenCompose(granted -> granted ? completedFuture(lease) : failedFuture(timeout()));
+  }
+
+  /** Makes one attempt to acquire a lease, without queueing. */
+  CompletionStage<Boolean> tryTake(Lease lease) {
+    return request(lease, Duration.ZERO);
+  }
+
+  private CompletionStage<Boolean> request(Lease lease, Duration wait) {
+    synchronized (this) {
+      if (ended) {
+        return failedFuture(new CancellationException());
+      }
+    }
+    CompletionStage<Boolean> response = lease.acquire(wait);
+    boolean endedMeanwhile;
+    synchronized (this) {
+      endedMeanwhile = ended;
+      requested.push(lease);
+    }
+    if (endedMeanwhile) {
+      var unused = release(lease);
+    }
+    // Requests can run in parallel, and a failure must not wait for the others.
+    return response.whenComplete(
+        (granted, failure) -> {
+          if (failure != null && isRequested(lease)) {
+            fail(Futures.unwrap(failure));
+          }
+        });
+  }
+
+  private synchronized boolean isRequested(Lease lease) {
+    return requested.contains(lease);
+  }
+
+  /**
+   * Releases a lease or withdraws its request. The stage never fails, because the provider retries
+   * an unconfirmed release.
+   */
+  CompletableFuture<?> release(Lease lease) {
+    synchronized (this) {
+      requested.remove(lease);
+    }
+    CompletableFuture<?> done = lease.release().exceptionally(e -> null).toCompletableFuture();
+    synchronized (this) {
+      releases.removeIf(CompletableFuture::isDone);
+      releases.add(done);
+    }
+    return done;
+  }
+
+  /**
+   * Releases all other leases and then creates the result. Waiting for the releases keeps them from
+   * obstructing the caller's next acquire.
+   */
+  CompletionStage<T> keep(List<Lease> kept, Supplier<T> creator) {
+    return releaseAllExcept(kept).thenApply(released -> creator.get());
+  }
+
+  private CompletableFuture<Void> releaseAllExcept(List<Lease> kept) {
+    List<Lease> others;
+    synchronized (this) {
+      others = requested.stream().filter(lease -> !kept.contains(lease)).toList();
+    }
+    for (Lease lease : others) {
+      var unused = release(lease);
+    }
+    synchronized (this) {
+      return CompletableFuture.allOf(releases.toArray(CompletableFuture<?>[]::new));
+    }
+  }
+
+  /** Returns the failure of a call that has lost a lease on which it depends. */
+  LeaseUnavailableException lost(Lease lease) {
+    return new LeaseUnavailableException(
+        "%s was not acquired, because lease %s was lost in the meantime; try again"
+            .formatted(subject, Quoted.text(lease.settings().name())));
+  }
+
+  /** Returns the failure of a call whose wait is over. */
+  TimeoutException timeout() {
+    return timeout(subject, maxWait);
+  }
+
+  static TimeoutException timeout(String subject, Duration maxWait) {
+    return new TimeoutException(subject + " was not acquired within " + DurationText.of(maxWait));
+  }
+
+  private void succeed(T held) {
+    Optional<HeldLease.Grant> lost = held.firstLost();
+    if (lost.isPresent()) {
+      var unused = held.release();
+      fail(lost(lost.get().lease()));
+    } else if (!end() || !result.complete(held)) {
+      var unused = held.release();
+    }
+  }
+
+  /** Reports a refusal only after the releases, since the store is evidently responding. */
+  private CompletionStage<Void> stepFailed(Throwable failure) {
+    CompletableFuture<Void> released =
+        failure instanceof TimeoutException ? releaseAllExcept(List.of()) : completedFuture(null);
+    return released.thenRun(() -> fail(failure));
+  }
+
+  private void fail(Throwable failure) {
+    if (end()) {
+      var unused = releaseAllExcept(List.of());
+      result.completeExceptionally(failure);
+    }
+  }
+
+  /** Returns true for the first caller only, which decides the outcome. */
+  private boolean end() {
+    synchronized (this) {
+      if (ended) {
+        return false;
+      }
+      ended = true;
+    }
+    deadline.cancel();
+    return true;
+  }
+}

@@ -1,0 +1,107 @@
+package io.leasehold.lock;
+
+import io.leasehold.InvalidLeaseArgumentException;
+import io.leasehold.LeaseInspector;
+import io.leasehold.LeaseLimits;
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.concurrent.Threads;
+import io.leasehold.holder.Arguments;
+import io.leasehold.text.Quoted;
+import io.leasehold.time.Timer;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/** What all acquires of one recipe instance share: provider, settings, timer and randomness. */
+record Contender(
+    LeaseProvider provider, LeaseSettings settings, Timer timer, RandomGenerator random) {
+
+  /** The length of {@link #newId()}. */
+  static final int ID_LENGTH = 16;
+
+  static final Timer SYSTEM_TIMER = Contender::scheduleInRealTime;
+  static final RandomGenerator SYSTEM_RANDOM = new SecureRandom();
+
+  /** Counts per provider instead of per JVM, so that a seeded run is repeatable. */
+  private static final Map<LeaseProvider, Long> ID_COUNTS = new WeakHashMap<>();
+
+  Contender {
+    Arguments.checkNotNull("provider", provider);
+    Arguments.checkNotNull("settings", settings);
+    Arguments.checkNotNull("timer", timer);
+    Arguments.checkNotNull("random", random);
+    requireRoom("owner", settings.owner(), LeaseLimits.OWNER_BYTES_MAX, 1 + ID_LENGTH);
+    if (settings.reclaim()) {
+      throw new InvalidLeaseArgumentException(
+          "reclaim", "is not supported, because each acquire has its own owner; disable it");
+    }
+  }
+
+  /** Rejects a name that is too long for a suffix of the given length. */
+  void requireRoomInName(int suffixBytes) {
+    requireRoom("name", settings.name(), LeaseLimits.NAME_BYTES_MAX, suffixBytes);
+  }
+
+  /** Returns the provider's inspector, or explains that the recipe needs one. */
+  LeaseInspector inspectorFor(String recipe) {
+    try {
+      return provider.inspector();
+    } catch (UnsupportedOperationException e) {
+      throw new UnsupportedOperationException(
+          "%s needs an inspector, which the backend of %s lacks; use the Raft or in-memory store"
+              .formatted(recipe, Quoted.text(settings.name())),
+          e);
+    }
+  }
+
+  /** Returns settings with a new owner, since handles with the same owner would share a grant. */
+  LeaseSettings newCaller() {
+    return settings.withOwner(settings.owner() + "#" + newId()).withAcquireRetries(1);
+  }
+
+  /** Returns a random id. The count separates callers whose generators have the same seed. */
+  String newId() {
+    long count;
+    synchronized (ID_COUNTS) {
+      count = ID_COUNTS.merge(provider, 1L, Long::sum);
+    }
+    synchronized (random) {
+      return HexFormat.of().toHexDigits(random.nextLong() + count);
+    }
+  }
+
+  int nextInt(int bound) {
+    synchronized (random) {
+      return random.nextInt(bound);
+    }
+  }
+
+  private static void requireRoom(String field, String text, int bytesMax, int suffixBytes) {
+    int bytes = text.getBytes(StandardCharsets.UTF_8).length;
+    if (bytes + suffixBytes > bytesMax) {
+      throw new InvalidLeaseArgumentException(
+          field,
+          "leaves no room for a suffix: %s has %s bytes of UTF-8; use at most %s"
+              .formatted(Quoted.text(text), bytes, bytesMax - suffixBytes));
+    }
+  }
+
+  /**
+   * Uses the JDK's shared scheduler, so that a recipe has nothing to close. Each task gets its own
+   * thread, because it completes a stage whose dependents may block.
+   */
+  private static Timer.Cancellable scheduleInRealTime(Duration delay, Runnable task) {
+    CompletableFuture<Boolean> due = new CompletableFuture<>();
+    var unused =
+        due.completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS)
+            .thenRun(() -> Threads.daemon("lease-timeout", task).start());
+    return () -> due.cancel(false);
+  }
+}

@@ -1,0 +1,160 @@
+package io.leasehold.lock;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.LeaseLost;
+import io.leasehold.Subscription;
+import io.leasehold.concurrent.Futures;
+import io.leasehold.holder.Arguments;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * The result of one successful acquire: a {@link LeaseScope} or a {@link Permit}. It is renewed
+ * automatically until it is released or lost, and cannot be acquired again. Thread-safe.
+ *
+ * <p>If the provider closes first, the lease is left to expire, because the work that it guards may
+ * still be running.
+ */
+public abstract sealed class HeldLease implements AutoCloseable permits LeaseScope, Permit {
+
+  private static final System.Logger LOGGER = System.getLogger(HeldLease.class.getName());
+
+  private final List<Grant> grants = new ArrayList<>();
+  private final CompletableFuture<LeaseLost> loss = new CompletableFuture<>();
+  private final AtomicBoolean released = new AtomicBoolean();
+
+  /** One lease, with the token that it had when it was acquired. */
+  record Grant(Lease lease, long token, Subscription losses) {
+    String name() {
+      return lease.settings().name();
+    }
+
+    boolean isAlive() {
+      return lease.fencingToken().orElse(-1) == token;
+    }
+  }
+
+  /**
+   * Takes over handles that nothing else uses. The caller must then call {@link #checkAlive()},
+   * since a lease may have been lost already.
+   */
+  HeldLease(List<Lease> leases) {
+    for (Lease lease : leases) {
+      lease.expireOnClose();
+      grants.add(new Grant(lease, lease.fencingToken().orElse(0), lease.onLost(loss::complete)));
+    }
+  }
+
+  /**
+   * Returns the fencing token of this grant, or the greatest token of a scope with several names.
+   * It does not change after a loss or a release.
+   */
+  public long fencingToken() {
+    return grants.stream().mapToLong(Grant::token).max().orElseThrow();
+  }
+
+  /** Returns whether every lease is still held; see {@link Lease#checkAlive()}. */
+  public boolean checkAlive() {
+    return firstLost().isEmpty();
+  }
+
+  /** Returns the time until the earliest local deadline; see {@link Lease#remaining()}. */
+  public Duration remaining() {
+    return grants.stream()
+        .map(grant -> grant.lease().remaining())
+        .min(Comparator.naturalOrder())
+        .orElseThrow();
+  }
+
+  /**
+   * Registers a handler that is called at most once, for the first loss before the release. It runs
+   * on the provider's callback executor, or immediately if the loss has already been reported.
+   * Handlers run one after another, and their exceptions are logged.
+   *
+   * @return a subscription that removes the handler; closing it is optional
+   */
+  public Subscription onLost(Consumer<LeaseLost> handler) {
+    Arguments.checkNotNull("handler", handler);
+    AtomicBoolean subscribed = new AtomicBoolean(true);
+    var unused =
+        loss.thenAccept(
+                lost -> {
+                  if (subscribed.get()) {
+                    handler.accept(lost);
+                  }
+                })
+            .exceptionally(
+                failure -> {
+                  LOGGER.log(System.Logger.Level.WARNING, "A loss handler failed", failure);
+                  return null;
+                });
+    return () -> subscribed.set(false);
+  }
+
+  /**
+   * Like {@link #close()}, but does not block. {@link #checkAlive()} is false when it returns.
+   *
+   * @return completes when the store has responded, or fails with the exceptions of {@code close}
+   */
+  public CompletionStage<Void> release() {
+    return CompletableFuture.allOf(releaseAll().toArray(CompletableFuture<?>[]::new));
+  }
+
+  /**
+   * Releases what is still held and waits for the store's response. Further calls have no effect.
+   *
+   * @throws LockLostException if a lease had been lost, so another holder may have overlapped with
+   *     the block
+   * @throws LeaseIndeterminateException if the leases were held to the end but the store did not
+   *     confirm a release, which is retried in the background
+   */
+  @Override
+  public void close() {
+    // Joins the provider's own stages, which need no free callback thread.
+    try {
+      releaseAll().forEach(CompletableFuture::join);
+    } catch (CompletionException failed) {
+      throw Futures.unwrap(failed) instanceof RuntimeException cause ? cause : failed;
+    }
+  }
+
+  /** Starts the releases. A loss comes first in the result, so that it is the reported failure. */
+  private List<CompletableFuture<Void>> releaseAll() {
+    List<CompletableFuture<Void>> outcomes = new ArrayList<>();
+    if (released.compareAndSet(false, true)) {
+      for (Grant grant : grants) {
+        grant.losses().close();
+        if (grant.isAlive()) {
+          outcomes.add(grant.lease().release().toCompletableFuture());
+        } else {
+          outcomes.add(
+              0,
+              CompletableFuture.failedFuture(new LockLostException(grant.name(), grant.token())));
+        }
+      }
+    }
+    return outcomes;
+  }
+
+  List<Grant> grants() {
+    return grants;
+  }
+
+  Optional<Grant> firstLost() {
+    for (Grant grant : grants) {
+      if (!grant.isAlive()) {
+        return Optional.of(grant);
+      }
+    }
+    return Optional.empty();
+  }
+}
