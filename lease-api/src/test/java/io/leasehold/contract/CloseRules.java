@@ -136,6 +136,8 @@ public interface CloseRules {
     Lease waiter = scene.lease(N3);
     Losses losses = Losses.of(waiter);
     CompletableFuture<Boolean> answer = scene.queued(waiter, 1);
+    // Until the waiter's node has the store's response, the outcome would be indeterminate.
+    scene.hold(scene.cluster().node(N3).lease(scene.settings(N3).withName(scene.name() + "/next")));
 
     scene.cluster().close(N3);
 
