@@ -4,8 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.Subscription;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,7 +22,7 @@ public final class BeforeClose {
   private static final System.Logger LOGGER = System.getLogger(BeforeClose.class.getName());
 
   private final Object lock = new Object();
-  private final List<Entry> entries = new ArrayList<>();
+  private final Set<Entry> entries = new LinkedHashSet<>();
   private final AtomicLong longestTtlNanos = new AtomicLong();
   private @Nullable CompletableFuture<Void> stopped;
 

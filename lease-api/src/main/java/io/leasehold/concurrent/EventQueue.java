@@ -1,6 +1,6 @@
-package io.leasehold.singleton;
+package io.leasehold.concurrent;
 
-import io.leasehold.concurrent.Strand;
+import io.leasehold.Internal;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
@@ -8,15 +8,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs event handlers sequentially on a strand, and then their user callbacks outside it, where
  * they may block. Thread-safe.
+ *
+ * @hidden
  */
-final class EventQueue {
+@Internal
+public final class EventQueue {
 
   private final Strand strand = new Strand();
   private final Queue<Runnable> afterwards = new ConcurrentLinkedQueue<>();
   private volatile @Nullable Thread current;
 
   /** Runs a handler after all earlier ones. */
-  void execute(Runnable task) {
+  public void execute(Runnable task) {
     boolean nested = current == Thread.currentThread();
     strand.execute(
         () -> {
@@ -35,7 +38,7 @@ final class EventQueue {
   }
 
   /** Queues a user callback to run outside the strand. */
-  void defer(Runnable callback) {
+  public void defer(Runnable callback) {
     afterwards.add(callback);
   }
 }

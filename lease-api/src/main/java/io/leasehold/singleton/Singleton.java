@@ -186,6 +186,7 @@ public final class Singleton implements AutoCloseable {
     private final LeaseSettings settings;
     private Duration retryInterval = DEFAULT_RETRY_INTERVAL;
     private ThreadFactory threads;
+    private @Nullable SingletonListener listener;
     private @Nullable Timer timer;
     private RandomGenerator random = new SplittableRandom();
 
@@ -230,6 +231,11 @@ public final class Singleton implements AutoCloseable {
       return this;
     }
 
+    Builder listener(SingletonListener other) {
+      this.listener = other;
+      return this;
+    }
+
     /**
      * Starts competing for the lease.
      *
@@ -252,6 +258,7 @@ public final class Singleton implements AutoCloseable {
           new SingletonStateMachine(
               lease,
               task,
+              listener == null ? new SingletonLog(settings.name()) : listener,
               own == null ? requireNonNull(timer) : own,
               new RetryDelay(retryInterval, random),
               () -> {

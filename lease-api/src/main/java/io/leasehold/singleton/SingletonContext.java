@@ -19,6 +19,14 @@ public interface SingletonContext {
   boolean checkAlive();
 
   /**
+   * Returns whether this run's lease is still valid, even if the task is cancelled. During a
+   * graceful stop it stays true until the task ends, so the task can save a last checkpoint.
+   */
+  default boolean isHeld() {
+    return checkAlive();
+  }
+
+  /**
    * Returns the time until the local deadline, which grows with each renewal; zero once {@link
    * #checkAlive()} is false.
    */

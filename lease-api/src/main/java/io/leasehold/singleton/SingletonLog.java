@@ -1,12 +1,11 @@
 package io.leasehold.singleton;
 
-import io.leasehold.concurrent.Futures;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A singleton's log messages. Not thread-safe. */
-final class SingletonLog {
+final class SingletonLog implements SingletonListener {
 
   private static final System.Logger LOGGER = System.getLogger(Singleton.class.getName());
 
@@ -23,9 +22,9 @@ final class SingletonLog {
   }
 
   /** Logs each type of failure once, so that an earlier timeout does not hide a rejection. */
-  void cannotCompete(@Nullable Throwable failure) {
-    Throwable cause = causeOf(failure);
-    if (cause != null && logged.add(cause.getClass())) {
+  @Override
+  public void acquireFailed(Throwable cause) {
+    if (logged.add(cause.getClass())) {
       LOGGER.log(
           System.Logger.Level.WARNING,
           "Singleton " + name + " cannot compete for its lease, retrying: " + cause.getMessage(),
@@ -33,22 +32,26 @@ final class SingletonLog {
     }
   }
 
-  void runs(long token) {
+  @Override
+  public void started(SingletonContext context) {
     logged.clear();
     LOGGER.log(
         System.Logger.Level.INFO,
         "Singleton {0} started on this node with token {1}",
         name,
-        "" + token);
+        "" + context.fencingToken());
   }
 
-  void stops(String why) {
+  @Override
+  public void cancelled(String why) {
     LOGGER.log(System.Logger.Level.INFO, "Singleton {0} is stopping on this node: {1}", name, why);
   }
 
-  /** Logs the end of a task that was not cancelled. */
-  void hasEnded(@Nullable Throwable failure) {
-    Throwable cause = causeOf(failure);
+  @Override
+  public void ended(boolean cancelled, @Nullable Throwable cause) {
+    if (cancelled) {
+      return;
+    }
     if (cause == null) {
       LOGGER.log(
           System.Logger.Level.INFO,
@@ -62,15 +65,12 @@ final class SingletonLog {
     }
   }
 
-  void mayNotBeReleased(Throwable failure) {
+  @Override
+  public void releaseFailed(Throwable cause) {
     LOGGER.log(
         System.Logger.Level.WARNING,
         "Lease release of singleton {0} was not confirmed, retrying in the background: {1}",
         name,
-        String.valueOf(Futures.unwrap(failure)));
-  }
-
-  private static @Nullable Throwable causeOf(@Nullable Throwable failure) {
-    return failure == null ? null : Futures.unwrap(failure);
+        String.valueOf(cause));
   }
 }

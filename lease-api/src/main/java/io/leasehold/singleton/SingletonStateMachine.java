@@ -1,9 +1,13 @@
 package io.leasehold.singleton;
 
+import static java.util.Objects.requireNonNull;
+
 import io.leasehold.Lease;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseProvider;
 import io.leasehold.Subscription;
+import io.leasehold.concurrent.EventQueue;
+import io.leasehold.concurrent.Futures;
 import io.leasehold.singleton.Singleton.State;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -27,7 +31,7 @@ final class SingletonStateMachine {
   private static final Duration COOLDOWN_MAX = Duration.ofDays(36_500);
 
   private final Lease lease;
-  private final SingletonLog log;
+  private final SingletonListener listener;
   private final AsyncSingletonTask task;
   private final Timer timer;
   private final RetryDelay retryDelay;
@@ -51,9 +55,9 @@ final class SingletonStateMachine {
    * @param atEnd runs once, on close
    */
   SingletonStateMachine(
-      Lease lease, AsyncSingletonTask task, Timer timer, RetryDelay retryDelay, Runnable atEnd) {
+      Lease lease, AsyncSingletonTask task, SingletonListener listener, Timer timer, RetryDelay retryDelay, Runnable atEnd) {
     this.lease = lease;
-    this.log = new SingletonLog(lease.settings().name());
+    this.listener = listener;
     this.task = task;
     this.timer = timer;
     this.retryDelay = retryDelay;
@@ -119,7 +123,7 @@ final class SingletonStateMachine {
       return; // withdrawn by a release, which also undoes any grant
     }
     if (granted == null) {
-      log.cannotCompete(failure);
+      listener.acquireFailed(Futures.unwrap(requireNonNull(failure)));
       rest(retryDelay.next());
     } else if (granted) {
       granted();
@@ -137,7 +141,7 @@ final class SingletonStateMachine {
     TaskRun begun = new TaskRun(lease, token);
     taskRun = begun;
     state = State.RUNNING;
-    log.runs(token);
+    listener.started(begun);
     CompletionStage<?> run;
     try {
       run = task.start(begun);
@@ -184,7 +188,7 @@ final class SingletonStateMachine {
     if (state == State.RUNNING) {
       alarm.cancel();
       state = State.STOPPING;
-      log.stops(why);
+      listener.cancelled(why);
       current.cancel();
     }
   }
@@ -193,8 +197,8 @@ final class SingletonStateMachine {
     alarm.cancel();
     if (state == State.RUNNING) {
       rest = retryDelay.next();
-      log.hasEnded(failure);
     }
+    listener.ended(state != State.RUNNING, failure == null ? null : Futures.unwrap(failure));
     over.cancel();
     taskRun = null;
     release();
@@ -211,7 +215,7 @@ final class SingletonStateMachine {
                 events.execute(
                     () -> {
                       if (failure != null) {
-                        log.mayNotBeReleased(failure);
+                        listener.releaseFailed(Futures.unwrap(failure));
                       }
                       afterRelease();
                     }));

@@ -32,8 +32,8 @@ final class TaskRun implements SingletonContext {
     return !cancelled && isHeld();
   }
 
-  /** Returns whether this run's grant is still valid, regardless of cancellation. */
-  boolean isHeld() {
+  @Override
+  public boolean isHeld() {
     if (over) {
       return false;
     }

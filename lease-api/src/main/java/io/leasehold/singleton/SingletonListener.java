@@ -1,0 +1,34 @@
+package io.leasehold.singleton;
+
+import io.leasehold.Internal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives the events of one singleton, one at a time. The default listener logs them. Methods must
+ * not block.
+ *
+ * @hidden
+ */
+@Internal
+public interface SingletonListener {
+
+  /** Returns a builder whose singleton reports to a listener instead of the log. */
+  static Singleton.Builder attach(Singleton.Builder builder, SingletonListener listener) {
+    return builder.listener(listener);
+  }
+
+  /** Reports a failed acquire, which is retried after the retry interval. */
+  void acquireFailed(Throwable cause);
+
+  /** Reports that the lease is held, just before the task starts. */
+  void started(SingletonContext context);
+
+  /** Reports that the task is about to be cancelled. */
+  void cancelled(String why);
+
+  /** Reports the end of the task, with its failure if any, before the lease is released. */
+  void ended(boolean cancelled, @Nullable Throwable cause);
+
+  /** Reports an unconfirmed release, which is retried in the background. */
+  void releaseFailed(Throwable cause);
+}
