@@ -55,7 +55,12 @@ final class SingletonStateMachine {
    * @param atEnd runs once, on close
    */
   SingletonStateMachine(
-      Lease lease, AsyncSingletonTask task, SingletonListener listener, Timer timer, RetryDelay retryDelay, Runnable atEnd) {
+      Lease lease,
+      AsyncSingletonTask task,
+      SingletonListener listener,
+      Timer timer,
+      RetryDelay retryDelay,
+      Runnable atEnd) {
     this.lease = lease;
     this.listener = listener;
     this.task = task;

@@ -1,0 +1,70 @@
+package io.leasehold.partition;
+
+import java.util.Arrays;
+
+/**
+ * Computes the worker that should hold each partition. Workers are identified by their rank.
+ *
+ * <p>Each worker keeps its lowest partitions up to its quota. The rest are dealt in ascending
+ * blocks to the workers with room. Carrying out a move does not change the result, so workers agree
+ * even if they have seen different parts of a rebalance. Changing these rules requires a new {@link
+ * Registration#VERSION}.
+ */
+final class Assignment {
+
+  static final int NOBODY = -1;
+
+  private Assignment() {}
+
+  /**
+   * Returns the rank for each partition, or {@link #NOBODY} if the caps leave no room for it.
+   *
+   * @param holders the rank of each partition's holder, or {@link #NOBODY}
+   * @param caps the most partitions that each rank may hold
+   */
+  static int[] plan(int[] holders, int[] caps) {
+    int[] room = quotas(holders.length, caps);
+    int[] plan = new int[holders.length];
+    for (int partition = 0; partition < plan.length; partition++) {
+      int holder = holders[partition];
+      boolean kept = holder != NOBODY && room[holder] > 0;
+      plan[partition] = kept ? holder : NOBODY;
+      if (kept) {
+        room[holder]--;
+      }
+    }
+    int partition = 0;
+    for (int rank = 0; rank < room.length; rank++) {
+      for (; room[rank] > 0; partition++) {
+        if (plan[partition] == NOBODY) {
+          plan[partition] = rank;
+          room[rank]--;
+        }
+      }
+    }
+    return plan;
+  }
+
+  /** Fills all workers to the highest common level, and gives the remainder to the first ranks. */
+  private static int[] quotas(int count, int[] caps) {
+    int level = 0;
+    for (int step = Integer.highestOneBit(count); step > 0; step /= 2) {
+      if (Arrays.stream(filled(caps, level + step)).sum() <= count) {
+        level += step;
+      }
+    }
+    int[] quotas = filled(caps, level);
+    int remainder = count - Arrays.stream(quotas).sum();
+    for (int rank = 0; rank < caps.length && remainder > 0; rank++) {
+      if (caps[rank] > level) {
+        quotas[rank]++;
+        remainder--;
+      }
+    }
+    return quotas;
+  }
+
+  private static int[] filled(int[] caps, int level) {
+    return Arrays.stream(caps).map(cap -> Math.min(cap, level)).toArray();
+  }
+}

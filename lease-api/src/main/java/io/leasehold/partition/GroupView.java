@@ -1,0 +1,138 @@
+package io.leasehold.partition;
+
+import static java.util.Objects.requireNonNull;
+
+import io.leasehold.LeaseEvent;
+import io.leasehold.LeaseEvent.Kind;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group's workers and the holders of its partitions, as one worker's watch has reported them.
+ * Updated by one thread at a time; {@link #ownerOf} and {@link #ranked} are thread-safe.
+ */
+final class GroupView {
+
+  /** A worker. Its registration is null if another version wrote it. */
+  record Peer(String id, long token, @Nullable Registration registration) {}
+
+  /** A worker with this worker's version and count. */
+  record Ranked(String id, long token, Registration registration) {}
+
+  private record Holder(String id, long token) {}
+
+  private static final Comparator<Ranked> RANK_ORDER =
+      Comparator.comparing((Ranked it) -> it.registration().priority(), Comparator.reverseOrder())
+          .thenComparingLong(Ranked::token);
+
+  private final LeaseNames names;
+  private final int count;
+  private final String scheme;
+  private final Map<String, Peer> peers = new ConcurrentHashMap<>();
+  private final AtomicReferenceArray<@Nullable Holder> holders;
+  private final Set<Integer> heldUnderOtherScheme = new HashSet<>();
+
+  GroupView(LeaseNames names, Registration own) {
+    this.names = names;
+    this.count = own.count();
+    this.scheme = own.scheme();
+    this.holders = new AtomicReferenceArray<>(count);
+  }
+
+  /**
+   * Applies an event, and returns whether it may change the plan.
+   *
+   * @param plan the worker id that the last plan has for each partition, or null
+   */
+  boolean apply(LeaseEvent event, @Nullable String[] plan) {
+    // No further event follows an unsafe revocation, so every revocation counts as the end.
+    boolean held = event.kind() == Kind.CURRENT || event.kind() == Kind.GRANTED;
+    OptionalInt number = names.partitionIn(event.name());
+    if (number.isEmpty()) {
+      return applyToWorker(event, held);
+    }
+    int partition = number.getAsInt();
+    boolean foreign = held && !event.value().isEmpty() && !event.value().equals(scheme);
+    boolean schemesChanged =
+        foreign ? heldUnderOtherScheme.add(partition) : heldUnderOtherScheme.remove(partition);
+    if (partition >= count) {
+      return schemesChanged;
+    }
+    Holder next = held ? new Holder(requireNonNull(event.owner()), event.fencingToken()) : null;
+    Holder previous = holders.getAndSet(partition, next);
+    String planned = plan[partition];
+    boolean followsPlan =
+        next != null
+            ? next.id().equals(planned)
+            : previous == null || !previous.id().equals(planned);
+    return schemesChanged || !followsPlan;
+  }
+
+  private boolean applyToWorker(LeaseEvent event, boolean held) {
+    String id = names.workerIn(event.name());
+    if (!held) {
+      return peers.remove(id) != null;
+    }
+    if (!id.equals(event.owner()) || event.value().isEmpty()) {
+      return false; // an unrelated lease under the same prefix
+    }
+    Peer peer = new Peer(id, event.fencingToken(), Registration.parse(event.value()).orElse(null));
+    return !peer.equals(peers.put(id, peer));
+  }
+
+  boolean hasWorker(String id, long token) {
+    Peer peer = peers.get(id);
+    return peer != null && peer.token() == token;
+  }
+
+  /** Returns the oldest worker if its version or count, which apply to the group, are not ours. */
+  Optional<Peer> conflict() {
+    return peers.values().stream()
+        .min(Comparator.comparingLong(Peer::token))
+        .filter(oldest -> !agrees(oldest));
+  }
+
+  /** Returns whether a task with another version or count may still be running. */
+  boolean isHeldUnderOtherScheme() {
+    return !heldUnderOtherScheme.isEmpty();
+  }
+
+  /** Returns the workers with our version and count: by priority, then oldest first. */
+  List<Ranked> ranked() {
+    return peers.values().stream()
+        .filter(this::agrees)
+        .map(peer -> new Ranked(peer.id(), peer.token(), requireNonNull(peer.registration())))
+        .sorted(RANK_ORDER)
+        .toList();
+  }
+
+  private boolean agrees(Peer peer) {
+    return peer.registration() != null && peer.registration().count() == count;
+  }
+
+  /** Returns the owner of a partition's lease, or null if it is free. */
+  @Nullable String holderOf(int partition) {
+    Holder holder = holders.get(partition);
+    return holder == null ? null : holder.id();
+  }
+
+  /** Returns empty if the partition is free, or its holder has left the group. */
+  Optional<PartitionOwner> ownerOf(int partition) {
+    Holder holder = holders.get(partition);
+    if (holder == null) {
+      return Optional.empty();
+    }
+    return Optional.ofNullable(peers.get(holder.id()))
+        .filter(this::agrees)
+        .map(Peer::registration)
+        .map(it -> new PartitionOwner(LeaseNames.ownerOf(holder.id()), it.value(), holder.token()));
+  }
+}

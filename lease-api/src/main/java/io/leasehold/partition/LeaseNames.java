@@ -1,0 +1,66 @@
+package io.leasehold.partition;
+
+import java.util.HexFormat;
+import java.util.OptionalInt;
+
+/** The names and owners of a group's leases. They are a stored format. */
+final class LeaseNames {
+
+  /** The length of the separator and the random part of a worker id. */
+  static final int SUFFIX_LENGTH = 13;
+
+  private static final int DIGITS_MAX = 5;
+
+  private final String prefix;
+  private final String partitions;
+  private final String workers;
+
+  LeaseNames(String group) {
+    this.prefix = group + "/";
+    this.partitions = prefix + "partitions/";
+    this.workers = prefix + "workers/";
+  }
+
+  /** Returns the owner of a worker's leases. The suffix separates workers with the same owner. */
+  static String workerId(String owner, long random) {
+    return owner + "#" + HexFormat.of().toHexDigits(random, SUFFIX_LENGTH - 1);
+  }
+
+  static String ownerOf(String workerId) {
+    return workerId.substring(0, Math.max(0, workerId.length() - SUFFIX_LENGTH));
+  }
+
+  String prefix() {
+    return prefix;
+  }
+
+  String worker(String workerId) {
+    return workers + workerId;
+  }
+
+  /** Returns the rest of the name if it is in the workers' range, and otherwise an empty string. */
+  String workerIn(String name) {
+    return name.startsWith(workers) ? name.substring(workers.length()) : "";
+  }
+
+  String partition(int number) {
+    return partitions + number;
+  }
+
+  /** Returns the number for exactly the names that {@link #partition} creates. */
+  OptionalInt partitionIn(String name) {
+    int digits = name.length() - partitions.length();
+    if (digits < 1 || digits > DIGITS_MAX || !name.startsWith(partitions)) {
+      return OptionalInt.empty();
+    }
+    int number = 0;
+    for (int i = partitions.length(); i < name.length(); i++) {
+      int digit = name.charAt(i) - '0';
+      if (digit < 0 || digit > 9 || (number == 0 && i > partitions.length())) {
+        return OptionalInt.empty();
+      }
+      number = number * 10 + digit;
+    }
+    return OptionalInt.of(number);
+  }
+}

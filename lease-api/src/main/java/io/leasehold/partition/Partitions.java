@@ -1,0 +1,337 @@
+package io.leasehold.partition;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.leasehold.InvalidLeaseArgumentException;
+import io.leasehold.LeaseLimits;
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.concurrent.Futures;
+import io.leasehold.concurrent.Threads;
+import io.leasehold.singleton.Singleton;
+import io.leasehold.singleton.SingletonListener;
+import io.leasehold.time.ExecutorTimer;
+import io.leasehold.time.Timer;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.BiFunction;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One worker in a group that shares numbered partitions. Each partition's task runs on one worker
+ * at a time, under its own lease and fencing token. Thread-safe.
+ *
+ * <ul>
+ *   <li>The workers' loads differ by at most one, unless a cap prevents it. A join or leave moves
+ *       the fewest partitions that restore this balance.
+ *   <li>A partition moves only after its task has stopped. A dead worker's partitions move when its
+ *       leases expire.
+ *   <li>A task whose lease is lost is cancelled immediately. Until it stops it can overlap with its
+ *       successor, so guard writes with the {@linkplain PartitionContext#fencingToken() token}.
+ *   <li>Closing this worker or its provider stops the tasks, and then releases their partitions.
+ * </ul>
+ *
+ * <p>There is no coordinator. Each worker holds {@code <name>/workers/<id>}, watches {@code
+ * <name>/}, computes the same assignment, and competes for its {@code <name>/partitions/<n>}. The
+ * oldest worker's count applies; a worker with another count holds nothing and logs a warning.
+ */
+public final class Partitions implements AutoCloseable {
+
+  /** The maximum number of partitions in a group. */
+  public static final int COUNT_MAX = 16_384;
+
+  /** The maximum length of a worker's value, in UTF-8 bytes. */
+  public static final int VALUE_BYTES_MAX = 960;
+
+  private final LeaseSettings settings;
+  private final int count;
+  private final Worker worker;
+  private final Set<Thread> taskThreads;
+
+  private Partitions(LeaseSettings settings, int count, Worker worker, Set<Thread> taskThreads) {
+    this.settings = settings;
+    this.count = count;
+    this.worker = worker;
+    this.taskThreads = taskThreads;
+  }
+
+  /**
+   * Returns a builder.
+   *
+   * @param provider must support values and watches; not closed by the worker
+   * @param settings the group's name, this worker's owner and value, and the TTL. Several workers
+   *     may have the same owner
+   * @param count the number of partitions, from 1 to {@value #COUNT_MAX}
+   * @throws InvalidLeaseArgumentException if the count is invalid, a text leaves no room for the
+   *     worker's id, or the settings ask for reclaim
+   */
+  public static Builder builder(LeaseProvider provider, LeaseSettings settings, int count) {
+    return new Builder(provider, settings, count);
+  }
+
+  /**
+   * Returns a key's partition: the CRC-32 of its UTF-8 bytes, as an unsigned number, modulo {@code
+   * count}. This mapping never changes, and producers in any language can compute it.
+   */
+  public static int partitionOf(String key, int count) {
+    checkCount(count);
+    CRC32 checksum = new CRC32();
+    checksum.update(requireNonNull(key, "key").getBytes(UTF_8));
+    return (int) (checksum.getValue() % count);
+  }
+
+  private static void checkCount(int count) {
+    if (count < 1 || count > COUNT_MAX) {
+      throw new InvalidLeaseArgumentException(
+          "count", "must be from 1 to " + COUNT_MAX + ": " + count);
+    }
+  }
+
+  /** Returns the group's name. */
+  public String name() {
+    return settings.name();
+  }
+
+  /** Returns the number of partitions. */
+  public int count() {
+    return count;
+  }
+
+  /** Returns the partitions whose task is running here and is not cancelled, in ascending order. */
+  public List<Integer> owned() {
+    return worker.slots.running();
+  }
+
+  /**
+   * Returns a partition's worker, without I/O. The result comes from a watch, so it can lag behind
+   * a move, and is stale while the store is unreachable or after this worker has closed.
+   *
+   * @return empty if the partition is free or its worker is leaving
+   * @throws InvalidLeaseArgumentException if there is no such partition
+   */
+  public Optional<PartitionOwner> ownerOf(int partition) {
+    if (partition < 0 || partition >= count) {
+      throw new InvalidLeaseArgumentException(
+          "partition", "must be from 0 to " + (count - 1) + ": " + partition);
+    }
+    return worker.view.ownerOf(partition);
+  }
+
+  /** Returns the partitions for which {@link #ownerOf} is empty, in ascending order. */
+  public List<Integer> unassigned() {
+    return IntStream.range(0, count).filter(it -> ownerOf(it).isEmpty()).boxed().toList();
+  }
+
+  /** Returns this worker's counters. */
+  public PartitionStatistics statistics() {
+    return worker;
+  }
+
+  /**
+   * Leaves the group asynchronously: cancels the tasks, and releases each partition once its task
+   * has stopped.
+   *
+   * @return completes when all are released
+   */
+  public CompletionStage<Void> shutdown() {
+    return worker.shutdown();
+  }
+
+  /**
+   * Calls {@link #shutdown()} and waits for up to the TTL. A task that is still running then keeps
+   * its partition until it stops. Does not wait if called from a {@link PartitionTask}. An
+   * interrupt is preserved and does not shorten the wait. Idempotent; never throws.
+   */
+  @Override
+  public void close() {
+    CompletableFuture<Void> closed = shutdown().toCompletableFuture();
+    if (!taskThreads.contains(Thread.currentThread())
+        && !Futures.awaitUninterruptibly(closed, settings.ttl())) {
+      worker.log.closeTimedOut(worker.stopping(), settings.ttl());
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "Partitions[%s, %s, %s of %s]"
+        .formatted(name(), settings.owner(), owned().size(), count);
+  }
+
+  /** Configures and starts a worker. Not thread-safe. */
+  public static final class Builder {
+
+    private final LeaseProvider provider;
+    private final LeaseSettings settings;
+    private final int count;
+    private int cap;
+    private int priority;
+    private Duration retryInterval = Duration.ofSeconds(5);
+    private @Nullable ThreadFactory threads;
+    private @Nullable Timer timer;
+    private RandomGenerator random = new SecureRandom();
+
+    private Builder(LeaseProvider provider, LeaseSettings settings, int count) {
+      this.provider = requireNonNull(provider, "provider");
+      this.settings = requireNonNull(settings, "settings");
+      checkCount(count);
+      this.count = count;
+      this.cap = count;
+      checkLength(
+          "owner", settings.owner(), LeaseLimits.OWNER_BYTES_MAX - LeaseNames.SUFFIX_LENGTH);
+      String suffix = new LeaseNames("").worker(LeaseNames.workerId(settings.owner(), 0));
+      checkLength(
+          "name", settings.name(), LeaseLimits.NAME_BYTES_MAX - suffix.getBytes(UTF_8).length);
+      checkLength("value", settings.value(), VALUE_BYTES_MAX);
+      if (settings.reclaim()) {
+        throw new InvalidLeaseArgumentException(
+            "reclaim",
+            "is not supported, because a partition is never taken by force; turn it off");
+      }
+    }
+
+    private static void checkLength(String field, String text, int bytesMax) {
+      int bytes = text.getBytes(UTF_8).length;
+      if (bytes > bytesMax) {
+        throw new InvalidLeaseArgumentException(
+            field,
+            "must have at most %s bytes of UTF-8 for partitions: has %s bytes"
+                .formatted(bytesMax, bytes));
+      }
+    }
+
+    /**
+     * Limits this worker's partitions; there is no limit by default. Partitions for which no worker
+     * has room stay {@linkplain #unassigned() unassigned}, with a warning. A worker with a cap of
+     * zero only looks up owners.
+     *
+     * @throws InvalidLeaseArgumentException if the cap is negative
+     */
+    public Builder maxPerWorker(int max) {
+      if (max < 0) {
+        throw new InvalidLeaseArgumentException("maxPerWorker", "must not be negative: " + max);
+      }
+      this.cap = Math.min(max, count);
+      return this;
+    }
+
+    /**
+     * Sets this worker's priority; the default is 0. If the partitions do not divide evenly, the
+     * highest priorities get the remainder, and among equals the oldest workers. With one
+     * partition, the worker with the highest priority is therefore the preferred leader.
+     */
+    public Builder priority(int value) {
+      this.priority = value;
+      return this;
+    }
+
+    /**
+     * Sets the delay before a task that ended or failed starts again, and before a failed acquire
+     * is retried. The default is 5 s. Each delay varies by up to 20 %.
+     *
+     * @throws InvalidLeaseArgumentException if the interval is null, zero or negative
+     */
+    public Builder retryInterval(Duration interval) {
+      if (interval == null || interval.isNegative() || interval.isZero()) {
+        throw new InvalidLeaseArgumentException("retryInterval", "must be positive: " + interval);
+      }
+      this.retryInterval = interval;
+      return this;
+    }
+
+    /** Sets the factory for task threads. The default creates daemon threads. */
+    public Builder threadFactory(ThreadFactory factory) {
+      this.threads = requireNonNull(factory, "factory");
+      return this;
+    }
+
+    /**
+     * Sets the timer, which the worker does not close. The default is a private real-time timer. A
+     * worker acts 10 ms after a change, so a test on virtual time must advance it.
+     */
+    public Builder timer(Timer other) {
+      this.timer = requireNonNull(other, "other");
+      return this;
+    }
+
+    /** Sets the source of the worker's id and of retry jitter. Give each worker its own seed. */
+    public Builder random(RandomGenerator generator) {
+      this.random = requireNonNull(generator, "generator");
+      return this;
+    }
+
+    /**
+     * Joins the group, and runs the task of each assigned partition on its own thread.
+     *
+     * @throws IllegalStateException if the provider is closed
+     * @throws UnsupportedOperationException if the provider has no inspector
+     */
+    public Partitions start(PartitionTask task) {
+      requireNonNull(task, "task");
+      ThreadFactory factory = threads;
+      Set<Thread> running = ConcurrentHashMap.newKeySet();
+      return start(
+          running,
+          (number, singleton) ->
+              singleton
+                  .threadFactory(
+                      factory != null
+                          ? factory
+                          : Threads.daemons("partition-" + settings.name() + "-" + number))
+                  .start(
+                      context -> {
+                        running.add(Thread.currentThread());
+                        try {
+                          task.run(new TaskContext(context, number, count));
+                        } finally {
+                          running.remove(Thread.currentThread());
+                        }
+                      }));
+    }
+
+    /** Like {@link #start}, for tasks that need no dedicated threads. */
+    public Partitions startAsync(AsyncPartitionTask task) {
+      requireNonNull(task, "task");
+      return start(
+          Set.of(),
+          (number, singleton) ->
+              singleton.startAsync(context -> task.start(new TaskContext(context, number, count))));
+    }
+
+    private Partitions start(
+        Set<Thread> taskThreads, BiFunction<Integer, Singleton.Builder, Singleton> startTask) {
+      // The private timer creates its thread on first use, so a failed start leaves none behind.
+      ExecutorTimer own = timer == null ? new ExecutorTimer("partitions-" + settings.name()) : null;
+      Timer used = own == null ? requireNonNull(timer) : own;
+      Duration retry = retryInterval;
+      SplittableRandom jitter = new SplittableRandom(random.nextLong());
+      Worker worker =
+          new Worker(
+              settings.withOwner(LeaseNames.workerId(settings.owner(), random.nextLong())),
+              new Registration(count, cap, priority, settings.value()),
+              (lease, listener) ->
+                  SingletonListener.attach(Singleton.builder(provider, lease), listener)
+                      .retryInterval(retry)
+                      .timer(used)
+                      .random(jitter.split()),
+              startTask,
+              used);
+      worker.begin(provider);
+      if (own != null) {
+        var unused = worker.closed().thenRun(own::close);
+      }
+      return new Partitions(settings, count, worker, taskThreads);
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.leasehold.partition;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The value of a worker's lease. Its text is a stored format: version, count, cap, priority and the
+ * user's value, separated by single spaces.
+ */
+record Registration(int count, int cap, int priority, String value) {
+
+  /** Covers this format, the {@link LeaseNames} and the {@link Assignment}. */
+  static final int VERSION = 1;
+
+  private static final Pattern TEXT =
+      Pattern.compile(VERSION + " (\\d{1,5}) (\\d{1,5}) (-?\\d{1,10}) (.*)", Pattern.DOTALL);
+
+  /** Returns empty for another version, or for a lease that is not a worker's. */
+  static Optional<Registration> parse(String text) {
+    Matcher fields = TEXT.matcher(text);
+    try {
+      return fields.matches()
+          ? Optional.of(
+              new Registration(
+                  Integer.parseInt(fields.group(1)),
+                  Integer.parseInt(fields.group(2)),
+                  Integer.parseInt(fields.group(3)),
+                  fields.group(4)))
+          : Optional.empty();
+    } catch (NumberFormatException priorityOutOfRange) {
+      return Optional.empty();
+    }
+  }
+
+  String text() {
+    return VERSION + " " + count + " " + cap + " " + priority + " " + value;
+  }
+
+  /** Returns the value of this worker's partition leases, which outlive its own lease. */
+  String scheme() {
+    return VERSION + " " + count;
+  }
+}

@@ -1,0 +1,170 @@
+package io.leasehold.partition;
+
+import io.leasehold.singleton.Singleton;
+import io.leasehold.singleton.SingletonContext;
+import io.leasehold.singleton.SingletonListener;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The singletons with which one worker competes for its partitions. A partition has at most one,
+ * because a second would share its grant. Changed on the worker's event queue; the queries are
+ * thread-safe.
+ */
+final class Slots {
+
+  /** Paces a cold start, and bounds the rejected requests of a client at its lease limit. */
+  private static final int ACQUIRES_MAX = 256;
+
+  private final BiFunction<Integer, SingletonListener, Singleton> starter;
+  private final WorkerLog log;
+  private final Executor events;
+  private final Runnable onChange;
+  private final Map<Integer, Slot> slots = new ConcurrentSkipListMap<>();
+  private final LongAdder starts = new LongAdder();
+  private final LongAdder failures = new LongAdder();
+
+  /**
+   * @param starter starts a partition's singleton
+   * @param onChange runs on the event queue when a task starts or ends, or a slot is removed
+   */
+  Slots(
+      BiFunction<Integer, SingletonListener, Singleton> starter,
+      WorkerLog log,
+      Executor events,
+      Runnable onChange) {
+    this.starter = starter;
+    this.log = log;
+    this.events = events;
+    this.onChange = onChange;
+  }
+
+  /** Stops the tasks of the other partitions and releases them, or leaves their queues. */
+  void retain(IntPredicate wanted) {
+    for (Slot slot : slots.values()) {
+      if (!wanted.test(slot.partition)) {
+        slot.close();
+      }
+    }
+  }
+
+  /**
+   * Competes for the partitions that have no slot. Queueing behind a holder is not paced, so that a
+   * task that never stops delays no other partition.
+   */
+  void add(int[] partitions, IntPredicate isFree) {
+    int acquiring = select(slot -> !slot.hasStarted && isFree.test(slot.partition)).size();
+    for (int partition : partitions) {
+      if (!slots.containsKey(partition)
+          && (!isFree.test(partition) || acquiring++ < ACQUIRES_MAX)) {
+        Slot slot = new Slot(partition);
+        slot.singleton = starter.apply(partition, slot);
+        slots.put(partition, slot);
+      }
+    }
+  }
+
+  boolean isEmpty() {
+    return slots.isEmpty();
+  }
+
+  /** Returns the partitions whose lease is held for a task, even a cancelled one. */
+  List<Integer> held() {
+    return withTask(SingletonContext::isHeld);
+  }
+
+  List<Integer> running() {
+    return withTask(SingletonContext::checkAlive);
+  }
+
+  int stopping() {
+    return withTask(SingletonContext::isCancelled).size();
+  }
+
+  long starts() {
+    return starts.sum();
+  }
+
+  long failures() {
+    return failures.sum();
+  }
+
+  private List<Integer> withTask(Predicate<SingletonContext> condition) {
+    return select(
+        slot -> {
+          SingletonContext run = slot.run;
+          return run != null && condition.test(run);
+        });
+  }
+
+  private List<Integer> select(Predicate<Slot> condition) {
+    return slots.values().stream().filter(condition).map(slot -> slot.partition).toList();
+  }
+
+  private final class Slot implements SingletonListener {
+    private final int partition;
+    private volatile @Nullable SingletonContext run;
+    private volatile boolean hasStarted;
+
+    /** Null once closing has begun. */
+    private @Nullable Singleton singleton;
+
+    Slot(int partition) {
+      this.partition = partition;
+    }
+
+    void close() {
+      if (singleton != null) {
+        CompletionStage<Void> closed = singleton.shutdown();
+        singleton = null;
+        var unused = closed.thenRun(() -> events.execute(this::remove));
+      }
+    }
+
+    private void remove() {
+      slots.remove(partition);
+      onChange.run();
+    }
+
+    @Override
+    public void started(SingletonContext context) {
+      run = context;
+      hasStarted = true;
+      starts.increment();
+      events.execute(onChange);
+    }
+
+    @Override
+    public void cancelled(String why) {
+      events.execute(onChange);
+    }
+
+    @Override
+    public void ended(boolean cancelled, @Nullable Throwable cause) {
+      run = null;
+      if (!cancelled) {
+        failures.add(cause == null ? 0 : 1);
+        log.taskEnded(partition, cause);
+      }
+      events.execute(onChange);
+    }
+
+    @Override
+    public void acquireFailed(Throwable cause) {
+      log.acquireFailed(cause);
+    }
+
+    @Override
+    public void releaseFailed(Throwable cause) {
+      log.releaseFailed(cause);
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package io.leasehold.partition;
+
+import io.leasehold.singleton.SingletonContext;
+import java.time.Duration;
+
+/** Adds the partition to the context of the singleton that holds it. */
+record TaskContext(SingletonContext run, int partition, int count) implements PartitionContext {
+
+  @Override
+  public long fencingToken() {
+    return run.fencingToken();
+  }
+
+  @Override
+  public boolean checkAlive() {
+    return run.checkAlive();
+  }
+
+  @Override
+  public boolean isHeld() {
+    return run.isHeld();
+  }
+
+  @Override
+  public Duration remaining() {
+    return run.remaining();
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return run.isCancelled();
+  }
+
+  @Override
+  public void onCancel(Runnable action) {
+    run.onCancel(action);
+  }
+}

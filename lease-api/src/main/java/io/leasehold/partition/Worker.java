@@ -1,0 +1,323 @@
+package io.leasehold.partition;
+
+import static java.util.Objects.requireNonNull;
+
+import io.leasehold.LeaseEvent;
+import io.leasehold.LeaseInspector;
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.Subscription;
+import io.leasehold.concurrent.EventQueue;
+import io.leasehold.partition.GroupView.Peer;
+import io.leasehold.partition.GroupView.Ranked;
+import io.leasehold.singleton.Singleton;
+import io.leasehold.singleton.SingletonContext;
+import io.leasehold.singleton.SingletonListener;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One worker's lifecycle: registers, follows the group, and competes for the partitions that the
+ * plan assigns to it. Exclusion rests on the partitions' leases alone, never on the plan. Private
+ * methods run on the event queue.
+ */
+final class Worker implements PartitionStatistics {
+
+  /** Lets one plan cover a burst of events, such as a page of the watch's initial state. */
+  private static final Duration PLAN_DELAY = Duration.ofMillis(10);
+
+  /** Returns a builder for the singleton of a lease. Called by one thread at a time. */
+  interface Singletons {
+    Singleton.Builder builder(LeaseSettings settings, SingletonListener listener);
+  }
+
+  final GroupView view;
+  final Slots slots;
+  final WorkerLog log;
+
+  private final LeaseSettings settings;
+  private final Registration registration;
+  private final LeaseNames names;
+  private final String id;
+  private final Singletons singletons;
+  private final Timer timer;
+  private final EventQueue events = new EventQueue();
+  private final List<Subscription> subscriptions = new ArrayList<>();
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+  /** The id of each partition's intended worker, or null. */
+  private final @Nullable String[] plan;
+
+  private @Nullable Singleton membership;
+
+  /** The grant of this worker's own lease, while it lasts. */
+  private @Nullable SingletonContext registered;
+
+  private boolean planScheduled;
+  private boolean closing;
+  private boolean hasLeft;
+
+  /**
+   * @param settings the group's name, and this worker's id as the owner
+   * @param startTask starts a partition's task on the given singleton
+   */
+  Worker(
+      LeaseSettings settings,
+      Registration registration,
+      Singletons singletons,
+      BiFunction<Integer, Singleton.Builder, Singleton> startTask,
+      Timer timer) {
+    this.settings = settings;
+    this.registration = registration;
+    this.names = new LeaseNames(settings.name());
+    this.id = settings.owner();
+    this.singletons = singletons;
+    this.timer = timer;
+    this.view = new GroupView(names, registration);
+    this.log = new WorkerLog(settings.name(), timer);
+    this.plan = new String[registration.count()];
+    LeaseSettings shared = settings.withValue(registration.scheme());
+    this.slots =
+        new Slots(
+            (number, listener) ->
+                startTask.apply(
+                    number, singletons.builder(shared.withName(names.partition(number)), listener)),
+            log,
+            events::execute,
+            this::changed);
+  }
+
+  /** Joins the group. Throws if the provider is closed or cannot watch. */
+  void begin(LeaseProvider provider) {
+    LeaseInspector inspector = provider.inspector();
+    LeaseSettings own = settings.withName(names.worker(id)).withValue(registration.text());
+    Singleton.Builder builder = singletons.builder(own, new Membership());
+    Subscription watch =
+        inspector.watchPrefix(names.prefix(), it -> events.execute(() -> observed(it)));
+    Subscription hook = provider.beforeClose(this::stopWork); // runs before the singletons' hooks
+    Singleton started;
+    try {
+      started = builder.startAsync(Worker::untilCancelled);
+    } catch (RuntimeException failure) {
+      watch.close();
+      hook.close();
+      throw failure;
+    }
+    events.execute(
+        () -> {
+          membership = started;
+          subscriptions.addAll(List.of(watch, hook));
+          if (closing) {
+            leave();
+          } else {
+            changed();
+          }
+        });
+  }
+
+  private static CompletionStage<Void> untilCancelled(SingletonContext context) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    context.onCancel(() -> ended.complete(null));
+    return ended;
+  }
+
+  /** Each singleton makes the provider wait for its own task, so there is nothing to wait for. */
+  private CompletionStage<Void> stopWork() {
+    events.execute(this::close);
+    return CompletableFuture.completedFuture(null);
+  }
+
+  CompletionStage<Void> shutdown() {
+    events.execute(this::close);
+    return closed();
+  }
+
+  CompletionStage<Void> closed() {
+    return closed.minimalCompletionStage();
+  }
+
+  @Override
+  public int workers() {
+    return view.ranked().size();
+  }
+
+  @Override
+  public int stopping() {
+    return slots.stopping();
+  }
+
+  @Override
+  public long taskStarts() {
+    return slots.starts();
+  }
+
+  @Override
+  public long taskFailures() {
+    return slots.failures();
+  }
+
+  private void observed(LeaseEvent event) {
+    if (!closing && view.apply(event, plan)) {
+      changed();
+    }
+  }
+
+  private void changed() {
+    if (closing) {
+      finishIfStopped();
+    } else if (!planScheduled && membership != null) {
+      planScheduled = true;
+      var unused = timer.schedule(PLAN_DELAY, () -> events.execute(this::rebalance));
+    }
+  }
+
+  private void rebalance() {
+    planScheduled = false;
+    // Workers sort after partitions, so the watch has reported those before this worker's lease.
+    if (closing
+        || registered == null
+        || !registered.checkAlive()
+        || !view.hasWorker(id, registered.fencingToken())) {
+      return;
+    }
+    Optional<Peer> conflict = view.conflict();
+    if (conflict.isPresent()) {
+      log.conflict(registration.count(), conflict.get());
+      withdraw();
+      return;
+    }
+    replan();
+    slots.retain(partition -> id.equals(plan[partition]));
+    if (!view.isHeldUnderOtherScheme()) {
+      try {
+        slots.add(
+            IntStream.range(0, plan.length).filter(it -> id.equals(plan[it])).toArray(),
+            partition -> view.holderOf(partition) == null);
+      } catch (IllegalStateException providerClosed) {
+        close();
+      }
+    }
+  }
+
+  private void replan() {
+    List<Ranked> workers = view.ranked();
+    int[] ranks =
+        Assignment.plan(
+            holders(workers), workers.stream().mapToInt(it -> it.registration().cap()).toArray());
+    int kept = 0;
+    int added = 0;
+    int removed = 0;
+    for (int partition = 0; partition < plan.length; partition++) {
+      boolean before = id.equals(plan[partition]);
+      plan[partition] =
+          ranks[partition] == Assignment.NOBODY ? null : workers.get(ranks[partition]).id();
+      boolean after = id.equals(plan[partition]);
+      kept += before && after ? 1 : 0;
+      added += !before && after ? 1 : 0;
+      removed += before && !after ? 1 : 0;
+    }
+    if (added + removed > 0) {
+      log.rebalanced(workers.size(), kept + added, added, removed);
+    }
+    log.overCapacity((int) Arrays.stream(ranks).filter(it -> it == Assignment.NOBODY).count());
+  }
+
+  /**
+   * Returns each holder's rank. This worker's holdings come from its tasks, because the watch lags
+   * behind its own acquires and releases, and a plan that ignores them can oscillate.
+   */
+  private int[] holders(List<Ranked> workers) {
+    Map<String, Integer> ranks = new HashMap<>();
+    workers.forEach(worker -> ranks.put(worker.id(), ranks.size()));
+    int own = requireNonNull(ranks.remove(id));
+    int[] holders = new int[plan.length];
+    Arrays.setAll(holders, it -> ranks.getOrDefault(view.holderOf(it), Assignment.NOBODY));
+    slots.held().forEach(partition -> holders[partition] = own);
+    return holders;
+  }
+
+  private void withdraw() {
+    Arrays.fill(plan, null);
+    slots.retain(partition -> false);
+  }
+
+  private void close() {
+    if (!closing) {
+      closing = true;
+      if (membership != null) { // otherwise begin is still running
+        leave();
+      }
+    }
+  }
+
+  /** Releases the worker's lease first, so that successors queue while the tasks stop. */
+  private void leave() {
+    subscriptions.forEach(Subscription::close);
+    var unused =
+        requireNonNull(membership)
+            .shutdown()
+            .thenRun(
+                () ->
+                    events.execute(
+                        () -> {
+                          hasLeft = true;
+                          finishIfStopped();
+                        }));
+    withdraw();
+  }
+
+  private void finishIfStopped() {
+    if (hasLeft && slots.isEmpty()) {
+      events.defer(() -> closed.complete(null));
+    }
+  }
+
+  /** Follows this worker's own lease. Without it, the others no longer plan for this worker. */
+  private final class Membership implements SingletonListener {
+
+    @Override
+    public void started(SingletonContext context) {
+      events.execute(
+          () -> {
+            registered = context;
+            changed();
+          });
+    }
+
+    @Override
+    public void cancelled(String why) {}
+
+    @Override
+    public void ended(boolean cancelled, @Nullable Throwable cause) {
+      events.execute(
+          () -> {
+            registered = null;
+            if (!closing) {
+              log.unregistered();
+              withdraw();
+            }
+          });
+    }
+
+    @Override
+    public void acquireFailed(Throwable cause) {
+      log.acquireFailed(cause);
+    }
+
+    @Override
+    public void releaseFailed(Throwable cause) {
+      log.releaseFailed(cause);
+    }
+  }
+}

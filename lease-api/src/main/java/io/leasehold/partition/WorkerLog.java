@@ -1,0 +1,116 @@
+package io.leasehold.partition;
+
+import io.leasehold.partition.GroupView.Peer;
+import io.leasehold.text.Quoted;
+import io.leasehold.time.DurationText;
+import io.leasehold.time.Timer;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A worker's log messages. One fault often affects all partitions, so repeats within ten seconds
+ * are logged at DEBUG. Thread-safe, except for the reports of a plan.
+ */
+final class WorkerLog {
+
+  private static final System.Logger LOGGER = System.getLogger(Partitions.class.getName());
+  private static final Duration QUIET_PERIOD = Duration.ofSeconds(10);
+
+  private final String prefix;
+  private final Timer timer;
+  private final Set<String> recent = ConcurrentHashMap.newKeySet();
+  private String problem = "";
+
+  WorkerLog(String group, Timer timer) {
+    this.prefix = "Partitions " + Quoted.text(group) + ": ";
+    this.timer = timer;
+  }
+
+  void rebalanced(int workers, int share, int added, int removed) {
+    LOGGER.log(
+        Level.INFO,
+        prefix
+            + "%s assigned to this worker (+%s, -%s); workers: %s"
+                .formatted(share, added, removed, workers));
+  }
+
+  void conflict(int count, Peer oldest) {
+    Registration other = oldest.registration();
+    report(
+        "this worker holds nothing, because the oldest worker, %s, uses %s; give all workers the same count and version, or finish the deployment"
+            .formatted(
+                Quoted.text(oldest.id()),
+                other == null
+                    ? "another version"
+                    : other.count() + " partitions instead of " + count));
+  }
+
+  /** Reports the number of partitions that no worker has room for, which may be zero. */
+  void overCapacity(int partitions) {
+    report(
+        partitions == 0
+            ? ""
+            : "%s unassigned, because every worker is at its cap; start more workers or raise maxPerWorker"
+                .formatted(partitions));
+  }
+
+  private void report(String current) {
+    if (!current.isEmpty() && !current.equals(problem)) {
+      LOGGER.log(Level.WARNING, prefix + current);
+    }
+    problem = current;
+  }
+
+  void unregistered() {
+    LOGGER.log(
+        Level.WARNING,
+        prefix + "the worker's lease was lost; stopping all tasks and joining again");
+  }
+
+  /** The cause's message names the remedy, such as the limit to raise. */
+  void acquireFailed(Throwable cause) {
+    String message = String.valueOf(cause.getMessage());
+    LOGGER.log(
+        limited(Level.WARNING, message.replaceAll("\\d", "")), // ignores the partition's number
+        prefix + "cannot acquire a lease, retrying: " + Quoted.line(message));
+  }
+
+  void taskEnded(int partition, @Nullable Throwable cause) {
+    String text =
+        "%sthe task of partition %s %s; restarting it after the retry interval"
+            .formatted(prefix, partition, cause == null ? "returned" : "failed");
+    if (cause == null) {
+      LOGGER.log(limited(Level.INFO, "returned"), text);
+    } else {
+      LOGGER.log(limited(Level.WARNING, cause.getClass().getName()), text, cause);
+    }
+  }
+
+  void releaseFailed(Throwable cause) {
+    LOGGER.log(
+        limited(Level.WARNING, "release"),
+        prefix + "a release was not confirmed, retrying: " + Quoted.line(String.valueOf(cause)));
+  }
+
+  void closeTimedOut(int tasks, Duration timeout) {
+    String ttl = DurationText.of(timeout);
+    LOGGER.log(
+        Level.WARNING,
+        prefix
+            + (tasks == 0
+                ? "all tasks have stopped, but the releases were not confirmed within " + ttl
+                : "tasks still running %s after cancellation: %s; each partition is released when its task stops"
+                    .formatted(ttl, tasks)));
+  }
+
+  private Level limited(Level level, String kind) {
+    if (!recent.add(kind)) {
+      return Level.DEBUG;
+    }
+    var unused = timer.schedule(QUIET_PERIOD, () -> recent.remove(kind));
+    return level;
+  }
+}
