@@ -48,7 +48,8 @@ public abstract class LeaseContract
         InspectorRules,
         ElectionRules,
         RevokeRules,
-        InputRules {
+        InputRules,
+        PartitionRules {
 
   private @Nullable ContractCluster cluster;
   private @Nullable Scene scene;
