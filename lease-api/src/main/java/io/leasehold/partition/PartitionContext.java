@@ -10,4 +10,7 @@ public interface PartitionContext extends SingletonContext {
 
   /** Returns the total number of partitions. */
   int count();
+
+  /** Returns the name of the partition's lease, under which a resource should store the token. */
+  String leaseName();
 }

@@ -293,7 +293,7 @@ public final class Partitions implements AutoCloseable {
                       context -> {
                         running.add(Thread.currentThread());
                         try {
-                          task.run(new TaskContext(context, number, count));
+                          task.run(new TaskContext(context, settings.name(), number, count));
                         } finally {
                           running.remove(Thread.currentThread());
                         }
@@ -306,7 +306,8 @@ public final class Partitions implements AutoCloseable {
       return start(
           Set.of(),
           (number, singleton) ->
-              singleton.startAsync(context -> task.start(new TaskContext(context, number, count))));
+              singleton.startAsync(
+                  context -> task.start(new TaskContext(context, settings.name(), number, count))));
     }
 
     private Partitions start(

@@ -4,7 +4,13 @@ import io.leasehold.singleton.SingletonContext;
 import java.time.Duration;
 
 /** Adds the partition to the context of the singleton that holds it. */
-record TaskContext(SingletonContext run, int partition, int count) implements PartitionContext {
+record TaskContext(SingletonContext run, String group, int partition, int count)
+    implements PartitionContext {
+
+  @Override
+  public String leaseName() {
+    return new LeaseNames(group).partition(partition);
+  }
 
   @Override
   public long fencingToken() {

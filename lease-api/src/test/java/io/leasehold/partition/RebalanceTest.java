@@ -174,6 +174,7 @@ final class RebalanceTest {
 
     List<LeaseStatus> leases = group.leases("");
     String id = leases.get(0).owner();
+    assertThat(group.last(0).context().leaseName()).isEqualTo("orders/partitions/0");
     assertThat(id).matches("a#[0-9a-f]{12}");
     assertThat(leases)
         .map(lease -> lease.name() + "|" + lease.owner() + "|" + lease.value())

@@ -3,9 +3,13 @@ package io.leasehold.raft;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.LeaseSettings;
+import io.leasehold.memory.InMemoryCluster;
+import io.leasehold.partition.Partitions;
 import io.leasehold.raft.meters.NodeMeter;
 import io.leasehold.raft.meters.NodeMeters;
 import io.leasehold.store.core.Limits;
+import io.leasehold.time.VirtualTime;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
@@ -13,11 +17,13 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +34,8 @@ final class MetersDocumentTest {
 
   /** Those of the harness are compared there. */
   private static final String HARNESS = "leasehold.http.";
+
+  private static final String PARTITIONS = "leasehold.partitions.";
 
   private final MeterRegistry registry = new SimpleMeterRegistry();
 
@@ -85,6 +93,10 @@ final class MetersDocumentTest {
   }
 
   private static List<Row> documented() throws IOException {
+    return rows().stream().filter(row -> !row.name().startsWith(PARTITIONS)).toList();
+  }
+
+  private static List<Row> rows() throws IOException {
     try (Stream<String> lines = Files.lines(DOCUMENT)) {
       return lines
           .filter(line -> line.startsWith("| `leasehold.") && !line.contains(HARNESS))
@@ -97,6 +109,39 @@ final class MetersDocumentTest {
   void hasEveryMeterThatIsDeclaredInItsOrder() throws IOException {
     assertThat(documented())
         .containsExactlyElementsOf(Arrays.stream(NodeMeter.values()).map(Row::of).toList());
+  }
+
+  @Test
+  void hasWhatAPartitionWorkerExportsUntilItsMetersAreClosed() throws IOException {
+    VirtualTime time = new VirtualTime();
+    try (InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time)) {
+      LeaseSettings settings = LeaseSettings.of("orders", "a", Duration.ofSeconds(10));
+      Partitions worker =
+          Partitions.builder(cluster.node("a"), settings, 9)
+              .maxPerWorker(5)
+              .timer(time)
+              .startAsync(
+                  context -> {
+                    if (context.partition() < 2) {
+                      throw new IOException("planned");
+                    }
+                    CompletableFuture<Void> ended = new CompletableFuture<>();
+                    context.onCancel(() -> ended.complete(null));
+                    return ended;
+                  });
+      PartitionMeters meters = PartitionMeters.register(worker, registry);
+      time.advance(Duration.ofSeconds(1));
+
+      assertThat(registry.getMeters().stream().map(Row::of))
+          .containsExactlyInAnyOrderElementsOf(
+              rows().stream().filter(row -> row.name().startsWith(PARTITIONS)).toList());
+      assertThat(List.of("owned", "stopping", "unassigned", "workers", "starts", "failures"))
+          .map(name -> registry.get(PARTITIONS + name).tag("group", "orders").meter())
+          .map(meter -> meter.measure().iterator().next().getValue())
+          .containsExactly(3.0, 0.0, 6.0, 1.0, 5.0, 2.0);
+      meters.close();
+      assertThat(registry.getMeters()).isEmpty();
+    }
   }
 
   @Test

@@ -13,10 +13,12 @@ import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.holder.CuttableLink;
+import io.leasehold.partition.Partitions;
 import io.leasehold.shedlock.LeaseLockProvider;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.FreeMembers;
+import io.leasehold.store.RecordedLog;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -32,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -260,6 +263,24 @@ final class RemoteLeasesIT {
         .hasCauseInstanceOf(LeaseUnavailableException.class)
         .hasMessageContaining("revokers");
     assertThat(leases).allMatch(Lease::checkAlive);
+  }
+
+  @Test
+  void partitionWorkerAtItsLeaseLimitNamesTheSettingAndASecondTakesTheRest() {
+    int count = 2 * (LEASES_MAX - 1); // each worker also holds its own lease
+    LeaseSettings settings = LeaseSettings.of("limited", "a", TTL);
+    Supplier<Partitions> join =
+        () ->
+            Partitions.builder(connect(via("n1")), settings, count)
+                .start(context -> new CountDownLatch(1).await());
+    try (RecordedLog log = RecordedLog.of(Partitions.class);
+        Partitions first = join.get()) {
+      await().atMost(LIMIT).until(() -> !log.linesWith("client-max-leases").isEmpty());
+
+      try (Partitions second = join.get()) {
+        await().atMost(LIMIT).until(() -> first.owned().size() + second.owned().size() == count);
+      }
+    }
   }
 
   @Test

@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
 /** Records what a class logs at INFO and above, until it is closed. Thread-safe. */
-final class RecordedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+public final class RecordedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
   private final Logger logger;
   private final List<String> lines = new CopyOnWriteArrayList<>();
@@ -18,7 +18,7 @@ final class RecordedLog extends AppenderBase<ILoggingEvent> implements AutoClose
     this.logger = logger;
   }
 
-  static RecordedLog of(Class<?> source) {
+  public static RecordedLog of(Class<?> source) {
     return of(source.getName());
   }
 
@@ -36,7 +36,7 @@ final class RecordedLog extends AppenderBase<ILoggingEvent> implements AutoClose
   }
 
   /** Returns the lines that contain a text. Each starts with its level. */
-  List<String> linesWith(String text) {
+  public List<String> linesWith(String text) {
     return lines.stream().filter(line -> line.contains(text)).toList();
   }
 

@@ -84,6 +84,7 @@ final class MetricsIT {
             "(?m)^\\| `(leasehold\\.[^`]+)` \\| (\\w+) \\| ([\\w-]+) \\|",
             Files.readString(DOCS.resolve("metrics.md")))
         .stream()
+        .filter(row -> !row.group(1).startsWith("leasehold.partitions.")) // not a node's own
         .collect(
             toMap(
                 row -> {

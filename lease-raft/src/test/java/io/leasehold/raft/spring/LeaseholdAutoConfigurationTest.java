@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryLeases;
+import io.leasehold.partition.Partitions;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.shedlock.LeaseLockProvider;
@@ -12,9 +14,12 @@ import io.leasehold.spring.FencedLock;
 import io.leasehold.spring.LeaseLockRegistry;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.StoreStartException;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -83,6 +88,24 @@ final class LeaseholdAutoConfigurationTest {
         .filter(Objects::nonNull)
         .findFirst()
         .orElseThrow();
+  }
+
+  @Test
+  void partitionsBeanHasMetersUntilTheContextCloses() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    try (InMemoryLeases leases = InMemoryLeases.create()) {
+      LeaseSettings settings = LeaseSettings.of("orders", "n1", Duration.ofSeconds(10));
+      ApplicationContextRunner withWorker =
+          application.withBean(
+              Partitions.class, () -> Partitions.builder(leases, settings, 1).start(task -> {}));
+
+      withWorker.run(context -> assertThat(context).hasNotFailed());
+      withWorker
+          .withBean(MeterRegistry.class, () -> registry)
+          .run(context -> assertThat(registry.getMeters()).hasSize(6));
+
+      assertThat(registry.getMeters()).isEmpty();
+    }
   }
 
   @Test

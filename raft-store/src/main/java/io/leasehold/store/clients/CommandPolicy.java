@@ -103,7 +103,7 @@ record CommandPolicy(
   }
 
   private String overLimit() {
-    return "client %s holds or waits for its limit of %s leases, or the store is nearly full; release some, or raise the client port's maxLeasesPerClient"
+    return "client %s holds or waits for its limit of %s leases, or the store is nearly full; release some, or raise the members' client-max-leases (maxLeasesPerClient)"
         .formatted(node(), leasesMax);
   }
 }
