@@ -1,0 +1,77 @@
+package io.leasehold.lock;
+
+import static io.leasehold.lock.RecipeFixture.TTL;
+import static io.leasehold.lock.RecipeFixture.failure;
+import static io.leasehold.lock.RecipeFixture.granted;
+import static java.time.Duration.ZERO;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.leasehold.LeaseIndeterminateException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+final class HeldLeaseTest {
+
+  @AutoClose private final RecipeFixture fixture = new RecipeFixture();
+  private final LeaseScope held = granted(fixture.all(fixture.node("n1"), ZERO, "a", "b"));
+  private final List<String> losses = new ArrayList<>();
+
+  @Test
+  void eachHandlerReceivesTheFirstLossOnly() {
+    held.onLost(
+        lost -> {
+          throw new IllegalStateException("expected by the test");
+        });
+    held.onLost(lost -> losses.add("early " + lost.lease()));
+    held.onLost(lost -> losses.add("unsubscribed")).close();
+
+    fixture.revoke("b");
+    fixture.revoke("a");
+    held.onLost(lost -> losses.add("late " + lost.lease()));
+
+    assertThat(losses).containsExactly("early b", "late b");
+  }
+
+  @Test
+  void releaseIsNotALossAndHappensOnce() {
+    held.onLost(lost -> losses.add(lost.lease()));
+
+    assertThat(held.release()).isCompleted();
+    assertThat(held.release()).isCompleted();
+    held.close();
+
+    assertThat(held.checkAlive()).isFalse();
+    assertThat(held.remaining()).isZero();
+    assertThat(losses).isEmpty();
+    assertThat(fixture.stored()).isEmpty();
+  }
+
+  @Test
+  void oneLossEndsTheScopeAndCloseReleasesTheRest() {
+    fixture.revoke("b");
+
+    assertThat(held.checkAlive()).isFalse();
+    assertThat(held.remaining()).isZero();
+    assertThat(fixture.storedNames()).containsExactly("a");
+    assertThatThrownBy(held::close)
+        .isInstanceOfSatisfying(
+            LockLostException.class,
+            lost -> assertThat(lost.fencingToken()).isEqualTo(held.fencingToken("b")));
+    assertThat(fixture.stored()).isEmpty();
+  }
+
+  @Test
+  void unconfirmedReleaseFails() {
+    fixture.cluster.disconnect("n1");
+
+    CompletionStage<Void> released = held.release();
+    assertThat(held.checkAlive()).isFalse();
+    fixture.time.advance(TTL);
+
+    assertThat(failure(released)).isInstanceOf(LeaseIndeterminateException.class);
+  }
+}

@@ -1,0 +1,142 @@
+package io.leasehold.lock;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseEvent;
+import io.leasehold.LeaseInspector;
+import io.leasehold.LeaseLost;
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseStatus;
+import io.leasehold.Subscription;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Delays every response, so that a test can act between two steps of a recipe. */
+record SlowProvider(LeaseProvider provider, Timer timer, Supplier<Duration> latency)
+    implements LeaseProvider {
+
+  private <T> CompletionStage<T> delayed(CompletionStage<T> response) {
+    CompletableFuture<Void> due = new CompletableFuture<>();
+    response.whenComplete(
+        (value, failure) -> timer.schedule(latency.get(), () -> due.complete(null)));
+    return due.thenCompose(now -> response);
+  }
+
+  @Override
+  public Lease lease(LeaseSettings settings) {
+    return new SlowLease(provider.lease(settings));
+  }
+
+  @Override
+  public LeaseInspector inspector() {
+    return new SlowInspector(provider.inspector());
+  }
+
+  @Override
+  public Subscription beforeClose(Supplier<? extends CompletionStage<?>> stop) {
+    return provider.beforeClose(stop);
+  }
+
+  @Override
+  public void close() {
+    provider.close();
+  }
+
+  private final class SlowLease implements Lease {
+    private final Lease lease;
+
+    SlowLease(Lease lease) {
+      this.lease = lease;
+    }
+
+    @Override
+    public LeaseSettings settings() {
+      return lease.settings();
+    }
+
+    @Override
+    public CompletionStage<Boolean> acquire() {
+      return delayed(lease.acquire());
+    }
+
+    @Override
+    public CompletionStage<Boolean> acquire(Duration maxWait) {
+      return delayed(lease.acquire(maxWait));
+    }
+
+    @Override
+    public CompletionStage<Void> release() {
+      return delayed(lease.release());
+    }
+
+    @Override
+    public boolean checkAlive() {
+      return lease.checkAlive();
+    }
+
+    @Override
+    public Duration remaining() {
+      return lease.remaining();
+    }
+
+    @Override
+    public OptionalLong fencingToken() {
+      return lease.fencingToken();
+    }
+
+    @Override
+    public Subscription onLost(Consumer<LeaseLost> handler) {
+      return lease.onLost(handler);
+    }
+
+    @Override
+    public void expireOnClose() {
+      lease.expireOnClose();
+    }
+  }
+
+  private final class SlowInspector implements LeaseInspector {
+    private final LeaseInspector inspector;
+
+    SlowInspector(LeaseInspector inspector) {
+      this.inspector = inspector;
+    }
+
+    @Override
+    public CompletionStage<List<LeaseStatus>> list() {
+      return delayed(inspector.list());
+    }
+
+    @Override
+    public CompletionStage<Optional<LeaseStatus>> find(String name) {
+      return delayed(inspector.find(name));
+    }
+
+    @Override
+    public Subscription watch(String name, Consumer<LeaseEvent> observer) {
+      return inspector.watch(name, observer);
+    }
+
+    @Override
+    public Subscription watchAll(Consumer<LeaseEvent> observer) {
+      return inspector.watchAll(observer);
+    }
+
+    @Override
+    public CompletionStage<Boolean> revoke(String name, long token, String reason) {
+      return delayed(inspector.revoke(name, token, reason));
+    }
+
+    @Override
+    public CompletionStage<Boolean> revokeUnsafely(String name, long token, String reason) {
+      return delayed(inspector.revokeUnsafely(name, token, reason));
+    }
+  }
+}
