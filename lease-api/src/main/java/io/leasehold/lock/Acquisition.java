@@ -161,13 +161,18 @@ final class Acquisition<T extends HeldLease> {
     if (endedMeanwhile) {
       var unused = release(lease);
     }
-    // Requests can run in parallel, and a failure must not wait for the others.
     return response.whenComplete(
         (granted, failure) -> {
           if (failure != null && isRequested(lease)) {
-            fail(Futures.unwrap(failure));
+            fail(Futures.unwrap(failure)); // without waiting for parallel requests
+          } else if (failure == null && !granted) {
+            forget(lease); // its release would undo a later grant of the same name
           }
         });
+  }
+
+  private synchronized void forget(Lease lease) {
+    requested.remove(lease);
   }
 
   private synchronized boolean isRequested(Lease lease) {
@@ -179,9 +184,7 @@ final class Acquisition<T extends HeldLease> {
    * an unconfirmed release.
    */
   CompletableFuture<?> release(Lease lease) {
-    synchronized (this) {
-      requested.remove(lease);
-    }
+    forget(lease);
     CompletableFuture<?> done = lease.release().exceptionally(e -> null).toCompletableFuture();
     synchronized (this) {
       releases.removeIf(CompletableFuture::isDone);

@@ -68,6 +68,18 @@ final class LeaseSemaphoreTest {
   }
 
   @Test
+  void callerThatLosesTheRaceForASlotGetsItLater() {
+    var winner = fixture.permit(fixture.slowNode("n1"), 1, FOREVER);
+    var loser = fixture.permit(fixture.slowNode("n2"), 1, FOREVER);
+    fixture.time.advance(Duration.ofSeconds(1));
+
+    var unused = granted(winner).release();
+    fixture.time.advance(Duration.ofSeconds(1));
+
+    assertThat(granted(loser).checkAlive()).isTrue();
+  }
+
+  @Test
   void deadHoldersPermitReturnsAfterItsTtl() {
     Permit dead = granted(fixture.permit(n1, 1, ZERO));
     var waiter = fixture.permit(n2, 1, FOREVER);
@@ -158,24 +170,15 @@ final class LeaseSemaphoreTest {
   @Test
   void fullQueueRejectsAWaiterAndServesTheOthersInOrder() {
     Permit held = granted(fixture.permit(n1, 1, ZERO));
-    List<Integer> served = new ArrayList<>();
-    List<Integer> waiters = IntStream.range(0, 1_001).boxed().toList(); // one holds the queue lease
-    for (int waiter : waiters) {
-      var unused =
-          fixture
-              .permit(n2, 1, FOREVER)
-              .thenAccept(
-                  permit -> {
-                    served.add(waiter);
-                    var unusedRelease = permit.release();
-                  });
-    }
+    // The first waiter holds the queue lease, so it does not count towards that lease's limit.
+    var waiters = Stream.generate(() -> fixture.permit(n2, 1, FOREVER)).limit(1_001).toList();
 
     assertThat(failure(fixture.permit(n2, 1, FOREVER)))
         .isInstanceOf(LeaseUnavailableException.class)
         .hasMessageContaining("exports/queue");
     held.close();
-    assertThat(served).isEqualTo(waiters);
+    waiters.forEach(waiter -> granted(waiter).close());
+    assertThat(fixture.stored()).isEmpty();
   }
 
   @ParameterizedTest

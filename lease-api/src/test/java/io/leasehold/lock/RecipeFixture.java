@@ -48,7 +48,7 @@ final class RecipeFixture implements AutoCloseable {
 
   /** Returns a node whose responses each take one {@link #STEP}. */
   LeaseProvider slowNode(String name) {
-    return new SlowProvider(node(name), time, () -> STEP);
+    return new SlowProvider(node(name), time, STEP);
   }
 
   CompletableFuture<Permit> permit(LeaseProvider node, int permits, Duration maxWait) {

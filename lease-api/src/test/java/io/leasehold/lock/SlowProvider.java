@@ -19,13 +19,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Delays every response, so that a test can act between two steps of a recipe. */
-record SlowProvider(LeaseProvider provider, Timer timer, Supplier<Duration> latency)
+record SlowProvider(LeaseProvider provider, Timer timer, Duration latency)
     implements LeaseProvider {
 
   private <T> CompletionStage<T> delayed(CompletionStage<T> response) {
     CompletableFuture<Void> due = new CompletableFuture<>();
     response.whenComplete(
-        (value, failure) -> timer.schedule(latency.get(), () -> due.complete(null)));
+        (value, failure) -> timer.schedule(latency, () -> due.complete(null)));
     return due.thenCompose(now -> response);
   }
 
