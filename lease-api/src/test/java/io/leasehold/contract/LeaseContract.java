@@ -49,7 +49,8 @@ public abstract class LeaseContract
         ElectionRules,
         RevokeRules,
         InputRules,
-        PartitionRules {
+        PartitionRules,
+        LockRecipeRules {
 
   private @Nullable ContractCluster cluster;
   private @Nullable Scene scene;

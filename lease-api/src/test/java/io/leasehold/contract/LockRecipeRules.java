@@ -171,8 +171,10 @@ public interface LockRecipeRules {
     recipes.release(reader);
     recipes.release(b);
 
-    assertThat(scene.awaitFailure("the writer", writer)).isInstanceOf(LeaseUnavailableException.class);
-    assertThat(scene.awaitFailure("the scope", scope)).isInstanceOf(LeaseUnavailableException.class);
+    assertThat(scene.awaitFailure("the writer", writer))
+        .isInstanceOf(LeaseUnavailableException.class);
+    assertThat(scene.awaitFailure("the scope", scope))
+        .isInstanceOf(LeaseUnavailableException.class);
     scene.until("nothing is held", () -> recipes.stored("/").isEmpty());
   }
 
@@ -189,7 +191,10 @@ public interface LockRecipeRules {
 
     for (boolean cancel : List.of(true, false)) {
       List<CompletableFuture<?>> calls =
-          List.of(recipes.permit(N2, 1), recipes.write(N2), recipes.all(N2, LockRecipes.WAIT, "a", "b"));
+          List.of(
+              recipes.permit(N2, 1),
+              recipes.write(N2),
+              recipes.all(N2, LockRecipes.WAIT, "a", "b"));
       recipes.awaitWaiters("/", 3);
       if (cancel) {
         calls.forEach(call -> call.cancel(false));

@@ -92,7 +92,8 @@ final class LockRecipes {
 
   /** Returns the leases whose names start with the scene's name and a suffix. */
   List<LeaseStatus> stored(String suffix) {
-    return scene.await("the listing", scene.inspector(N3).listPrefix(scene.name() + suffix, "", 100));
+    return scene.await(
+        "the listing", scene.inspector(N3).listPrefix(scene.name() + suffix, "", 100));
   }
 
   /** Waits until the {@link #stored} leases have the given number of waiters in total. */

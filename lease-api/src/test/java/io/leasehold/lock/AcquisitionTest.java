@@ -62,7 +62,8 @@ final class AcquisitionTest {
       LeaseProvider node = fixture.node("blocker");
       List<? extends HeldLease> held =
           switch (this) {
-            case PERMIT -> Stream.generate(() -> granted(fixture.permit(node, 3, ZERO))).limit(3).toList();
+            case PERMIT ->
+                Stream.generate(() -> granted(fixture.permit(node, 3, ZERO))).limit(3).toList();
             case READ -> List.of(granted(fixture.write(node, ZERO)));
             case WRITE -> List.of(granted(fixture.read(node, ZERO)));
             case ALL -> List.of(granted(fixture.all(node, ZERO, "b")));

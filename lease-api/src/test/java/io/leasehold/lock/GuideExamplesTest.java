@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 /** Runs the guide's examples for the semaphore, the read-write lease and several names. */
 final class GuideExamplesTest {
 
-  @AutoClose private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(new VirtualTime());
+  @AutoClose
+  private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(new VirtualTime());
+
   private final LeaseProvider leases = cluster.node("n1");
 
   /** Tokens count the grants, so the next token shows how many the example received. */

@@ -148,7 +148,8 @@ final class LeaseSemaphoreTest {
 
   @Test
   void waiterKeepsOneOfSeveralGrants() {
-    List<Permit> held = Stream.generate(() -> granted(fixture.permit(n1, 3, ZERO))).limit(3).toList();
+    List<Permit> held =
+        Stream.generate(() -> granted(fixture.permit(n1, 3, ZERO))).limit(3).toList();
     var waiter = fixture.permit(fixture.slowNode("n2"), 3, FOREVER);
     fixture.time.advance(Duration.ofSeconds(1));
 

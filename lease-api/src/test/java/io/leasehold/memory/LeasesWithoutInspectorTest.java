@@ -1,5 +1,7 @@
 package io.leasehold.memory;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.leasehold.Lease;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
@@ -7,12 +9,16 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.contract.ContractCluster;
 import io.leasehold.contract.LeaseContract;
+import io.leasehold.contract.Scene;
+import io.leasehold.lock.LeaseSemaphore;
+import io.leasehold.lock.ReadWriteLease;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
 
 /**
  * The kit on a backend that can do the least: what it cannot be asked is aborted, nothing fails.
@@ -22,6 +28,19 @@ final class LeasesWithoutInspectorTest extends LeaseContract {
   @Override
   protected ContractCluster newCluster() {
     return new Blind(MemoryContractCluster.onVirtualTime());
+  }
+
+  @Test
+  void recipesThatNeedAnInspectorAreRejected() {
+    LeaseProvider leases = scene().cluster().node(Scene.N1);
+    LeaseSettings settings = scene().settings("a");
+
+    assertThatThrownBy(() -> LeaseSemaphore.of(leases, settings, 1))
+        .isInstanceOf(UnsupportedOperationException.class)
+        .hasMessageStartingWith("LeaseSemaphore needs an inspector");
+    assertThatThrownBy(() -> ReadWriteLease.of(leases, settings))
+        .isInstanceOf(UnsupportedOperationException.class)
+        .hasMessageStartingWith("ReadWriteLease needs an inspector");
   }
 
   private record Blind(MemoryContractCluster cluster) implements ContractCluster {
