@@ -300,6 +300,7 @@ final class ChaosRun implements AutoCloseable {
   /** Gives everything back, closes all nodes in order, and sees them end. */
   private void finish(RunLog log) throws IOException {
     long begin = log.now();
+    log.mark(Mark.What.DRAIN);
     for (ChaosNode node : cluster.nodes()) {
       if (node.isReady()) {
         node.learnClock();

@@ -36,6 +36,15 @@ final class Calm {
     ends = merged.stream().mapToLong(window -> window[1]).toArray();
   }
 
+  /** Returns this calm time without further periods, which need no time to settle. */
+  Calm without(List<Disturbance> periods) {
+    List<Disturbance> all = new ArrayList<>(periods);
+    for (int i = 0; i < starts.length; i++) {
+      all.add(new Disturbance(starts[i], ends[i]));
+    }
+    return new Calm(all, 0);
+  }
+
   /** The instant at which {@code calmNanos} of calm have passed since {@code from}. */
   long after(long from, long calmNanos) {
     if (from == Call.NEVER) {

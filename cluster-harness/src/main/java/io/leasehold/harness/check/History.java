@@ -8,6 +8,7 @@ import io.leasehold.harness.check.history.HistoryEvent.Lost;
 import io.leasehold.harness.check.history.HistoryEvent.Sample;
 import io.leasehold.harness.check.history.HistoryEvent.Watched;
 import io.leasehold.harness.check.history.HistoryHeader;
+import io.leasehold.harness.check.history.Recipe;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +23,13 @@ import java.util.Map;
  * @param callsByHandle in the order of their invocations
  * @param unknownAcquires when each acquire was invoked whose outcome nobody knows, in order
  * @param losses in the order of time
- * @param tasks in no order
+ * @param tasks the singleton's, in no order
+ * @param grants the recipes', in no order
  * @param malformed calls whose lines do not fit together, each with what is wrong
  * @param calm the time in which no member and no client was disturbed
  * @param calmByNode the time in which neither that node nor any member was disturbed
  * @param faultsOverAt the mark after the last fault; the end of the record when there is none
+ * @param drainedAt when the workload was told to stop; never in an interrupted run or in format 1
  * @param endedAt the latest stamp
  * @param sampleCount how many samples there were before they were folded
  */
@@ -44,10 +47,12 @@ record History(
     List<Guarded> guarded,
     List<Digest> digests,
     List<TaskRun> tasks,
+    Map<Recipe, List<TaskRun>> grants,
     List<Malformed> malformed,
     Calm calm,
     Map<String, Calm> calmByNode,
     long faultsOverAt,
+    long drainedAt,
     long endedAt,
     long sampleCount) {
 
@@ -84,6 +89,18 @@ record History(
     int i = Arrays.binarySearch(invoked, instant);
     int first = i < 0 ? -i - 1 : i;
     return first == invoked.length ? Call.NEVER : invoked[first];
+  }
+
+  List<TaskRun> grantsOf(Recipe recipe) {
+    return grants.getOrDefault(recipe, List.of());
+  }
+
+  long longestTtlNanos() {
+    return leases.stream()
+        .flatMap(lease -> lease.calls().stream())
+        .mapToLong(call -> call.invoke().ttlNanos())
+        .max()
+        .orElse(0);
   }
 
   long callCount() {

@@ -32,9 +32,12 @@ public final class HistoryChecker {
           new PromptTurnover(),
           new FencedWrites(),
           new SingletonTasks(),
+          new RecipeExclusion(),
           new QueueOrder(),
           new Linearizability(),
-          new Recovery());
+          new Recovery(),
+          new PartitionBalance(),
+          new RecipeProgress());
 
   private HistoryChecker() {}
 

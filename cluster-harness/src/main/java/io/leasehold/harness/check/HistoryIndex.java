@@ -19,10 +19,12 @@ import io.leasehold.harness.check.history.HistoryEvent.Task;
 import io.leasehold.harness.check.history.HistoryEvent.Watched;
 import io.leasehold.harness.check.history.HistoryHeader;
 import io.leasehold.harness.check.history.HistoryReader;
+import io.leasehold.harness.check.history.Recipe;
 import io.leasehold.harness.check.history.UnreadableHistoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -51,6 +53,7 @@ final class HistoryIndex {
   private long sampleCount;
   private long endedAt;
   private long faultsOverAt = Call.NEVER;
+  private long drainedAt = Call.NEVER;
 
   /** Reads and indexes a whole history. */
   static History read(Path file) throws UnreadableHistoryException {
@@ -100,6 +103,8 @@ final class HistoryIndex {
     } else if (event instanceof Mark mark) {
       if (mark.what() == Mark.What.FAULTS_OVER) {
         faultsOverAt = mark.at();
+      } else if (mark.what() == Mark.What.DRAIN) {
+        drainedAt = mark.at();
       }
     } else {
       throw new IllegalStateException("unknown event type: " + event);
@@ -136,6 +141,14 @@ final class HistoryIndex {
         });
     watched.sort(Comparator.comparingLong(Watched::at));
     List<FaultSpan> spans = spans();
+    List<TaskRun> ofSingleton = new ArrayList<>();
+    Map<Recipe, List<TaskRun>> grants = new EnumMap<>(Recipe.class);
+    for (TaskRun run : tasks.values()) {
+      Recipe.of(run.handle().lease())
+          .map(recipe -> grants.computeIfAbsent(recipe, none -> new ArrayList<>()))
+          .orElse(ofSingleton)
+          .add(run);
+    }
     return new History(
         header,
         List.copyOf(leases),
@@ -149,11 +162,13 @@ final class HistoryIndex {
         List.copyOf(watched),
         List.copyOf(guarded),
         List.copyOf(digests),
-        List.copyOf(tasks.values()),
+        List.copyOf(ofSingleton),
+        grants,
         List.copyOf(malformed),
         new Calm(disturbances(spans, Set.of()), header.parameters().settleNanos()),
         calmByNode(header, spans),
         Math.min(faultsOverAt, endedAt),
+        drainedAt,
         endedAt,
         sampleCount);
   }

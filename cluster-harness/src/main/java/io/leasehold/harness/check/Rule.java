@@ -29,11 +29,17 @@ public enum Rule {
   S15("an abandoned lease becomes free in time"),
   S17("the fenced resource accepts no stale token and loses no write"),
   S18("singleton tasks act one at a time, in token order, and end before release"),
+  S19("a partition's tasks are valid one at a time, in token order"),
+  S20("a semaphore never has more valid permits than its count"),
+  S21("a writer is valid alone, and writers follow in token order"),
+  S22("a valid scope holds all of its names alone, in token order"),
   FIFO("waiters are served in arrival order"),
   LIN("acquire, release and revoke are linearizable"),
   L1("a dead holder is replaced in time"),
   L2("no lease is lost without a cause"),
-  L3("after the last fault every node acquires and releases again");
+  L3("after the last fault every node acquires and releases again"),
+  L4("in the end all partitions are assigned, with loads within one"),
+  L5("every recipe makes progress, without deadlock or starvation");
 
   private final String promise;
 

@@ -6,7 +6,7 @@ import io.leasehold.harness.check.history.HistoryEvent.Task.Moment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a singleton's task, as far as it was seen. Immutable.
+ * One run of a singleton's task, or one grant of a recipe, as far as it was seen. Immutable.
  *
  * @param first when it is first known to have run
  * @param last when it is last known to have run

@@ -37,6 +37,9 @@ final class Story {
   private long calls;
   private int faults;
 
+  /** Above the task numbers that tests choose. */
+  private long grants = 1_000;
+
   /** Acquired at once. */
   Story granted(Handle by, long from, long to, long token) {
     return granted(by, from, to, token, 0);
@@ -144,6 +147,19 @@ final class Story {
   /** A task's moment. */
   Story task(Handle by, long task, long token, long at, Task.Moment moment) {
     events.add(new Task(nanos(at), nanos(at) + 1, task, by, token, moment));
+    return this;
+  }
+
+  /** A recipe's grant that is sampled valid at both ends of a period. */
+  Story valid(String node, String lease, long token, long from, long to) {
+    Handle by = new Handle(node, 1, node, lease);
+    long number = ++grants;
+    return task(by, number, token, from, Task.Moment.ALIVE)
+        .task(by, number, token, to, Task.Moment.ALIVE);
+  }
+
+  Story drained(long at) {
+    events.add(new Mark(nanos(at), Mark.What.DRAIN));
     return this;
   }
 

@@ -7,6 +7,7 @@ import io.leasehold.harness.check.history.Handle;
 import io.leasehold.harness.check.history.HistoryEvent.Invoke;
 import io.leasehold.harness.check.history.HistoryEvent.Return;
 import io.leasehold.harness.check.history.HistoryEvent.Watched;
+import io.leasehold.harness.check.history.Recipe;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;
@@ -55,8 +56,8 @@ final class Operator {
   }
 
   private void observe(LeaseEvent event) {
-    if (LargeSession.contains(event.name())) {
-      return;
+    if (LargeSession.contains(event.name()) || event.name().startsWith(Recipe.PREFIX)) {
+      return; // The calls on these leases are not recorded.
     }
     recorder.write(
         new Watched(

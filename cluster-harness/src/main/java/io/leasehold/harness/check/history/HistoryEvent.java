@@ -315,6 +315,8 @@ public sealed interface HistoryEvent {
     public enum What {
       /** From here on no fault is active, and none will begin. */
       FAULTS_OVER,
+      /** The workload is told to stop. Since format 2. */
+      DRAIN,
       /** The record ends. */
       END
     }
@@ -403,7 +405,7 @@ public sealed interface HistoryEvent {
   }
 
   /**
-   * A moment in one run of a singleton's task, in which it was running.
+   * A moment in one run of a singleton's task, or in the use of one grant of a {@link Recipe}.
    *
    * @param from the earliest instant at which it can have been
    * @param at the latest

@@ -9,7 +9,7 @@ import java.util.Map;
 /**
  * The first line of a history: what run this was, and what the judge has to know about it.
  *
- * @param format version of the format; this code reads and writes {@value #FORMAT}
+ * @param format version of the format; this code writes {@value #FORMAT}, and also reads 1
  * @param seed what the run's choices came from
  * @param command how to run it again
  * @param started wall-clock time of the start, for people
@@ -26,16 +26,16 @@ public record HistoryHeader(
     Parameters parameters,
     Map<String, String> notes) {
 
-  /** The version of the format. */
-  public static final int FORMAT = 1;
+  /** The version of the format. Version 2 added the {@linkplain Recipe recipes}. */
+  public static final int FORMAT = 2;
 
   /** Key of the note that lists, separated by commas, the nodes that are remote clients. */
   public static final String CLIENTS_NOTE = "clients";
 
   public HistoryHeader {
-    if (format != FORMAT) {
+    if (format < 1 || format > FORMAT) {
       throw new IllegalArgumentException(
-          "unknown format " + format + "; this version reads format " + FORMAT);
+          "unknown format " + format + "; this version reads formats 1 to " + FORMAT);
     }
     requireNonNull(command, "command");
     started = started == null ? "" : started;
