@@ -30,7 +30,8 @@ import picocli.CommandLine.Spec;
       "Inject faults into a local cluster under load and check the recorded history.",
       "Members and remote clients acquire, hold and release the same leases while a"
           + " singleton task runs on one of them. Half of the members' kills, pauses,"
-          + " partitions and restarts target the member that runs it.",
+          + " partitions and restarts target the member that runs it. All of them also use"
+          + " Partitions, LeaseSemaphore, ReadWriteLease and LeaseScope.acquireAll.",
       "The seed determines the fault schedule. Packet loss, full disks and power"
           + " loss need root; wall-clock jumps and fsync faults need a C compiler; clock"
           + " drift needs libfaketime. Faults that cannot be injected are reported."

@@ -11,6 +11,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,9 @@ class ChaosSmokeIT {
                 assertThat(score.judged()).as("%s", rule).isPositive();
               }
             });
+    assertThat(List.of(Rule.S19, Rule.S20, Rule.S21, Rule.S22, Rule.L5))
+        .as("the recipes were checked")
+        .allMatch(rule -> judgement.verdict().rules().get(rule).judged() > 0);
     assertThat(judgement.verdict().totals().byKind())
         .containsKeys("client-kill", "client-pause", "client-partition", "client-link");
     Set<String> holders = new HashSet<>();

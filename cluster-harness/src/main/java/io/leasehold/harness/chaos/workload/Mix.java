@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Random;
 
 /**
- * What the clients, and the singleton, choose, from a seed. Confined to one thread.
+ * What the clients, the singleton and the recipes choose, from a seed. Confined to one thread.
  *
  * <p>Most holds are short, so that there is much to judge; one in ten lasts for several times to
  * live, so that faults meet a holder that relies on its renewals.
@@ -77,6 +77,22 @@ final class Mix {
     return random.nextBoolean()
         ? Duration.ZERO
         : Duration.ofMillis(random.nextInt((int) ttl.toMillis() / 3));
+  }
+
+  /** One hold in twelve outlasts its TTL. */
+  Duration holdOfRecipe(Duration ttl) {
+    return random.nextInt(12) == 0
+        ? ttl.plusMillis(random.nextInt((int) ttl.toMillis() / 2))
+        : Duration.ofMillis(10 + random.nextInt(100));
+  }
+
+  /** Sometimes long, so that a recipe is also acquired without queueing. */
+  Duration thinkBetweenGrants() {
+    return Duration.ofMillis(random.nextInt(random.nextInt(4) == 0 ? 1_000 : 100));
+  }
+
+  Duration untilFailure() {
+    return Duration.ofMillis(random.nextInt(900));
   }
 
   Duration untilStepDown() {

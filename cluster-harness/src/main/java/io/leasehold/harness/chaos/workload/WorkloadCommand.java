@@ -163,7 +163,8 @@ public final class WorkloadCommand implements Callable<Integer> {
     List<String> all = Stream.concat(names.stream(), Stream.of(SINGLETON)).toList();
     Operator operator = new Operator(id, run, all, leases.inspector(), recorder, timer, mix);
     new WorkTimer("sampler").repeat(SAMPLE_PAUSE, sampler::round);
-    Work work = new Work(clients, singleton, operator);
+    RecipeWork recipes = new RecipeWork(id, run, leases, ttl, recorder, new Mix(-seed * 31));
+    Work work = new Work(clients, singleton, recipes, operator);
     var unused = timer.schedule(Duration.ZERO, work::start);
     return work;
   }
@@ -198,18 +199,20 @@ public final class WorkloadCommand implements Callable<Integer> {
   }
 
   /** All that this node does with leases. Confined to the workload's timer. */
-  private record Work(List<WorkClient> clients, SingletonWork singleton, Operator operator) {
+  private record Work(List<WorkClient> clients, SingletonWork singleton, RecipeWork recipes, Operator operator) {
 
     void start() {
       operator.start();
       clients.forEach(WorkClient::start);
       singleton.start();
+      recipes.start();
     }
 
     void stop() {
       operator.stop();
       clients.forEach(WorkClient::stop);
       singleton.stop();
+      recipes.stop();
     }
   }
 }

@@ -1,0 +1,82 @@
+package io.leasehold.harness.chaos.workload;
+
+import io.leasehold.lock.HeldLease;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Acquires, holds and releases one kind of grant in a loop. Short waits, which exercise withdrawal,
+ * alternate with waits so long that no timeout hides a deadlock. Confined to the holder's timer.
+ */
+final class LockClient {
+
+  private static final Duration LONG_WAIT = Duration.ofHours(1);
+
+  private final RecordedGrant.Holder holder;
+  private final Duration ttl;
+  private final Mix mix;
+  private final Function<Duration, CompletionStage<Acquired>> recipe;
+  private boolean waitsLong;
+  private boolean stopped;
+
+  /** A grant, with its tokens by the leases' names in the history. */
+  record Acquired(HeldLease held, Map<String, Long> tokens) {
+
+    static Acquired of(HeldLease held, String lease) {
+      return new Acquired(held, Map.of(lease, held.fencingToken()));
+    }
+  }
+
+  /** Creates a client whose {@code recipe} acquires with the given maximum wait. */
+  LockClient(
+      RecordedGrant.Holder holder,
+      Duration ttl,
+      Mix mix,
+      Function<Duration, CompletionStage<Acquired>> recipe) {
+    this.holder = holder;
+    this.ttl = ttl;
+    this.mix = mix;
+    this.recipe = recipe;
+  }
+
+  void start() {
+    later(mix.thinkBetweenGrants(), this::acquire);
+  }
+
+  /** Makes no further requests. */
+  void stop() {
+    stopped = true;
+  }
+
+  private void acquire() {
+    if (!stopped) {
+      waitsLong = !waitsLong;
+      var unused =
+          recipe
+              .apply(waitsLong ? LONG_WAIT : mix.wait(ttl))
+              .whenComplete((acquired, failure) -> later(Duration.ZERO, () -> hold(acquired)));
+    }
+  }
+
+  private void hold(@Nullable Acquired acquired) {
+    if (acquired == null) {
+      start();
+      return;
+    }
+    HeldLease held = acquired.held();
+    RecordedGrant grant = RecordedGrant.start(holder, acquired.tokens(), held::checkAlive);
+    later(
+        stopped ? Duration.ZERO : mix.holdOfRecipe(ttl),
+        () -> {
+          grant.end();
+          var unused = held.release().whenComplete((done, failure) -> later(Duration.ZERO, this::start));
+        });
+  }
+
+  private void later(Duration delay, Runnable action) {
+    var unused = holder.timer().schedule(delay, action);
+  }
+}

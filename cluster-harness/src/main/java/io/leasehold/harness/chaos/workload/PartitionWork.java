@@ -1,0 +1,62 @@
+package io.leasehold.harness.chaos.workload;
+
+import io.leasehold.harness.check.history.Recipe;
+import io.leasehold.partition.AsyncPartitionTask;
+import io.leasehold.partition.PartitionContext;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The task of every partition. It runs until it is cancelled, and may then stop slowly. Every third
+ * task of a process fails early instead, so failures accompany each rebalance and then die out.
+ * Confined to the holder's timer, except for {@link #start}.
+ */
+final class PartitionWork implements AsyncPartitionTask {
+
+  private final RecordedGrant.Holder holder;
+  private final Duration ttl;
+  private final Mix mix;
+  private int started;
+
+  PartitionWork(RecordedGrant.Holder holder, Duration ttl, Mix mix) {
+    this.holder = holder;
+    this.ttl = ttl;
+    this.mix = mix;
+  }
+
+  @Override
+  public CompletionStage<?> start(PartitionContext context) {
+    CompletableFuture<Void> stopped = new CompletableFuture<>();
+    later(Duration.ZERO, () -> run(context, stopped));
+    return stopped;
+  }
+
+  private void run(PartitionContext context, CompletableFuture<Void> stopped) {
+    Map<String, Long> token =
+        Map.of(Recipe.PARTITION.lease(context.partition()), context.fencingToken());
+    RecordedGrant grant = RecordedGrant.start(holder, token, context::isHeld);
+    Duration linger = mix.linger(ttl);
+    context.onCancel(() -> later(linger, () -> stop(grant, stopped, false)));
+    if (started++ % 3 == 0) {
+      later(mix.untilFailure(), () -> stop(grant, stopped, true));
+    }
+  }
+
+  private static void stop(RecordedGrant grant, CompletableFuture<Void> stopped, boolean fails) {
+    if (stopped.isDone()) {
+      return;
+    }
+    grant.end();
+    if (fails) {
+      stopped.completeExceptionally(new IllegalStateException("injected partition failure"));
+    } else {
+      stopped.complete(null);
+    }
+  }
+
+  private void later(Duration delay, Runnable action) {
+    var unused = holder.timer().schedule(delay, action);
+  }
+}

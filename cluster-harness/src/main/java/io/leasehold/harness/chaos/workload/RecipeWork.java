@@ -1,0 +1,95 @@
+package io.leasehold.harness.chaos.workload;
+
+import static java.util.stream.Collectors.toMap;
+
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.harness.chaos.workload.LockClient.Acquired;
+import io.leasehold.harness.check.history.Recipe;
+import io.leasehold.lock.LeaseScope;
+import io.leasehold.lock.LeaseSemaphore;
+import io.leasehold.lock.ReadWriteLease;
+import io.leasehold.partition.Partitions;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * This process' use of the four recipes: a worker of the partitions, and one client each for
+ * permits, reading, writing and scopes. They run on their own timer. Thread-safe.
+ */
+final class RecipeWork {
+
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+  private static final int SCOPE_NAMES = 4;
+
+  private final WorkTimer timer = new WorkTimer("recipes");
+  private final LeaseProvider leases;
+  private final Duration ttl;
+  private final Mix mix;
+  private final LeaseSemaphore semaphore;
+  private final ReadWriteLease readWrite;
+  private final Partitions partitions;
+  private final List<LockClient> clients;
+
+  /** Joins the partitions' group; the clients wait for {@link #start()}. */
+  RecipeWork(String node, int run, LeaseProvider leases, Duration ttl, Recorder recorder, Mix mix) {
+    this.leases = leases;
+    this.ttl = ttl;
+    this.mix = mix;
+    RecordedGrant.Holder holder = new RecordedGrant.Holder(node, run, recorder, timer);
+    semaphore = LeaseSemaphore.of(leases, settings("exports", node, ttl), Recipe.PERMITS);
+    readWrite = ReadWriteLease.of(leases, settings("catalog", node, ttl));
+    partitions =
+        Partitions.builder(leases, settings("orders", node, ttl), Recipe.PARTITIONS)
+            .retryInterval(RETRY_INTERVAL)
+            .startAsync(new PartitionWork(holder, ttl, mix));
+    clients =
+        List.of(
+            new LockClient(holder, ttl, mix, this::permit),
+            new LockClient(holder, ttl, mix, this::read),
+            new LockClient(holder, ttl, mix, this::write),
+            new LockClient(holder, ttl, mix, this::scope));
+  }
+
+  void start() {
+    var unused = timer.schedule(Duration.ZERO, () -> clients.forEach(LockClient::start));
+  }
+
+  void stop() {
+    var unusedClients = timer.schedule(Duration.ZERO, () -> clients.forEach(LockClient::stop));
+    var unusedWorker = partitions.shutdown();
+  }
+
+  private static LeaseSettings settings(String name, String node, Duration ttl) {
+    return LeaseSettings.of(Recipe.PREFIX + name, node, ttl);
+  }
+
+  private CompletionStage<Acquired> permit(Duration maxWait) {
+    return semaphore
+        .acquireAsync(maxWait)
+        .thenApply(permit -> Acquired.of(permit, Recipe.PERMIT.lease(permit.slot())));
+  }
+
+  private CompletionStage<Acquired> read(Duration maxWait) {
+    return readWrite
+        .acquireReadAsync(maxWait)
+        .thenApply(held -> Acquired.of(held, Recipe.READER.lease(0)));
+  }
+
+  private CompletionStage<Acquired> write(Duration maxWait) {
+    return readWrite
+        .acquireWriteAsync(maxWait)
+        .thenApply(held -> Acquired.of(held, Recipe.WRITER.lease(0)));
+  }
+
+  /** Asks for up to three names in random order. */
+  private CompletionStage<Acquired> scope(Duration maxWait) {
+    List<String> names =
+        Stream.generate(() -> Recipe.SCOPE.lease(mix.oneOf(SCOPE_NAMES))).limit(3).distinct().toList();
+    return LeaseScope.acquireAllAsync(leases, names, ttl, maxWait)
+        .thenApply(
+            held -> new Acquired(held, names.stream().collect(toMap(name -> name, held::fencingToken))));
+  }
+}
