@@ -18,16 +18,21 @@ final class PartitionBalance implements Check {
   /** The last sample of a task may precede the drain by this much. */
   private static final long LAST_SAMPLE_NANOS = 500_000_000L;
 
+  private static final int ROUND_TRIPS = 20;
+
   @Override
   public void judge(History history, Findings findings) {
     if (history.drainedAt() == Call.NEVER) {
       return;
     }
     Parameters parameters = history.header().parameters();
+    long over = history.faultsOverAt();
     long end = history.drainedAt() - LAST_SAMPLE_NANOS;
     // A dead worker's lease expires, and then a partition that was handed over to that worker.
-    long rebalance = 2 * history.longestTtlNanos() + parameters.answerNanos();
-    long from = history.calm().between(end - rebalance, end) ? end : history.faultsOverAt();
+    long expiries = 2 * history.longestTtlNanos();
+    long roundTrip = RoundTrip.nanos(history, call -> call.invokedAt() >= over);
+    long rebalance = expiries + parameters.answerNanos() + ROUND_TRIPS * roundTrip;
+    long from = history.calm().between(end - rebalance, end) ? end : over;
     List<TaskRun> tasks = history.grantsOf(Recipe.PARTITION);
     boolean balanced =
         LongStream.concat(LongStream.of(from, end), tasks.stream().mapToLong(TaskRun::aliveAt))
@@ -35,9 +40,8 @@ final class PartitionBalance implements Check {
             .anyMatch(instant -> Assignment.at(instant, history).isBalanced());
     if (balanced) {
       findings.judged(Rule.L4, 1);
-    } else if (end - history.faultsOverAt() >= parameters.settleNanos() + rebalance) {
+    } else if (end - over >= parameters.settleNanos() + rebalance) {
       Assignment last = Assignment.at(end, history);
-      long over = history.faultsOverAt();
       findings.judged(Rule.L4, 1);
       findings.violated(
           Rule.L4,

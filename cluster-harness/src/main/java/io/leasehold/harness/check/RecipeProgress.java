@@ -15,8 +15,10 @@ import java.util.stream.Stream;
  */
 final class RecipeProgress implements Check {
 
-  /** What each process may add to a wait with its short holds. */
+  /** What each process may add to a wait with its short holds and its requests. */
   private static final long TURN_NANOS = 1_000_000_000L;
+
+  private static final int TURN_ROUND_TRIPS = 20;
 
   private static final long LONG_HOLD_NANOS = 400_000_000L;
 
@@ -80,21 +82,32 @@ final class RecipeProgress implements Check {
       instants.sort(null);
       findings.judged(Rule.L5, instants.size() - 1L);
       for (int i = 1; i < instants.size(); i++) {
-        long due = calm.after(instants.get(i - 1), limit);
-        if (due < instants.get(i)) {
-          violated(process.node(), instants.get(i - 1), due, instants.get(i));
-        }
+        judgeWait(process.node(), instants.get(i - 1), instants.get(i));
       }
     }
 
-    private void violated(String node, long from, long due, long to) {
-      findings.violated(
-          Rule.L5,
-          "",
-          due,
-          "%s had no %s grant in %s without a fault or a long hold"
-              .formatted(node, recipe.word(), CallText.duration(limit)),
-          List.of(new Evidence("waiting", node, CallText.span(from, to), from, to)));
+    private void judgeWait(String node, long from, long to) {
+      if (calm.after(from, limit) >= to) {
+        return; // Measuring the round trip reads all calls.
+      }
+      long roundTrip =
+          RoundTrip.nanos(
+              history,
+              call ->
+                  call.returnedAt() >= from
+                      && call.invokedAt() <= to
+                      && history.calm().between(call.returnedAt(), call.returnedAt()));
+      long allowed = limit + roundTrip * TURN_ROUND_TRIPS * history.header().nodes().size();
+      long due = calm.after(from, allowed);
+      if (due < to) {
+        findings.violated(
+            Rule.L5,
+            "",
+            due,
+            "%s had no %s grant in %s without a fault or a long hold"
+                .formatted(node, recipe.word(), CallText.duration(allowed)),
+            List.of(new Evidence("waiting", node, CallText.span(from, to), from, to)));
+      }
     }
   }
 }

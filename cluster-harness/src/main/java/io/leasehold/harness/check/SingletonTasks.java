@@ -3,8 +3,8 @@ package io.leasehold.harness.check;
 import java.util.List;
 
 /**
- * S18: a singleton's tasks {@linkplain Succession follow one another}, and the lease is not released
- * while one runs, because another could begin beside it.
+ * S18: a singleton's tasks {@linkplain Succession follow one another}, and the lease is not
+ * released while one runs, because another could begin beside it.
  */
 final class SingletonTasks implements Check {
 

@@ -32,7 +32,8 @@ final class Succession {
     groups(runs, TaskRun::handle).forEach(this::judgeProcess);
   }
 
-  private static Collection<List<TaskRun>> groups(List<TaskRun> runs, Function<TaskRun, Object> key) {
+  private static Collection<List<TaskRun>> groups(
+      List<TaskRun> runs, Function<TaskRun, Object> key) {
     Map<Object, List<TaskRun>> groups = new HashMap<>();
     runs.forEach(run -> groups.computeIfAbsent(key.apply(run), none -> new ArrayList<>()).add(run));
     return groups.values();
@@ -57,7 +58,7 @@ final class Succession {
       TaskRun run = runs.get(i);
       if (i > 0 && runs.get(i - 1).token() == run.token()) {
         violated(
-              run,
+            run,
             run.begunAt(),
             "two tasks have token " + run.token(),
             Evidence.of("one task", runs.get(i - 1).first()),
@@ -91,7 +92,7 @@ final class Succession {
     for (TaskRun run : runs) {
       if (longest != null && longest.seenUntil() > run.begunAt()) {
         violated(
-              run,
+            run,
             longest.seenUntil(),
             "two tasks ran at once in one process, with tokens %s and %s"
                 .formatted(longest.token(), run.token()),

@@ -36,9 +36,7 @@ final class RecipeExclusionTest {
   void grantMustNotRevive(Recipe recipe, Rule rule) {
     Handle handle = new Handle("n1", 1, "n1", recipe.lease(0));
     Story story =
-        new Story()
-            .task(handle, 1, 7, 100, Moment.NOT_ALIVE)
-            .task(handle, 1, 7, 200, Moment.ALIVE);
+        new Story().task(handle, 1, 7, 100, Moment.NOT_ALIVE).task(handle, 1, 7, 200, Moment.ALIVE);
 
     assertThat(story.brokenBy(900)).containsExactly(rule);
   }
@@ -55,10 +53,14 @@ final class RecipeExclusionTest {
   @Test
   void thirdPermitMustWaitForOneOfTwo() {
     assertThat(twoPermits().valid("n3", PERMIT.lease(2), 9, 201, 400).brokenBy(900)).isEmpty();
-    assertThat(twoPermits().valid("n3", PERMIT.lease(2), 9, 199, 400).judged(900).verdict().violations())
+    assertThat(
+            twoPermits()
+                .valid("n3", PERMIT.lease(2), 9, 199, 400)
+                .judged(900)
+                .verdict()
+                .violations())
         .extracting(Violation::rule, Violation::what)
-        .containsExactly(
-            tuple(Rule.S20, "3 permits were valid at once, but the semaphore has 2"));
+        .containsExactly(tuple(Rule.S20, "3 permits were valid at once, but the semaphore has 2"));
   }
 
   @Test

@@ -112,6 +112,15 @@ final class RecipeLivenessTest {
     assertThat(messages(Rule.L5, unrelated)).hasSize(1);
   }
 
+  @Test
+  void slowStoreExtendsBothBounds() {
+    Story waiting = stalling(Recipe.WRITER, 12_000).refused(Story.B, 13_000, 13_100);
+    Story unbalanced = assigned(END, 6, 6, 0).refused(Story.B, 13_000, 14_000);
+
+    assertThat(messages(Rule.L5, waiting)).isEmpty();
+    assertThat(score(Rule.L4, unbalanced)).isEqualTo(new Score(0, 0));
+  }
+
   private static Story started() {
     return new Story()
         .life("n1", 1, 0, Step.READY)

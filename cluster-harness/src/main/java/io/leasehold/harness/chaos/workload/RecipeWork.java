@@ -87,9 +87,14 @@ final class RecipeWork {
   /** Asks for up to three names in random order. */
   private CompletionStage<Acquired> scope(Duration maxWait) {
     List<String> names =
-        Stream.generate(() -> Recipe.SCOPE.lease(mix.oneOf(SCOPE_NAMES))).limit(3).distinct().toList();
+        Stream.generate(() -> Recipe.SCOPE.lease(mix.oneOf(SCOPE_NAMES)))
+            .limit(3)
+            .distinct()
+            .toList();
     return LeaseScope.acquireAllAsync(leases, names, ttl, maxWait)
         .thenApply(
-            held -> new Acquired(held, names.stream().collect(toMap(name -> name, held::fencingToken))));
+            held ->
+                new Acquired(
+                    held, names.stream().collect(toMap(name -> name, held::fencingToken))));
   }
 }

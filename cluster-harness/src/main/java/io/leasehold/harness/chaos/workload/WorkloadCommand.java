@@ -199,7 +199,8 @@ public final class WorkloadCommand implements Callable<Integer> {
   }
 
   /** All that this node does with leases. Confined to the workload's timer. */
-  private record Work(List<WorkClient> clients, SingletonWork singleton, RecipeWork recipes, Operator operator) {
+  private record Work(
+      List<WorkClient> clients, SingletonWork singleton, RecipeWork recipes, Operator operator) {
 
     void start() {
       operator.start();
