@@ -3,6 +3,7 @@ package io.leasehold.harness.up;
 import io.leasehold.harness.up.ClusterView.Happening;
 import io.leasehold.harness.wire.EventText;
 import io.leasehold.harness.wire.EventView;
+import io.leasehold.text.Quoted;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -69,9 +70,23 @@ final class History {
                 event.fencingToken() == null ? 0 : event.fencingToken()));
     if (isNew) {
       changes++;
-      add(event.event(), EventText.of(event));
+      addChange(event);
     }
     return isNew;
+  }
+
+  /** Omits the moves of partitions, which would displace all other events. */
+  private void addChange(EventView event) {
+    if (!PartitionWorker.isSubjectOf(event)) {
+      add(event.event(), EventText.of(event));
+    } else if (PartitionWorker.isRegistration(event.name())) {
+      String workers = " the workers of " + Quoted.text(PartitionWorker.NAME);
+      if (event.event().equals("granted")) {
+        add("joined", event.node() + " joined" + workers);
+      } else {
+        add("left", event.node() + " left" + workers + ": lease " + event.event());
+      }
+    }
   }
 
   private boolean isNew(List<Object> key) {

@@ -45,6 +45,8 @@ final class Playground implements AutoCloseable {
   static Playground open(ClusterFolder folder) {
     Ports ports = folder.ports();
     Links links = Links.open(ports);
+    List<String> jvmOptions = new ArrayList<>(NodePlan.SMALL_JVM);
+    jvmOptions.add(PartitionWorker.JVM_OPTION);
     List<NodePlan> plans = new ArrayList<>();
     for (int node = 0; node < ports.nodes(); node++) {
       plans.add(
@@ -55,7 +57,7 @@ final class Playground implements AutoCloseable {
               folder.path().resolve(Links.id(node)),
               new HostPort(HostPort.LOOPBACK, ports.http(node)),
               NodePlan.PATIENT_ELECTION,
-              NodePlan.SMALL_JVM));
+              jvmOptions));
     }
     return new Playground(folder, links, LocalCluster.of(plans));
   }

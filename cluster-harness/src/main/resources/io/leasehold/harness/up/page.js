@@ -274,6 +274,71 @@
     return value % 60000 ? value / 1000 + " s" : value / 60000 + " min";
   }
 
+  /* ---- partitions ---- */
+
+  const tiles = [];
+
+  function partitionTile(number) {
+    const owner = make("b");
+    const whole = make("li", {}, make("small", {}, String(number)), " ", owner);
+    whole.addEventListener("animationend", () => delete whole.dataset.new);
+    byId("partitions").append(whole);
+    return (tiles[number] = { whole, owner });
+  }
+
+  /** A node that cannot renew keeps its partitions until their leases expire. */
+  function shareOf(node) {
+    const isExpiring = node.process !== "running" || node.isCutOff;
+    return { label: node.id, kind: isExpiring ? "expiring" : "held", color: color(node.id), count: 0 };
+  }
+
+  function paint(element, share) {
+    mark(element, "kind", share.kind);
+    if (element.style.getPropertyValue("--own") !== share.color) element.style.setProperty("--own", share.color);
+  }
+
+  function showPartition(partition, number, share) {
+    const tile = tiles[number] || partitionTile(number);
+    if (tile.token !== undefined && tile.token !== partition.fencingToken) tile.whole.dataset.new = "true";
+    tile.token = partition.fencingToken;
+    paint(tile.whole, share);
+    say(tile.owner, share.short || share.label);
+    const { lease, holder, fencingToken } = partition;
+    tile.whole.title = holder ? `${lease}: ${holder.owner} on ${holder.node}, token ${fencingToken}` : `${lease}: unassigned`;
+  }
+
+  function showShares(shares) {
+    const list = byId("shares");
+    while (list.childElementCount > shares.length) list.lastElementChild.remove();
+    shares.forEach((share, index) => {
+      const item = list.children[index]
+        || list.appendChild(make("li", {}, make("span", { class: "dot", "aria-hidden": "true" }), make("span"), make("b"), make("span")));
+      const [, name, count, remark] = item.children;
+      paint(item, share);
+      say(name, share.label + ": ");
+      say(count, String(share.count));
+      say(remark, share.kind === "expiring" && share.count > 0 ? " until expiry" : "");
+    });
+  }
+
+  function showPartitions() {
+    const partitions = state.leases ? state.leases.partitions : [];
+    const workers = new Map(state.nodes.map((node) => [node.id, shareOf(node)]));
+    const other = { label: "other", kind: "other", color: "var(--text)", count: 0 };
+    const none = { label: "unassigned", short: "none", kind: "none", color: "var(--edge)", count: 0 };
+    partitions.forEach((partition, number) => {
+      const share = !partition.holder ? none : (partition.isWorker && workers.get(partition.holder.node)) || other;
+      share.count++;
+      showPartition(partition, number, share);
+    });
+    tiles.splice(partitions.length).forEach((tile) => tile.whole.remove());
+    showShares(state.leases ? [...workers.values(), ...(other.count ? [other] : []), none] : []);
+    mark(byId("partitions-card"), "old", String(!isCurrent()));
+    say(byId("partitions-hint"), !state.leases ? "The current owners are unknown."
+      : !isCurrent() ? "Showing the last known owners."
+      : `Each node runs a worker, and the workers share ${partitions.length} partitions. Kill or start a node to see them move.`);
+  }
+
   /* ---- events ---- */
 
   const KINDS = {
@@ -282,6 +347,7 @@
     leader: ["leader", "lead"], "no-leader": ["no leader", "warn"], kill: ["killed", "bad"],
     start: ["started", "good"], pause: ["paused", "warn"], resume: ["resumed", "good"],
     cut: ["partitioned", "warn"], heal: ["healed", "good"], refused: ["not granted", "warn"], failed: ["failed", "bad"],
+    joined: ["joined", "good"], left: ["left", "warn"],
   };
 
   function isOfLoad(event) {
@@ -357,6 +423,7 @@
       select.replaceChildren(...state.nodes.map((node) => make("option", { value: node.id }, node.id)));
     }
     state.nodes.forEach(showNode);
+    showPartitions();
     showLeases();
     const live = state.nodes.filter(isServing).length;
     say(byId("summary"), `${live} of ${state.nodes.length} nodes serving · ${state.leader ? state.leader + " is the leader" : "no leader"}`);
@@ -391,6 +458,7 @@
       say(byId("summary"), "No response. Is `up` still running?");
       if (state) {
         state.nodes.forEach(showNode);
+        showPartitions();
         showLeases();
       }
       if (stream.readyState === EventSource.CLOSED) setTimeout(connect, 2000);

@@ -60,6 +60,27 @@ final class HistoryTest {
         .isEqualTo(6L);
   }
 
+  @Test
+  void workersAreListedButTheirPartitionsAreOnlyCounted() {
+    history.heard("n1", event("granted", "orders/workers/n2#1f", "n2#1f", 1));
+    assertThat(history.heard("n1", event("granted", "orders/partitions/0", "n2#1f", 2))).isTrue();
+    history.heard("n1", event("expired", "orders/partitions/0", "n2#1f", 2));
+    history.heard("n1", event("expired", "orders/workers/n2#1f", "n2#1f", 1));
+    history.heard("n1", event("granted", "orders/partitions/0", "user", 3));
+
+    assertThat(history.after(0))
+        .extracting(Happening::text)
+        .containsExactly(
+            "n2 joined the workers of \"orders\"",
+            "n2 left the workers of \"orders\": lease expired",
+            "\"orders/partitions/0\" granted to user on n2, token 3");
+    assertThat(history.changes()).isEqualTo(5);
+  }
+
+  private static EventView event(String kind, String lease, String owner, long token) {
+    return new EventView(kind, lease, owner, "n2", token, null, null, null, null, null);
+  }
+
   private static EventView event(String kind, @Nullable Long token) {
     return new EventView(kind, "printer", "a", "n1", token, null, null, null, null, null);
   }

@@ -1,6 +1,9 @@
 package io.leasehold.harness.up;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -12,6 +15,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -26,6 +30,8 @@ import org.openqa.selenium.WebElement;
 
 /** The page of {@code up} in a real browser. Its pictures are kept in target/screenshots. */
 final class UpPageIT {
+
+  private static final List<String> NODES = List.of("n1", "n2", "n3");
 
   @TempDir static Path temporary;
   private static @Nullable UpProcess started;
@@ -67,7 +73,7 @@ final class UpPageIT {
         .until(
             () -> {
               click("^Release");
-              return browser.text("#no-leases").contains("No leases are held");
+              return browser.text("#no-leases").contains("No other leases");
             });
     List<String> unusedComplaints = browser.complaints();
   }
@@ -89,7 +95,8 @@ final class UpPageIT {
   }
 
   @Test
-  void killedHolderIsSeenToLoseItsLeaseToTheWaiter() {
+  void killedNodeIsSeenToLoseItsLeaseAndItsPartitions() {
+    awaitShares(Map.of("n1", 8L, "n2", 8L, "n3", 8L));
     String holder = follower("");
     String waiter = follower(holder);
     acquire("printer", "billing", holder, "3s", "0s");
@@ -110,9 +117,17 @@ final class UpPageIT {
     assertThat(Long.parseLong(browser.text("#leases .number")))
         .isGreaterThan(Long.parseLong(first));
     awaitText("#news", "granted to reports");
+    awaitShares(NODES.stream().filter(id -> !id.equals(holder)).collect(toMap(id -> id, id -> 12L)));
+    awaitText("#shares", holder + ": 0");
+    awaitText("#events", holder + " left the workers of \"orders\"");
     browser.colors("dark");
     browser.picture("killed-dark");
     assertThat(audit.lowContrasts()).isEmpty();
+
+    browser.button("Start " + holder).click();
+
+    awaitShares(Map.of("n1", 8L, "n2", 8L, "n3", 8L));
+    assertThat(browser.text("#leases") + browser.text("#events")).doesNotContain("orders/");
     assertThat(browser.complaints()).isEmpty();
   }
 
@@ -137,7 +152,7 @@ final class UpPageIT {
     }
     assertThat(name(browser.focused())).isEqualTo("Release by keys");
     press(Keys.SPACE);
-    awaitText("#no-leases", "No leases are held");
+    awaitText("#no-leases", "No other leases");
     assertThat(browser.focused().getAttribute("id")).as("the focus").isEqualTo("leases-title");
   }
 
@@ -188,6 +203,7 @@ final class UpPageIT {
     assertThat(isEnabled("Revoke kept")).isFalse();
     assertThat(isEnabled("Make leader n1")).isFalse();
     assertThat(browser.text("#leases .left")).isEqualTo("unknown");
+    assertThat(browser.text("#partitions-hint")).contains("last known owners");
     assertThat(audit.lowContrasts()).isEmpty();
     browser.picture("no-majority-light");
 
@@ -195,7 +211,7 @@ final class UpPageIT {
 
     await("a majority").atMost(Duration.ofSeconds(20)).until(() -> isEnabled("Release kept"));
     browser.button("Release kept").click();
-    awaitText("#no-leases", "No leases are held");
+    awaitText("#no-leases", "No other leases");
   }
 
   @Test
@@ -212,7 +228,7 @@ final class UpPageIT {
     assertThat(browser.run("return document.title")).isEqualTo("Leasehold");
     browser.button("Revoke " + hostile).click();
     awaitText("#events", "revoked from <b>eve</b>");
-    awaitText("#no-leases", "No leases are held");
+    awaitText("#no-leases", "No other leases");
   }
 
   @Test
@@ -227,7 +243,7 @@ final class UpPageIT {
     assertThat(browser.text("#leases")).contains("job-100").doesNotContain("job-0");
 
     names.forEach(name -> NodeClient.await(node.release(name, "a")));
-    awaitText("#no-leases", "No leases are held");
+    awaitText("#no-leases", "No other leases");
     assertThat(browser.find("#more-leases").isDisplayed()).isFalse();
   }
 
@@ -271,6 +287,30 @@ final class UpPageIT {
       assertThat(browser.run("return window.isTheSamePage")).isEqualTo(true);
       next.terminate();
     }
+  }
+
+  /** Waits until the tiles name each owner that many times, and each owner has its own colour. */
+  private void awaitShares(Map<String, Long> expected) {
+    String script =
+        """
+        return [...document.querySelectorAll('#partitions li')].map(
+            (tile) => [tile.querySelector('b').innerText, getComputedStyle(tile).backgroundColor]);
+        """;
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofMillis(50))
+        .untilAsserted(
+            () -> {
+              List<List<?>> tiles =
+                  ((List<?>) requireNonNull(browser.run(script)))
+                      .stream().<List<?>>map(tile -> (List<?>) tile).toList();
+              Map<String, Long> shares =
+                  tiles.stream().collect(groupingBy(tile -> tile.get(0).toString(), counting()));
+              assertThat(shares).isEqualTo(expected);
+              assertThat(tiles.stream().distinct().map(tile -> tile.get(1).toString()))
+                  .hasSize(expected.size())
+                  .doesNotHaveDuplicates();
+            });
   }
 
   private void acquire(String lease, String owner, String node, String ttl, String wait) {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.concurrent.CompletionStage;
 
 /** A node with a replica. */
@@ -31,6 +32,7 @@ final class LocalMember implements Backend, MemberControl {
   LocalMember(MemberConfig config, MeterRegistry meters) {
     this.config = config;
     this.leases = RaftLeases.builder(config).meters(meters).start();
+    ServiceLoader.load(NodeExtension.class).forEach(each -> each.start(config.id(), leases));
   }
 
   @Override

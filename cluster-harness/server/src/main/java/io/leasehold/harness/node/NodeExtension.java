@@ -1,0 +1,12 @@
+package io.leasehold.harness.node;
+
+import io.leasehold.Internal;
+import io.leasehold.LeaseProvider;
+
+/** Code that another jar runs inside a member, found through {@link java.util.ServiceLoader}. */
+@Internal
+public interface NodeExtension {
+
+  /** Starts without blocking, possibly before the member serves. Must stop when it closes. */
+  void start(String nodeId, LeaseProvider leases);
+}
