@@ -1,0 +1,75 @@
+package io.leasehold.harness.run;
+
+import static io.leasehold.harness.run.Runs.NEW_GROUP;
+import static io.leasehold.harness.run.Runs.PATIENCE;
+import static io.leasehold.harness.run.Runs.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tracks real processes, without a lease. */
+@EnabledOnOs(OS.LINUX)
+final class ProcessTreeIT {
+
+  @TempDir Path directory;
+  private final StringWriter err = new StringWriter();
+
+  @Test
+  void childThatOutlivesItsSignalledShellIsStillShuttingDown() throws Exception {
+    String script =
+        """
+        perl -e '$| = 1; $SIG{HUP} = sub {}; print "ready\\n"; sleep 1 while 1'
+        echo unreachable
+        """;
+    ProcessBuilder shell =
+        new ProcessBuilder("sh", "-c", script).redirectOutput(directory.resolve("out").toFile());
+    try (ProcessTree tree = ProcessTree.start(shell, NEW_GROUP, PATIENCE, err::write)) {
+      await().untilAsserted(() -> assertThat(directory.resolve("out")).hasContent("ready"));
+
+      tree.deliver(new Signal("HUP", 1), false);
+
+      await()
+          .until(
+              () -> {
+                tree.poll(PATIENCE);
+                return tree.hasExited();
+              });
+      assertThat(tree.isShuttingDown()).isTrue();
+    }
+  }
+
+  /** A slow scan lets the watchdog's deadline pass. Counts reads, because time is unreliable. */
+  @Test
+  void trackingDoesNotScanAllProcessesForEachOrphan() throws Exception {
+    String script = "for i in $(seq 200); do sleep 120 & done";
+    ProcessBuilder shell = new ProcessBuilder("sh", "-c", script);
+    try (ProcessTree tree = ProcessTree.start(shell, List.of(), PATIENCE, err::write)) {
+      await()
+          .until(
+              () -> {
+                tree.poll(PATIENCE);
+                return tree.hasExited();
+              });
+      assertThat(tree.isGone()).isFalse();
+      long processes = ProcessHandle.allProcesses().count();
+      long before = readsOfThisThread();
+
+      tree.track();
+
+      assertThat(readsOfThisThread() - before).isLessThan(50 * processes);
+    }
+  }
+
+  private static long readsOfThisThread() {
+    String reads = ProcFs.field(ProcFs.read(Path.of("/proc/thread-self/io")), "syscr");
+    assumeTrue(!reads.isEmpty(), "I/O accounting is not available");
+    return Long.parseLong(reads);
+  }
+}
