@@ -83,7 +83,8 @@ final class RunIT {
     List<String> redirecting =
         List.of("bash", "-c", "exec \"$@\" 3>&1 4>>log 63< <(echo piped)", "bash");
     Process run = runs.spawn(redirecting, newestJdk(), arguments.toArray(String[]::new));
-    LeaseStatus held = await().until(() -> member.status(runs.lease()), Optional::isPresent).orElseThrow();
+    LeaseStatus held =
+        await().until(() -> member.status(runs.lease()), Optional::isPresent).orElseThrow();
 
     run.outputWriter().append("input\n").close();
 
@@ -183,6 +184,9 @@ final class RunIT {
     "--connect=a:b,a:b",
     "--value=\uFFFD,LC_ALL",
     "--tls-key=k,--tls-trusted",
+    "--permits=0,--permits must be 1 to 256: 0",
+    "--permits=257,--permits must be 1 to 256: 257",
+    "--permits=two,--permits",
     "--wiat=1s,--wiat"
   })
   void badOptionIsAUsageError(String option, String named) {

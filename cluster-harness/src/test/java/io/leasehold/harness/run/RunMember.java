@@ -27,11 +27,16 @@ final class RunMember implements AutoCloseable {
         RaftLeases.start(
             RaftLeasesConfig.fromProperties(
                 Map.of(
-                    "leasehold.cluster", "leasehold",
-                    "leasehold.id", "n1",
-                    "leasehold.members", "n1=127.0.0.1:" + FreePorts.find(1).get(0),
-                    "leasehold.dir", data.toString(),
-                    "leasehold.client-port", Integer.toString(port))));
+                    "leasehold.cluster",
+                    "leasehold",
+                    "leasehold.id",
+                    "n1",
+                    "leasehold.members",
+                    "n1=127.0.0.1:" + FreePorts.find(1).get(0),
+                    "leasehold.dir",
+                    data.toString(),
+                    "leasehold.client-port",
+                    Integer.toString(port))));
     await().until(() -> leases.health().toCompletableFuture().join().serves());
   }
 
@@ -49,11 +54,15 @@ final class RunMember implements AutoCloseable {
   }
 
   /** Queues for the lease, and returns the processes that still run when it is granted. */
-  CompletableFuture<List<ProcessHandle>> survivorsAtHandOver(String lease, List<ProcessHandle> tree) {
+  CompletableFuture<List<ProcessHandle>> survivorsAtHandOver(
+      String lease, List<ProcessHandle> tree) {
     var granted = leases.lease(LeaseSettings.of(lease, "next", PATIENCE)).acquire(PATIENCE);
     await()
         .until(
-            () -> status(lease).filter(s -> s.waiters() == 1 || s.owner().equals("next")).isPresent());
+            () ->
+                status(lease)
+                    .filter(s -> s.waiters() == 1 || s.owner().equals("next"))
+                    .isPresent());
     return granted
         .toCompletableFuture()
         .thenApply(

@@ -117,7 +117,8 @@ final class UpPageIT {
     assertThat(Long.parseLong(browser.text("#leases .number")))
         .isGreaterThan(Long.parseLong(first));
     awaitText("#news", "granted to reports");
-    awaitShares(NODES.stream().filter(id -> !id.equals(holder)).collect(toMap(id -> id, id -> 12L)));
+    awaitShares(
+        NODES.stream().filter(id -> !id.equals(holder)).collect(toMap(id -> id, id -> 12L)));
     awaitText("#shares", holder + ": 0");
     awaitText("#events", holder + " left the workers of \"orders\"");
     browser.colors("dark");

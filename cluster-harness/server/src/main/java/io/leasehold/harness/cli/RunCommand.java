@@ -1,7 +1,9 @@
 package io.leasehold.harness.cli;
 
+import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseSettings;
 import io.leasehold.harness.run.GuardedCommand;
+import io.leasehold.lock.LeaseSemaphore;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.text.Quoted;
 import java.time.Duration;
@@ -42,6 +44,16 @@ final class RunCommand implements Callable<Integer> {
       paramLabel = "NAME",
       description = "The lease to hold.")
   private String lease;
+
+  @Option(
+      names = "--permits",
+      paramLabel = "K",
+      description =
+          "Let up to K runs with this flag share the name, 1 to "
+              + LeaseSemaphore.PERMITS_MAX
+              + ". The command receives its slot, 0 to K-1, in LEASEHOLD_LOCKS_SLOT. Runs without"
+              + " the flag are neither counted nor excluded.")
+  private @Nullable Integer permits;
 
   @Option(
       names = "--ttl",
@@ -120,9 +132,25 @@ final class RunCommand implements Callable<Integer> {
           spec.commandLine(), "--conflict-exit-code must be 0 to 255: " + conflictExitCode);
     }
     GuardedCommand guarded = new GuardedCommand(command, killAfter, conflictExitCode, this::report);
-    return ownsJvm
-        ? guarded.runAsMain(config, settings, maxWait)
-        : guarded.run(config, settings, maxWait);
+    if (permits != null) {
+      guarded = guarded.withPermits(checkedPermits(permits));
+    }
+    try {
+      return ownsJvm
+          ? guarded.runAsMain(config, settings, maxWait)
+          : guarded.run(config, settings, maxWait);
+    } catch (InvalidLeaseArgumentException e) { // a semaphore's name and owner must be shorter
+      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
+  }
+
+  private int checkedPermits(int count) {
+    if (count < 1 || count > LeaseSemaphore.PERMITS_MAX) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--permits must be 1 to " + LeaseSemaphore.PERMITS_MAX + ": " + count);
+    }
+    return count;
   }
 
   /**

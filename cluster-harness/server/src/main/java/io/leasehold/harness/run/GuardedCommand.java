@@ -1,21 +1,21 @@
 package io.leasehold.harness.run;
 
 import io.leasehold.Lease;
-import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
-import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
+import io.leasehold.harness.run.Claim.Grant;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
-import io.leasehold.raft.internal.lease.ManualRelease;
 import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +45,7 @@ public final class GuardedCommand {
   private final Duration killAfter;
   private final int conflictExitCode;
   private final Consumer<String> messages;
+  private final OptionalInt permits;
 
   /**
    * Creates a command that exits 75 whenever the lease is not acquired.
@@ -59,10 +60,29 @@ public final class GuardedCommand {
   /** Creates a command with a separate exit code for a lease that another owner holds. */
   public GuardedCommand(
       List<String> command, Duration killAfter, int conflictExitCode, Consumer<String> messages) {
+    this(command, killAfter, conflictExitCode, messages, OptionalInt.empty());
+  }
+
+  private GuardedCommand(
+      List<String> command,
+      Duration killAfter,
+      int conflictExitCode,
+      Consumer<String> messages,
+      OptionalInt permits) {
     this.command = List.copyOf(command);
     this.killAfter = killAfter;
     this.conflictExitCode = conflictExitCode;
     this.messages = messages;
+    this.permits = permits;
+  }
+
+  /**
+   * Returns a command that holds a permit of a {@link io.leasehold.lock.LeaseSemaphore} instead of
+   * the lease. Running it throws if the semaphore rejects the count or the settings.
+   */
+  public GuardedCommand withPermits(int count) {
+    return new GuardedCommand(
+        command, killAfter, conflictExitCode, messages, OptionalInt.of(count));
   }
 
   /**
@@ -89,83 +109,79 @@ public final class GuardedCommand {
     // frequent renewals make up for the earlier deadline.
     try (RemoteLeases leases =
         RemoteLeases.connect(config.withMargin(config.margin() + Supervisor.LOSS_GRACE))) {
-      Lease lease = leases.lease(settings.withRenewalInterval(settings.ttl().dividedBy(5)));
-      ManualRelease.enable(lease);
-      return switch (acquire(lease, maxWait, wrapper.signals())) {
-        case ACQUIRED -> runHolding(lease, wrapper);
-        case TAKEN -> reportConflict(lease, leases.inspector(), wrapper.signals());
-        case FAILED -> NOT_ACQUIRED;
-      };
+      LeaseSettings renewed = settings.withRenewalInterval(settings.ttl().dividedBy(5));
+      Claim claim =
+          permits.isPresent()
+              ? new PermitClaim(leases, renewed, permits.getAsInt())
+              : new LeaseClaim(leases, renewed);
+      return acquireAndRun(claim, maxWait, wrapper);
     }
   }
 
-  private enum Acquisition {
-    ACQUIRED,
-    TAKEN,
-    FAILED
+  private int acquireAndRun(Claim claim, Duration maxWait, Wrapper wrapper) {
+    Signals signals = wrapper.signals();
+    CompletableFuture<Optional<Grant>> acquired = acquire(claim, maxWait, signals);
+    int exitCode = NOT_ACQUIRED;
+    if (!signals.isCancelled() && !acquired.isCompletedExceptionally()) {
+      exitCode =
+          acquired
+              .join()
+              .map(grant -> runHolding(claim, grant, wrapper))
+              .orElseGet(() -> reportConflict(claim, signals));
+    }
+    // Closing the client awaits this release, but would leave an unreleased permit to expire.
+    var unused = acquired.thenAccept(grant -> grant.ifPresent(held -> held.lease().release()));
+    return exitCode;
   }
 
-  /** Retries failures while the wait lasts, so that an outage does not end a waiting process. */
-  private Acquisition acquire(Lease lease, Duration maxWait, Signals signals) {
+  /**
+   * Retries failures while the wait lasts, so that an outage does not end a waiting process.
+   *
+   * @return the last attempt, which is complete unless a signal has cancelled the run
+   */
+  private CompletableFuture<Optional<Grant>> acquire(
+      Claim claim, Duration maxWait, Signals signals) {
     long startNanos = System.nanoTime();
     Duration left = maxWait;
     for (int failures = 1; !signals.isCancelled(); failures++) {
-      try {
-        return acquireOnce(lease, left, signals);
-      } catch (CompletionException e) {
-        left = maxWait.minusNanos(System.nanoTime() - startNanos).minus(RETRY_DELAY);
-        if (left.isNegative()) {
-          report(lease, "was not acquired: " + causeOf(e));
-          return Acquisition.FAILED;
-        }
-        if (failures == FAILURES_BEFORE_REPORT) {
-          report(lease, "was not acquired yet, retrying: " + causeOf(e));
-        }
+      CompletableFuture<Optional<Grant>> attempt = claim.acquire(left).toCompletableFuture();
+      await(attempt, signals);
+      if (signals.isCancelled() || !attempt.isCompletedExceptionally()) {
+        return attempt;
+      }
+      String cause = attempt.handle((grant, failure) -> causeOf(failure)).join();
+      left = maxWait.minusNanos(System.nanoTime() - startNanos).minus(RETRY_DELAY);
+      if (left.isNegative()) {
+        report(claim, "was not acquired: " + cause);
+        return attempt;
+      }
+      if (failures == FAILURES_BEFORE_REPORT) {
+        report(claim, "was not acquired yet, retrying: " + cause);
       }
       await(
           new CompletableFuture<>()
               .completeOnTimeout(true, RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS),
           signals);
     }
-    return Acquisition.FAILED;
-  }
-
-  private Acquisition acquireOnce(Lease lease, Duration maxWait, Signals signals) {
-    CompletableFuture<Boolean> acquired = lease.acquire(maxWait).toCompletableFuture();
-    await(acquired, signals);
-    if (signals.isCancelled()) {
-      return Acquisition.FAILED;
-    }
-    return acquired.join() ? Acquisition.ACQUIRED : Acquisition.TAKEN;
+    return CompletableFuture.failedFuture(new CancellationException());
   }
 
   /**
    * A wait can also run out during an outage, so a conflict counts only if the cluster responds.
    */
-  private int reportConflict(Lease lease, LeaseInspector inspector, Signals signals) {
-    CompletableFuture<Optional<LeaseStatus>> found =
-        inspector.find(lease.settings().name()).toCompletableFuture();
-    await(found, signals);
+  private int reportConflict(Claim claim, Signals signals) {
+    CompletableFuture<String> conflict = claim.describeConflict().toCompletableFuture();
+    await(conflict, signals);
     if (signals.isCancelled()) {
       return NOT_ACQUIRED;
     }
     try {
-      String holder =
-          found
-              .join()
-              .map(held -> "is held by another owner, " + describe(held))
-              .orElse("was held by another owner until just now");
-      report(lease, holder + "; try again later, or raise --wait");
+      report(claim, conflict.join() + "; try again later, or raise --wait");
       return conflictExitCode;
     } catch (CompletionException e) {
-      report(lease, "was not acquired, and its holder is unknown: " + causeOf(e));
+      report(claim, "was not acquired, and its holder is unknown: " + causeOf(e));
       return NOT_ACQUIRED;
     }
-  }
-
-  private static String describe(LeaseStatus held) {
-    return "%s on %s with token %s"
-        .formatted(Quoted.text(held.owner()), Quoted.line(held.node()), held.fencingToken());
   }
 
   /** Waits until the future completes or a signal cancels the run. */
@@ -178,17 +194,19 @@ public final class GuardedCommand {
     }
   }
 
-  private int runHolding(Lease lease, Wrapper wrapper) {
+  private int runHolding(Claim claim, Grant grant, Wrapper wrapper) {
+    Lease lease = grant.lease();
     CompletableFuture<LeaseLost> loss = new CompletableFuture<>();
     Subscription unused = lease.onLost(loss::complete);
     OptionalLong token = lease.fencingToken();
     if (token.isEmpty()) {
-      report(lease, "was lost before the command started; try again, or raise --ttl");
+      report(claim, "was lost before the command started; try again, or raise --ttl");
       return NOT_ACQUIRED;
     }
     ProcessBuilder builder =
         new ProcessBuilder(command).inheritIO().redirectOutput(wrapper.stdout());
     builder.environment().put("LEASEHOLD_FENCING_TOKEN", Long.toString(token.getAsLong()));
+    builder.environment().putAll(grant.variables());
     try (Signals.Relay relay = wrapper.signals().openRelay();
         ProcessTree tree =
             ProcessTree.start(builder, wrapper.prefix(), Supervisor.timeLeft(lease), messages)) {
@@ -202,7 +220,7 @@ public final class GuardedCommand {
           loss.thenApply(LeaseLost::message)
               .completeOnTimeout("The local deadline passed", 1, TimeUnit.SECONDS)
               .join();
-      report(lease, "was lost, so the command was stopped: " + reason);
+      report(claim, "was lost, so the command was stopped: " + reason);
       return LOST;
     } catch (IOException e) {
       messages.accept("cannot start " + Quoted.text(command.get(0)) + ": " + causeOf(e));
@@ -231,11 +249,11 @@ public final class GuardedCommand {
     }
   }
 
-  private void report(Lease lease, String problem) {
-    messages.accept("lease " + Quoted.text(lease.settings().name()) + " " + problem);
+  private void report(Claim claim, String problem) {
+    messages.accept(claim.subject() + " " + problem);
   }
 
-  private static String causeOf(Exception e) {
+  private static String causeOf(Throwable e) {
     return String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage());
   }
 }
