@@ -84,8 +84,9 @@ public enum Occurrence {
   LOST_UNREACHABLE,
   LOST_REVOKED,
   LOST_CLOSED,
+  WATCH_RESTARTED,
 
-  // Singletons
+  // Singletons and partitions
 
   TASK_STARTED,
   /** A task ends by itself. */
@@ -95,5 +96,16 @@ public enum Occurrence {
   TASK_CANCELLED,
   /** A task is told to end so that its lease can be given up. */
   TASK_STOPPED,
-  STEPPED_DOWN
+  /** A task may take several TTLs to stop, while its lease is held. */
+  TASK_SLOW_TO_STOP,
+  STEPPED_DOWN,
+
+  // Recipes
+
+  RECIPE_WORKER_JOINED,
+  RECIPE_WORKER_LEFT,
+  /** A worker joins with another number of partitions. */
+  RECIPE_COUNT_DIFFERED,
+  /** A partition's task starts while an earlier one, whose lease was lost, is still running. */
+  RECIPE_LOST_TASK_OVERLAPPED
 }

@@ -6,7 +6,6 @@ import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.raft.internal.remote.RemoteSettings;
 import io.leasehold.raft.internal.remote.RemoteTransport;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import java.util.ArrayDeque;
@@ -67,7 +66,7 @@ final class SimulatedDialer implements Network {
                 patience.requestTimeout()),
             group.world().random().split());
     return new HolderSide(
-        transport, runtime, transport::newSessionId, patience, ClientMetrics.NONE);
+        transport, runtime, transport::newSessionId, patience, new WatchRestarts(group.world()));
   }
 
   static Address address(String member) {

@@ -44,7 +44,7 @@ final class SimulatedLeases implements LeaseProvider {
     if (!stopped.isDone()) {
       var unusedLimit = timer.schedule(beforeClose.limit(), () -> stopped.complete(null));
     }
-    return stopped.thenCompose(done -> holder.close());
+    return stopped.thenCompose(done -> holder.close(beforeClose.hasStopped()));
   }
 
   @Override

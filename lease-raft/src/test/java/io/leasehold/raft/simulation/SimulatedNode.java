@@ -75,7 +75,8 @@ final class SimulatedNode {
                 process,
                 process,
                 () -> new SessionId(world.random().nextLong(), world.random().nextLong()),
-                plan.patience())
+                plan.patience(),
+                new WatchRestarts(world))
             : SimulatedDialer.startClient(group, process, plan.patience());
     if (!plan.bootClock()) {
       process.goBy(SimulatedProcess.Clock.MONOTONIC);

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /**
  * One run: a storm of faults under a workload, then rest, then everybody once more. All of it
@@ -31,31 +30,20 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
   private final SimulatedGroup group;
   private final Tenures tenures;
   private final HolderInvariants holders;
-  private final List<SimulatedNode> nodes = new ArrayList<>();
+  private final List<SimulatedNode> nodes;
   private final List<User> users = new ArrayList<>();
   private final Map<String, Observer> observers = new TreeMap<>();
   private final Faults faults;
 
   private Simulation(long seed, boolean tracing) {
-    plan = Plan.of(seed);
-    world = new World(seed);
-    if (tracing) {
-      world.startTracing();
-    }
-    SimulatedNetwork network = new SimulatedNetwork(world);
-    network.setWeather(plan.weather());
-    List<String> names = IntStream.rangeClosed(1, plan.nodes()).mapToObj(i -> "n" + i).toList();
-    group = new SimulatedGroup(world, network, names, plan.limits(), plan.sharedFormat());
-    group.setBehaviour(plan.behaviour());
-    tenures = new Tenures(world);
-    holders = new HolderInvariants(tenures, nodes);
-    group.observe(new LogInvariants(world, tenures));
-    group.observe(new MessageLimits(world, plan.patience().batchSize()));
-    names.forEach(name -> nodes.add(new SimulatedNode(world, group, plan, name, List.of(this))));
-    for (int i = 1; i <= plan.remoteClients(); i++) {
-      nodes.add(new SimulatedNode(world, group, plan, "c" + i, List.of(this)));
-    }
-    faults = new Faults(world, group, nodes, plan);
+    Deployment deployment = Deployment.start(seed, tracing, this);
+    plan = deployment.plan();
+    world = deployment.world();
+    group = deployment.group();
+    tenures = deployment.tenures();
+    holders = deployment.holders();
+    nodes = deployment.nodes();
+    faults = deployment.faults();
   }
 
   /**

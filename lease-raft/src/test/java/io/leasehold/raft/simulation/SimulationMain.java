@@ -7,7 +7,8 @@ import java.util.stream.LongStream;
 
 /**
  * Runs seeds for as long as somebody cares to: {@code SimulationMain FIRST COUNT}, or one seed with
- * all that happens in it: {@code SimulationMain --trace SEED}.
+ * all that happens in it: {@code SimulationMain --trace SEED}. A third argument names a {@link
+ * RecipeSimulation.Recipe} to run instead of plain leases.
  */
 public final class SimulationMain {
 
@@ -15,12 +16,14 @@ public final class SimulationMain {
 
   /** Exits with 1 when a rule was broken. */
   public static void main(String[] arguments) {
-    if (arguments.length != 2) {
-      System.out.println("usage: SimulationMain FIRST COUNT | --trace SEED");
+    if (arguments.length != 2 && arguments.length != 3) {
+      System.out.println("usage: SimulationMain (FIRST COUNT | --trace SEED) [RECIPE]");
       System.exit(2);
     }
+    boolean plain = arguments.length == 2;
     if (arguments[0].equals("--trace")) {
-      Simulation.trace(Long.parseLong(arguments[1])).forEach(System.out::println);
+      long seed = Long.parseLong(arguments[1]);
+      (plain ? Simulation.trace(seed) : RecipeSimulation.trace(arguments[2], seed)).forEach(System.out::println);
       return;
     }
     long first = Long.parseLong(arguments[0]);
@@ -34,7 +37,7 @@ public final class SimulationMain {
         .forEach(
             seed -> {
               try {
-                Simulation.Result result = Simulation.run(seed);
+                Simulation.Result result = plain ? Simulation.run(seed) : RecipeSimulation.run(arguments[2], seed);
                 steps.addAndGet(result.steps());
                 grants.addAndGet(result.grants());
                 result.occurrences().forEach((each, n) -> occurrences.merge(each, n, Long::sum));

@@ -54,7 +54,7 @@ final class SimulationTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.MATCH_NONE,
-      names = {"TASK_.*", "STEPPED_DOWN", "LARGE_.*", "REMOTE_.*"})
+      names = {"TASK_.*", "STEPPED_DOWN", "LARGE_.*", "REMOTE_.*", "RECIPE_.*"})
   void seedsAsAWholeHaveItInThem(Occurrence occurrence) {
     assertThat(OCCURRENCES.getOrDefault(occurrence, 0L)).isPositive();
   }

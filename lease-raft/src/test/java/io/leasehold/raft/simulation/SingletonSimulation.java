@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * One run: a singleton on every node under a storm of faults, then rest. All of it follows from the
@@ -19,30 +18,19 @@ final class SingletonSimulation implements SimulatedNode.NodeWatcher {
 
   private final Plan plan;
   private final World world;
-  private final SimulatedGroup group;
   private final Tenures tenures;
   private final HolderInvariants holders;
-  private final List<SimulatedNode> nodes = new ArrayList<>();
   private final List<SingletonUser> users = new ArrayList<>();
   private final Faults faults;
 
   private SingletonSimulation(long seed, boolean tracing) {
-    plan = Plan.of(seed);
-    world = new World(seed);
-    if (tracing) {
-      world.startTracing();
-    }
-    SimulatedNetwork network = new SimulatedNetwork(world);
-    network.setWeather(plan.weather());
-    List<String> names = IntStream.rangeClosed(1, plan.nodes()).mapToObj(i -> "n" + i).toList();
-    group = new SimulatedGroup(world, network, names);
-    group.setBehaviour(plan.behaviour());
-    tenures = new Tenures(world);
-    holders = new HolderInvariants(tenures, nodes);
-    group.observe(new LogInvariants(world, tenures));
-    names.forEach(name -> nodes.add(new SimulatedNode(world, group, plan, name, List.of(this))));
-    nodes.forEach(node -> users.add(new SingletonUser(world, node, plan.ttlMin())));
-    faults = new Faults(world, group, nodes, plan);
+    Deployment deployment = Deployment.start(seed, tracing, this);
+    plan = deployment.plan();
+    world = deployment.world();
+    tenures = deployment.tenures();
+    holders = deployment.holders();
+    deployment.nodes().forEach(node -> users.add(new SingletonUser(world, node, plan.ttlMin())));
+    faults = deployment.faults();
   }
 
   /** Runs a seed and returns what came to pass; throws a {@link Violation}. */
@@ -79,8 +67,7 @@ final class SingletonSimulation implements SimulatedNode.NodeWatcher {
   }
 
   private void check() {
-    List<SingletonUser.Run> acting = new ArrayList<>();
-    Optional<Tenures.Tenure> current = tenures.current(SingletonUser.LEASE);
+    List<SimulatedTask> acting = new ArrayList<>();
     for (SingletonUser user : users) {
       user.running()
           .ifPresent(
@@ -88,9 +75,7 @@ final class SingletonSimulation implements SimulatedNode.NodeWatcher {
                 if (run.mayAct()) {
                   acting.add(run);
                 }
-                if (current.isEmpty() || current.get().token != run.token()) {
-                  run.overInLog();
-                }
+                run.compareWith(tenures);
               });
     }
     if (acting.size() > 1) {

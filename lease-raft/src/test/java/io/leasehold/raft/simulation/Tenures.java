@@ -112,6 +112,11 @@ final class Tenures {
     return byLease.values().stream().mapToLong(List::size).sum();
   }
 
+  /** Returns the names of the leases that are held now, in order. */
+  List<String> held() {
+    return byLease.keySet().stream().filter(name -> current(name).isPresent()).toList();
+  }
+
   List<String> leases() {
     return List.copyOf(byLease.keySet());
   }

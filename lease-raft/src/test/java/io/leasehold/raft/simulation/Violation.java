@@ -32,10 +32,19 @@ public final class Violation extends AssertionError {
 
   /** Returns the same with the run it was found in, and how to repeat that. */
   Violation in(Plan plan) {
+    return in(plan, "--trace " + plan.seed());
+  }
+
+  /** Like {@link #in(Plan)}, for a run of a recipe. */
+  Violation in(Plan plan, RecipeSimulation.Recipe recipe) {
+    return in(plan, "--trace " + plan.seed() + " " + recipe);
+  }
+
+  private Violation in(Plan plan, String arguments) {
     return new Violation(
         rule,
-        "%s%n  at step %d of seed %d; to see what led to it: SimulationMain --trace %d%n  %s"
-            .formatted(getMessage(), steps, plan.seed(), plan.seed(), plan),
+        "%s%n  at step %d of seed %d; to see what led to it: SimulationMain %s%n  %s"
+            .formatted(getMessage(), steps, plan.seed(), arguments, plan),
         steps,
         this);
   }
@@ -81,10 +90,14 @@ public final class Violation extends AssertionError {
     LEASE_TIME,
     /** Waiters are granted first come, first served. */
     FIRST_COME,
-    /** Of a singleton's tasks at most one runs under a live lease, and one at all on each node. */
+    /** A singleton or partition has one task under a live lease, and one at all per instance. */
     ONE_TASK,
     /** A lease is given up after its task has ended, and not before. */
     TASK_BEFORE_RELEASE,
+    /** At rest, loads differ by at most one, within the caps and in the order of priority. */
+    BALANCE,
+    /** At rest, a partition moves only if a join or a leave requires it. */
+    MINIMAL_MOVES,
     /** S15: nothing stays held or queued that nobody believes in. */
     NO_ORPHAN,
     /** No response and no applied entry grows with the size of a session. */

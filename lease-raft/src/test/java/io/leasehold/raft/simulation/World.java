@@ -69,6 +69,11 @@ public final class World implements Ticker {
     return fromNanos >= toNanos ? fromNanos : random.nextLong(fromNanos, toNanos);
   }
 
+  /** Returns a random element. */
+  <T> T anyOf(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
   /** Makes something happen later. */
   public Timer.Cancellable after(long delayNanos, Runnable work) {
     Happening happening = new Happening(nowNanos + Math.max(0, delayNanos), scheduled++, work);
@@ -113,6 +118,22 @@ public final class World implements Ticker {
       stepped = stepUntil(endNanos);
     }
     nowNanos = Math.max(nowNanos, endNanos);
+  }
+
+  /** Advances time until a check passes, or throws its last violation after 30 s. */
+  void eventually(Runnable check) {
+    long endNanos = nowNanos + Duration.ofSeconds(30).toNanos();
+    while (true) {
+      try {
+        check.run();
+        return;
+      } catch (Violation violation) {
+        if (nowNanos >= endNanos) {
+          throw violation;
+        }
+      }
+      advance(Duration.ofMillis(250));
+    }
   }
 
   /** Ends the run after this step, from where a violation cannot be thrown. */

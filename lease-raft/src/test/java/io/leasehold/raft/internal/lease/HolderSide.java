@@ -140,7 +140,12 @@ public final class HolderSide {
 
   /** Begins to shut down. */
   public CompletableFuture<Boolean> close() {
-    return node.close(true);
+    return close(true);
+  }
+
+  /** Begins to shut down, and either releases all leases or leaves them to expire. */
+  public CompletableFuture<Boolean> close(boolean release) {
+    return node.close(release);
   }
 
   /** Ends all holds at once, as the watch over the clocks does. */

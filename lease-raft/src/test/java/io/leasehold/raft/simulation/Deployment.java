@@ -1,0 +1,43 @@
+package io.leasehold.raft.simulation;
+
+import io.leasehold.raft.simulation.SimulatedNode.NodeWatcher;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The members and remote clients of one seed, with their faults and the store's invariants. */
+record Deployment(
+    Plan plan,
+    World world,
+    SimulatedGroup group,
+    Tenures tenures,
+    HolderInvariants holders,
+    List<SimulatedNode> nodes,
+    Faults faults) {
+
+  /** Starts all nodes, but no faults. The watcher is not notified of these first starts. */
+  static Deployment start(long seed, boolean tracing, NodeWatcher watcher) {
+    Plan plan = Plan.of(seed);
+    World world = new World(seed);
+    if (tracing) {
+      world.startTracing();
+    }
+    SimulatedNetwork network = new SimulatedNetwork(world);
+    network.setWeather(plan.weather());
+    List<String> names = IntStream.rangeClosed(1, plan.nodes()).mapToObj(i -> "n" + i).toList();
+    SimulatedGroup group =
+        new SimulatedGroup(world, network, names, plan.limits(), plan.sharedFormat());
+    group.setBehaviour(plan.behaviour());
+    Tenures tenures = new Tenures(world);
+    List<SimulatedNode> nodes = new ArrayList<>();
+    HolderInvariants holders = new HolderInvariants(tenures, nodes);
+    group.observe(new LogInvariants(world, tenures));
+    group.observe(new MessageLimits(world, plan.patience().batchSize()));
+    names.forEach(name -> nodes.add(new SimulatedNode(world, group, plan, name, List.of(watcher))));
+    for (int i = 1; i <= plan.remoteClients(); i++) {
+      nodes.add(new SimulatedNode(world, group, plan, "c" + i, List.of(watcher)));
+    }
+    return new Deployment(
+        plan, world, group, tenures, holders, nodes, new Faults(world, group, nodes, plan));
+  }
+}

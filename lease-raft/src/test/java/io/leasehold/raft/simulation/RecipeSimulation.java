@@ -1,0 +1,120 @@
+package io.leasehold.raft.simulation;
+
+import io.leasehold.raft.simulation.Violation.Rule;
+import io.leasehold.store.core.MapLeaseTable;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * One seed of one recipe on every node, under the faults of {@link Simulation} and random
+ * revocations. Seeds from {@link Plan#FIRST_REMOTE_SEED} on add remote clients.
+ */
+public final class RecipeSimulation implements SimulatedNode.NodeWatcher {
+
+  private static final long REVOCATION_PAUSE_NANOS_MAX = Duration.ofSeconds(2).toNanos();
+
+  /** The simulated recipes. */
+  enum Recipe {
+    PARTITIONS
+  }
+
+  private final Recipe recipe;
+  private final Deployment deployment;
+  private final World world;
+  private final Workload workload;
+  private boolean faultsEnded;
+
+  private RecipeSimulation(Recipe recipe, long seed, boolean tracing) {
+    this.recipe = recipe;
+    deployment = Deployment.start(seed, tracing, this);
+    world = deployment.world();
+    workload =
+        switch (recipe) {
+          case PARTITIONS -> new PartitionWorkload(deployment);
+        };
+  }
+
+  /** Runs a seed of the {@link Recipe} with this name, or throws a {@link Violation}. */
+  public static Simulation.Result run(String recipe, long seed) {
+    return new RecipeSimulation(Recipe.valueOf(recipe), seed, false).run();
+  }
+
+  /** Runs a seed and returns its events, up to the violation if there is one. */
+  static List<String> trace(String recipe, long seed) {
+    RecipeSimulation simulation = new RecipeSimulation(Recipe.valueOf(recipe), seed, true);
+    try {
+      simulation.run();
+    } catch (Violation violation) {
+      simulation.world.tell(violation::toString);
+    }
+    return simulation.world.trace();
+  }
+
+  private Simulation.Result run() {
+    try (Complaints complaints = Complaints.listen()) {
+      world.afterEachStep(deployment.holders()::check);
+      world.afterEachStep(workload::check);
+      world.afterEachStep(complaints::check);
+      deployment.nodes().forEach(workload::start);
+      deployment.faults().begin();
+      revokeLater();
+      world.advance(deployment.plan().storm());
+      faultsEnded = true;
+      deployment.faults().mendAll();
+      workload.finish();
+      world.eventually(this::checkNothingIsLeft);
+    } catch (Violation violation) {
+      throw violation.after(world.steps()).in(deployment.plan(), recipe);
+    } catch (RuntimeException e) {
+      throw new Violation(Rule.NO_ERROR, "a task failed: " + e, e)
+          .after(world.steps())
+          .in(deployment.plan(), recipe);
+    }
+    return new Simulation.Result(
+        world.steps(), deployment.tenures().count(), world.fingerprint(), world.occurrences());
+  }
+
+  private void revokeLater() {
+    world.after(
+        world.between(0, REVOCATION_PAUSE_NANOS_MAX),
+        () -> {
+          if (!faultsEnded) {
+            revokeAnyLease();
+            revokeLater();
+          }
+        });
+  }
+
+  private void revokeAnyLease() {
+    Tenures tenures = deployment.tenures();
+    List<String> held = tenures.held();
+    SimulatedNode node = world.anyOf(deployment.nodes());
+    if (!held.isEmpty() && node.process().isRunning()) {
+      String lease = world.anyOf(held);
+      long token = tenures.current(lease).orElseThrow().token;
+      var unused = node.holder().inspector().revoke(lease, token, "simulated");
+    }
+  }
+
+  private void checkNothingIsLeft() {
+    MapLeaseTable.Contents table = deployment.group().leaderTable().contents();
+    if (!table.leases().isEmpty() || !table.claims().isEmpty()) {
+      throw new Violation(Rule.NO_ORPHAN, "all users have ended, but left " + table.leases());
+    }
+  }
+
+  @Override
+  public void started(SimulatedNode node) {
+    workload.start(node);
+  }
+
+  @Override
+  public void closing(SimulatedNode node) {
+    deployment.holders().closing(node);
+  }
+
+  @Override
+  public void ended(SimulatedNode node) {
+    deployment.holders().ended(node);
+  }
+}

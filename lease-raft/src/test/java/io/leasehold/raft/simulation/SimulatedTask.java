@@ -1,0 +1,139 @@
+package io.leasehold.raft.simulation;
+
+import io.leasehold.LeaseSettings;
+import io.leasehold.Subscription;
+import io.leasehold.raft.simulation.Violation.Rule;
+import io.leasehold.singleton.SingletonContext;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One run of a singleton's or a partition's task. It may return, fail or be slow to stop, and it
+ * checks that its lease is not released while it runs.
+ */
+final class SimulatedTask {
+
+  /** By then a loss that the node knows of has been reported. */
+  private static final Duration LOSS_DELAY_MAX = Duration.ofSeconds(1);
+
+  private static final long MILLI = 1_000_000L;
+
+  private final World world;
+  private final SimulatedNode node;
+  private final SimulatedProcess process;
+  private final String lease;
+  private final SingletonContext context;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final Subscription losses;
+  private boolean lost;
+  private boolean overInLog;
+
+  SimulatedTask(World world, SimulatedNode node, String lease, SingletonContext context) {
+    this.world = world;
+    this.node = node;
+    this.process = node.process();
+    this.lease = lease;
+    this.context = context;
+    this.losses = subscribeToLoss();
+  }
+
+  private Subscription subscribeToLoss() {
+    String owner =
+        node.holder().believed().stream()
+            .filter(hold -> hold.token() == token() && hold.name().equals(lease))
+            .findFirst()
+            .map(hold -> hold.owner())
+            .orElse(null);
+    if (owner == null) {
+      world.fail(new Violation(Rule.ONE_TASK, this + " starts without its lease"));
+      return () -> {};
+    }
+    return node.holder()
+        .lease(LeaseSettings.of(lease, owner, LOSS_DELAY_MAX))
+        .onLost(loss -> lost |= loss.fencingToken() == token());
+  }
+
+  /** Returns the task's stage. A reliable task ends only when it is cancelled. */
+  CompletionStage<?> start(boolean reliable) {
+    world.tell(() -> this + " starts");
+    world.count(Occurrence.TASK_STARTED);
+    context.onCancel(this::cancelled);
+    if (!reliable && world.chance(0.3)) {
+      boolean well = world.random().nextBoolean();
+      world.count(well ? Occurrence.TASK_ENDED : Occurrence.TASK_FAILED);
+      endWithin(2_000, well);
+    }
+    return ended;
+  }
+
+  private void cancelled() {
+    boolean held = context.isHeld();
+    world.count(held ? Occurrence.TASK_STOPPED : Occurrence.TASK_CANCELLED);
+    boolean slow = held && world.chance(0.1);
+    if (slow) {
+      world.count(Occurrence.TASK_SLOW_TO_STOP);
+    }
+    endWithin(held && !slow ? 300 : 5_000, true);
+  }
+
+  private void endWithin(long millis, boolean well) {
+    var unused =
+        process.schedule(Duration.ofNanos(world.between(0, millis * MILLI)), () -> end(well));
+  }
+
+  private void end(boolean well) {
+    if (ended.isDone()) {
+      return;
+    }
+    if (overInLog) {
+      var unused = process.schedule(LOSS_DELAY_MAX, this::checkLoss);
+    } else {
+      losses.close();
+    }
+    world.tell(() -> this + " ends");
+    if (well) {
+      ended.complete(null);
+    } else {
+      ended.completeExceptionally(new IllegalStateException("the task failed"));
+    }
+  }
+
+  private void checkLoss() {
+    losses.close();
+    if (!lost) {
+      world.fail(new Violation(Rule.TASK_BEFORE_RELEASE, this + " ran after its release"));
+    }
+  }
+
+  /** Notes whether the grant has ended in the log, which for a running task must be a loss. */
+  void compareWith(Tenures tenures) {
+    overInLog |= !isGrantedIn(tenures);
+  }
+
+  boolean isGrantedIn(Tenures tenures) {
+    return tenures.current(lease).filter(tenure -> tenure.token == token()).isPresent();
+  }
+
+  long token() {
+    return context.fencingToken();
+  }
+
+  boolean isRunning() {
+    return !process.isDead() && !ended.isDone();
+  }
+
+  /** Returns whether the task would use its resource now, if only for a last checkpoint. */
+  boolean mayAct() {
+    return isRunning() && !node.isAsleep() && (context.checkAlive() || context.isHeld());
+  }
+
+  boolean isCancelled() {
+    return context.isCancelled();
+  }
+
+  @Override
+  public String toString() {
+    return "the task of %s with token %d on %s".formatted(lease, token(), node.name());
+  }
+}
