@@ -1,6 +1,8 @@
 package io.leasehold.raft.simulation;
 
 import io.leasehold.raft.simulation.SimulatedNode.NodeWatcher;
+import io.leasehold.raft.simulation.Violation.Rule;
+import io.leasehold.store.core.MapLeaseTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -15,10 +17,14 @@ record Deployment(
     List<SimulatedNode> nodes,
     Faults faults) {
 
-  /** Starts all nodes, but no faults. The watcher is not notified of these first starts. */
-  static Deployment start(long seed, boolean tracing, NodeWatcher watcher) {
-    Plan plan = Plan.of(seed);
-    World world = new World(seed);
+  /**
+   * Starts all nodes, but no faults.
+   *
+   * @param format the newest entry format that all members read
+   * @param watcher is not notified of these first starts
+   */
+  static Deployment start(Plan plan, int format, boolean tracing, NodeWatcher watcher) {
+    World world = new World(plan.seed());
     if (tracing) {
       world.startTracing();
     }
@@ -26,7 +32,7 @@ record Deployment(
     network.setWeather(plan.weather());
     List<String> names = IntStream.rangeClosed(1, plan.nodes()).mapToObj(i -> "n" + i).toList();
     SimulatedGroup group =
-        new SimulatedGroup(world, network, names, plan.limits(), plan.sharedFormat());
+        new SimulatedGroup(world, network, names, plan.limits(), format);
     group.setBehaviour(plan.behaviour());
     Tenures tenures = new Tenures(world);
     List<SimulatedNode> nodes = new ArrayList<>();
@@ -39,5 +45,13 @@ record Deployment(
     }
     return new Deployment(
         plan, world, group, tenures, holders, nodes, new Faults(world, group, nodes, plan));
+  }
+
+  /** Throws if the store has a holder or a waiter. */
+  void checkNothingIsHeld() {
+    MapLeaseTable.Contents table = group.leaderTable().contents();
+    if (!table.leases().isEmpty() || !table.claims().isEmpty()) {
+      throw new Violation(Rule.NO_ORPHAN, "all users have ended, but left " + table.leases());
+    }
   }
 }

@@ -107,5 +107,13 @@ public enum Occurrence {
   /** A worker joins with another number of partitions. */
   RECIPE_COUNT_DIFFERED,
   /** A partition's task starts while an earlier one, whose lease was lost, is still running. */
-  RECIPE_LOST_TASK_OVERLAPPED
+  RECIPE_LOST_TASK_OVERLAPPED,
+  RECIPE_LOCK_ACQUIRED,
+  RECIPE_LOCK_TIMED_OUT,
+  RECIPE_LOCK_CANCELLED,
+  /** An acquire fails because the store is unavailable or one of its leases was lost. */
+  RECIPE_LOCK_FAILED,
+  RECIPE_LOCK_LOST,
+  /** A step ends with several live readers. */
+  RECIPE_READERS_SHARED
 }

@@ -17,9 +17,6 @@ final class PartitionWorkload implements Workload {
 
   private static final long THINK_NANOS_MAX = Duration.ofSeconds(4).toNanos();
 
-  /** Outlasts delayed messages, and the tasks that were set to fail before the faults ended. */
-  private static final Duration SETTLING = Duration.ofSeconds(6);
-
   private static final Duration STABLE = Duration.ofSeconds(3);
 
   private final Deployment deployment;

@@ -1,7 +1,7 @@
 package io.leasehold.raft.simulation;
 
 import io.leasehold.raft.simulation.Violation.Rule;
-import io.leasehold.store.core.MapLeaseTable;
+import io.leasehold.store.codec.EntryCodec;
 import java.time.Duration;
 import java.util.List;
 
@@ -15,7 +15,10 @@ public final class RecipeSimulation implements SimulatedNode.NodeWatcher {
 
   /** The simulated recipes. */
   enum Recipe {
-    PARTITIONS
+    PARTITIONS,
+    SEMAPHORE,
+    READ_WRITE,
+    ACQUIRE_ALL
   }
 
   private final Recipe recipe;
@@ -26,11 +29,17 @@ public final class RecipeSimulation implements SimulatedNode.NodeWatcher {
 
   private RecipeSimulation(Recipe recipe, long seed, boolean tracing) {
     this.recipe = recipe;
-    deployment = Deployment.start(seed, tracing, this);
+    Plan plan = Plan.of(seed);
+    // Partitions need values, which format 1 lacks.
+    int format = recipe == Recipe.PARTITIONS ? EntryCodec.FORMAT : plan.sharedFormat();
+    deployment = Deployment.start(plan, format, tracing, this);
     world = deployment.world();
     workload =
         switch (recipe) {
           case PARTITIONS -> new PartitionWorkload(deployment);
+          case SEMAPHORE -> new LockWorkload<>(deployment, new SimulatedSemaphore(deployment));
+          case READ_WRITE -> new LockWorkload<>(deployment, new SimulatedReadWrite(deployment));
+          case ACQUIRE_ALL -> new LockWorkload<>(deployment, new SimulatedScopes(deployment));
         };
   }
 
@@ -62,7 +71,7 @@ public final class RecipeSimulation implements SimulatedNode.NodeWatcher {
       faultsEnded = true;
       deployment.faults().mendAll();
       workload.finish();
-      world.eventually(this::checkNothingIsLeft);
+      world.eventually(deployment::checkNothingIsHeld);
     } catch (Violation violation) {
       throw violation.after(world.steps()).in(deployment.plan(), recipe);
     } catch (RuntimeException e) {
@@ -93,13 +102,6 @@ public final class RecipeSimulation implements SimulatedNode.NodeWatcher {
       String lease = world.anyOf(held);
       long token = tenures.current(lease).orElseThrow().token;
       var unused = node.holder().inspector().revoke(lease, token, "simulated");
-    }
-  }
-
-  private void checkNothingIsLeft() {
-    MapLeaseTable.Contents table = deployment.group().leaderTable().contents();
-    if (!table.leases().isEmpty() || !table.claims().isEmpty()) {
-      throw new Violation(Rule.NO_ORPHAN, "all users have ended, but left " + table.leases());
     }
   }
 

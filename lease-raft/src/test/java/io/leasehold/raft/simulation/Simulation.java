@@ -36,8 +36,8 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
   private final Faults faults;
 
   private Simulation(long seed, boolean tracing) {
-    Deployment deployment = Deployment.start(seed, tracing, this);
-    plan = deployment.plan();
+    plan = Plan.of(seed);
+    Deployment deployment = Deployment.start(plan, plan.sharedFormat(), tracing, this);
     world = deployment.world();
     group = deployment.group();
     tenures = deployment.tenures();

@@ -1,6 +1,7 @@
 package io.leasehold.raft.simulation;
 
 import io.leasehold.raft.simulation.Violation.Rule;
+import io.leasehold.store.codec.EntryCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +25,8 @@ final class SingletonSimulation implements SimulatedNode.NodeWatcher {
   private final Faults faults;
 
   private SingletonSimulation(long seed, boolean tracing) {
-    Deployment deployment = Deployment.start(seed, tracing, this);
-    plan = deployment.plan();
+    plan = Plan.of(seed);
+    Deployment deployment = Deployment.start(plan, EntryCodec.FORMAT, tracing, this);
     world = deployment.world();
     tenures = deployment.tenures();
     holders = deployment.holders();

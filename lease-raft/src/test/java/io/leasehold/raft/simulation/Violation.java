@@ -98,6 +98,8 @@ public final class Violation extends AssertionError {
     BALANCE,
     /** At rest, a partition moves only if a join or a leave requires it. */
     MINIMAL_MOVES,
+    /** Live holds never exceed the permits, include a writer and another, or share a name. */
+    ADMISSION,
     /** S15: nothing stays held or queued that nobody believes in. */
     NO_ORPHAN,
     /** No response and no applied entry grows with the size of a session. */

@@ -1,7 +1,12 @@
 package io.leasehold.raft.simulation;
 
+import java.time.Duration;
+
 /** The applications that use one recipe in a {@link RecipeSimulation}. */
 interface Workload {
+
+  /** Outlasts the delayed messages and scheduled failures that remain when the faults end. */
+  Duration SETTLING = Duration.ofSeconds(6);
 
   /** Starts the application in a node's new process. */
   void start(SimulatedNode node);

@@ -1,0 +1,54 @@
+package io.leasehold.raft.simulation;
+
+import io.leasehold.lock.LeaseScope;
+import io.leasehold.raft.simulation.Violation.Rule;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Scopes of up to three of four names, in any order and with duplicates. */
+final class SimulatedScopes implements SimulatedLock<List<String>> {
+
+  private static final List<String> NAMES = List.of("a", "b", "c", "d");
+
+  private final World world;
+  private final Tenures tenures;
+  private final Duration ttl;
+
+  SimulatedScopes(Deployment deployment) {
+    this.world = deployment.world();
+    this.tenures = deployment.tenures();
+    this.ttl = deployment.plan().ttlMax();
+  }
+
+  @Override
+  public List<String> anyRequest() {
+    return Stream.generate(() -> world.anyOf(NAMES)).limit(3).toList();
+  }
+
+  @Override
+  public CompletionStage<LeaseScope> acquire(
+      SimulatedNode node, List<String> names, Duration maxWait) {
+    return LeaseScope.acquireAllAsync(
+        node.leases(), names, ttl, maxWait, node.process(), world.random());
+  }
+
+  /** A name has one grant in the log, so scopes that pass this check share no name. */
+  @Override
+  public void check(List<Hold<List<String>>> alive) {
+    for (Hold<List<String>> hold : alive) {
+      for (String name : hold.request()) {
+        long token = ((LeaseScope) hold.lease()).fencingToken(name);
+        if (tenures.current(name).filter(tenure -> tenure.token == token).isEmpty()) {
+          throw new Violation(Rule.ADMISSION, hold + " is alive without " + name);
+        }
+      }
+    }
+  }
+
+  @Override
+  public List<List<String>> capacity() {
+    return List.of(NAMES);
+  }
+}
