@@ -14,9 +14,10 @@ import java.util.concurrent.CompletionStage;
  */
 final class SimulatedTask {
 
-  /** By then a loss that the node knows of has been reported. */
-  private static final Duration LOSS_DELAY_MAX = Duration.ofSeconds(1);
+  /** The wait for a loss is counted in steps, so that a pause of the process does not use it up. */
+  private static final int LOSS_CHECKS = 10;
 
+  private static final Duration LOSS_CHECK_INTERVAL = Duration.ofMillis(100);
   private static final long MILLI = 1_000_000L;
 
   private final World world;
@@ -50,7 +51,7 @@ final class SimulatedTask {
       return () -> {};
     }
     return node.holder()
-        .lease(LeaseSettings.of(lease, owner, LOSS_DELAY_MAX))
+        .lease(LeaseSettings.of(lease, owner, Duration.ofSeconds(1)))
         .onLost(loss -> lost |= loss.fencingToken() == token());
   }
 
@@ -87,7 +88,7 @@ final class SimulatedTask {
       return;
     }
     if (overInLog) {
-      var unused = process.schedule(LOSS_DELAY_MAX, this::checkLoss);
+      awaitLoss(LOSS_CHECKS);
     } else {
       losses.close();
     }
@@ -99,9 +100,12 @@ final class SimulatedTask {
     }
   }
 
-  private void checkLoss() {
-    losses.close();
-    if (!lost) {
+  private void awaitLoss(int checksLeft) {
+    if (lost) {
+      losses.close();
+    } else if (checksLeft > 0) {
+      var unused = process.schedule(LOSS_CHECK_INTERVAL, () -> awaitLoss(checksLeft - 1));
+    } else {
       world.fail(new Violation(Rule.TASK_BEFORE_RELEASE, this + " ran after its release"));
     }
   }
