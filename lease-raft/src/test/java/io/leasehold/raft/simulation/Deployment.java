@@ -31,8 +31,7 @@ record Deployment(
     SimulatedNetwork network = new SimulatedNetwork(world);
     network.setWeather(plan.weather());
     List<String> names = IntStream.rangeClosed(1, plan.nodes()).mapToObj(i -> "n" + i).toList();
-    SimulatedGroup group =
-        new SimulatedGroup(world, network, names, plan.limits(), format);
+    SimulatedGroup group = new SimulatedGroup(world, network, names, plan.limits(), format);
     group.setBehaviour(plan.behaviour());
     Tenures tenures = new Tenures(world);
     List<SimulatedNode> nodes = new ArrayList<>();

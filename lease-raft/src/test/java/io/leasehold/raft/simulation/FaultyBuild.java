@@ -42,10 +42,14 @@ final class FaultyBuild extends ClassLoader {
     this.changed = changed;
   }
 
+  static FaultyBuild unchanged() {
+    return new FaultyBuild(Map.of());
+  }
+
   /** Compiles; throws if a line to be written otherwise is not there any more. */
-  static FaultyBuild with(PlantedFault fault) {
+  static FaultyBuild with(String fault, List<Patch> patches) {
     Map<Path, String> sources = new LinkedHashMap<>();
-    for (Patch patch : fault.patches()) {
+    for (Patch patch : patches) {
       sources.compute(
           patch.source(), (path, text) -> patched(text == null ? read(path) : text, patch, fault));
     }
@@ -60,7 +64,7 @@ final class FaultyBuild extends ClassLoader {
     }
   }
 
-  private static String patched(String text, Patch patch, PlantedFault fault) {
+  private static String patched(String text, Patch patch, String fault) {
     int at = text.indexOf(patch.is());
     if (at < 0 || text.indexOf(patch.is(), at + 1) >= 0) {
       throw new IllegalStateException(
@@ -134,10 +138,41 @@ final class FaultyBuild extends ClassLoader {
 
   /** Runs a seed of the simulation. */
   Run run(long seed) {
+    return simulate(
+        () ->
+            loadClass(Simulation.class.getName()).getMethod("run", long.class).invoke(null, seed));
+  }
+
+  /** Runs a seed of a recipe's simulation. */
+  Run run(RecipeSimulation.Recipe recipe, long seed) {
+    return simulate(
+        () ->
+            loadClass(RecipeSimulation.class.getName())
+                .getMethod("run", String.class, long.class)
+                .invoke(null, recipe.name(), seed));
+  }
+
+  /** Runs a contract rule for recipes, and returns its failure if it has one. */
+  Optional<Throwable> failureOfRule(int number) {
+    try {
+      loadClass(RecipeRules.class.getName()).getMethod("run", int.class).invoke(null, number);
+      return Optional.empty();
+    } catch (ReflectiveOperationException e) {
+      if (e.getCause() instanceof InvocationTargetException rule) {
+        return Optional.of(rule.getCause());
+      }
+      throw new IllegalStateException("R" + number + " could not be run", e);
+    }
+  }
+
+  private interface Invocation {
+    Object invoke() throws ReflectiveOperationException;
+  }
+
+  private static Run simulate(Invocation simulation) {
     // Its classes are that build's own, so nothing of them can be cast to what they are here.
     try {
-      Object result =
-          loadClass(Simulation.class.getName()).getMethod("run", long.class).invoke(null, seed);
+      Object result = simulation.invoke();
       return new Run((long) call(result, "steps"), Optional.empty());
     } catch (InvocationTargetException e) {
       return broken(e.getCause());

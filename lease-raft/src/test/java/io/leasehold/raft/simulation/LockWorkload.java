@@ -164,7 +164,9 @@ final class LockWorkload<R> implements Workload {
 
   private void checkEveryNodeIsServed() {
     List<Call> round =
-        deployment.nodes().stream().map(node -> new Call(node, lock.anyRequest(), ENDLESS)).toList();
+        deployment.nodes().stream()
+            .map(node -> new Call(node, lock.anyRequest(), ENDLESS))
+            .toList();
     for (Call call : round) {
       var unused = call.useWithin(200);
     }

@@ -101,7 +101,8 @@ final class PartitionInvariants {
     List<String> held = deployment.tenures().held();
     if (held.size() != workers + running.size()) {
       throw new Violation(
-          Rule.NO_ORPHAN, "%d workers and %d tasks hold %s".formatted(workers, running.size(), held));
+          Rule.NO_ORPHAN,
+          "%d workers and %d tasks hold %s".formatted(workers, running.size(), held));
     }
     for (String lease : held) {
       if (deployment.group().leaderTable().lease(lease).stream()

@@ -71,7 +71,7 @@ final class PlantedFaultsTest {
   }
 
   private static Optional<Sighting> lookFor(PlantedFault fault) {
-    FaultyBuild build = FaultyBuild.with(fault);
+    FaultyBuild build = FaultyBuild.with(fault.name(), fault.patches());
     long steps = 0;
     long first =
         fault.name().startsWith("COMBINED_")

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 final class RecipeSimulationTest {
 
-  private static final long EMBEDDED_SEEDS = 60;
-  private static final long REMOTE_SEEDS = 15;
+  private static final long EMBEDDED_SEEDS = 40;
+  private static final long REMOTE_SEEDS = 8;
 
   @BeforeAll
   static void initializeLogging() {

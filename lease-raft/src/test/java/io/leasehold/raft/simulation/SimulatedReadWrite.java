@@ -33,7 +33,8 @@ final class SimulatedReadWrite implements SimulatedLock<SimulatedReadWrite.Acces
   @Override
   public CompletionStage<LeaseScope> acquire(SimulatedNode node, Access access, Duration maxWait) {
     LeaseSettings settings = LeaseSettings.of("catalog", "any", ttl);
-    ReadWriteLease lease = ReadWriteLease.of(node.leases(), settings, node.process(), world.random());
+    ReadWriteLease lease =
+        ReadWriteLease.of(node.leases(), settings, node.process(), world.random());
     return access == Access.READ
         ? lease.acquireReadAsync(maxWait)
         : lease.acquireWriteAsync(maxWait);

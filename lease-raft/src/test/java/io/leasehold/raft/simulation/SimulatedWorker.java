@@ -1,5 +1,6 @@
 package io.leasehold.raft.simulation;
 
+import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.partition.AsyncPartitionTask;
 import io.leasehold.partition.Partitions;
@@ -14,6 +15,7 @@ final class SimulatedWorker {
   static final String GROUP = "orders";
 
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+  private static final int LAG_MILLIS_MAX = 500;
 
   /** The settings in which workers may differ. */
   record Options(int count, int cap, int priority) {}
@@ -25,20 +27,28 @@ final class SimulatedWorker {
   private final SimulatedProcess process;
   private @Nullable CompletableFuture<Void> left;
 
-  SimulatedWorker(Deployment deployment, SimulatedNode node, Options options, Function<SimulatedWorker, AsyncPartitionTask> tasks) {
+  SimulatedWorker(
+      Deployment deployment,
+      SimulatedNode node,
+      Options options,
+      Function<SimulatedWorker, AsyncPartitionTask> tasks) {
     Plan plan = deployment.plan();
     this.node = node;
     this.options = options;
     this.owner = plan.sharedOwners() ? "any" : node.name();
     this.process = node.process();
     LeaseSettings settings = LeaseSettings.of(GROUP, owner, plan.ttlMax()).withValue(node.name());
+    World world = deployment.world();
+    Duration lag = Duration.ofMillis(world.random().nextInt(LAG_MILLIS_MAX));
+    LeaseProvider leases =
+        world.chance(0.5) ? new LaggingWatches(node.leases(), process, lag) : node.leases();
     this.partitions =
-        Partitions.builder(node.leases(), settings, options.count())
+        Partitions.builder(leases, settings, options.count())
             .maxPerWorker(options.cap())
             .priority(options.priority())
             .retryInterval(RETRY_INTERVAL)
             .timer(process)
-            .random(deployment.world().random())
+            .random(world.random())
             .startAsync(tasks.apply(this));
   }
 

@@ -23,7 +23,8 @@ public final class SimulationMain {
     boolean plain = arguments.length == 2;
     if (arguments[0].equals("--trace")) {
       long seed = Long.parseLong(arguments[1]);
-      (plain ? Simulation.trace(seed) : RecipeSimulation.trace(arguments[2], seed)).forEach(System.out::println);
+      (plain ? Simulation.trace(seed) : RecipeSimulation.trace(arguments[2], seed))
+          .forEach(System.out::println);
       return;
     }
     long first = Long.parseLong(arguments[0]);
@@ -37,7 +38,8 @@ public final class SimulationMain {
         .forEach(
             seed -> {
               try {
-                Simulation.Result result = plain ? Simulation.run(seed) : RecipeSimulation.run(arguments[2], seed);
+                Simulation.Result result =
+                    plain ? Simulation.run(seed) : RecipeSimulation.run(arguments[2], seed);
                 steps.addAndGet(result.steps());
                 grants.addAndGet(result.grants());
                 result.occurrences().forEach((each, n) -> occurrences.merge(each, n, Long::sum));
