@@ -1,5 +1,6 @@
 package io.leasehold.store.ratis;
 
+import io.leasehold.store.workaround.RoleSnapshot;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.folder.SnapshotTaker;
@@ -210,7 +211,7 @@ final class LocalServer
     } else if (info().isLeader()) {
       return Optional.of(Duration.ZERO);
     }
-    RoleInfoProto role = info().getRoleInfoProto();
+    RoleInfoProto role = RoleSnapshot.of(info()::getRoleInfoProto);
     return role.hasFollowerInfo()
         ? Optional.of(
             Duration.ofMillis(role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs()))
@@ -329,7 +330,7 @@ final class LocalServer
       return Optional.empty();
     }
     RaftConfiguration group = division().getRaftConf();
-    RoleInfoProto role = info().getRoleInfoProto();
+    RoleInfoProto role = RoleSnapshot.of(info()::getRoleInfoProto);
     long[] matches = info().getFollowerMatchIndices();
     return role.hasLeaderInfo() && matches != null
         ? Optional.of(LeaderView.of(role, matches, peer -> group.getPeer(peer) != null))
