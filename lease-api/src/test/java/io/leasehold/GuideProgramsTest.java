@@ -14,14 +14,36 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compiles and runs the guide's programs exactly as they are printed. */
+/** Compiles and runs the guide's recipe examples exactly as they are printed. */
 final class GuideProgramsTest {
 
+  /** Gives a fragment the imports and the provider that the guide's text promises. */
+  private static final String AROUND_FRAGMENT =
+      """
+      import io.leasehold.*;
+      import io.leasehold.lock.*;
+      import java.time.Duration;
+      import java.util.List;
+
+      public class Fragment {
+        public static void main(String[] args) throws Exception {
+          try (LeaseProvider leases = io.leasehold.memory.InMemoryLeases.create()) {
+            EXAMPLE
+          }
+        }
+      }
+      """;
+
   @ParameterizedTest
-  @ValueSource(strings = {"Orders"})
+  @ValueSource(
+      strings = {"Partitions", "Semaphores", "Read-write leases", "Several leases at once"})
   @Timeout(60)
-  void programRunsAsPasted(String name, @TempDir Path directory) throws Exception {
-    Path source = Files.writeString(directory.resolve(name + ".java"), program(name));
+  void firstExampleRunsAsPasted(String heading, @TempDir Path directory) throws Exception {
+    String example = firstExample(heading);
+    String program =
+        example.startsWith("import") ? example : AROUND_FRAGMENT.replace("EXAMPLE", example);
+    String name = firstGroup("public class (\\w+)", program);
+    Path source = Files.writeString(directory.resolve(name + ".java"), program);
     String api =
         Path.of(Lease.class.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
 
@@ -35,13 +57,18 @@ final class GuideProgramsTest {
     }
   }
 
-  private static String program(String name) throws IOException {
-    return Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
-        .matcher(Files.readString(Path.of("..", "docs", "guide.md")))
+  private static String firstExample(String heading) throws IOException {
+    return firstGroup(
+        "\n## " + heading + "\n.*?```java\n(.*?)```",
+        Files.readString(Path.of("..", "docs", "guide.md")));
+  }
+
+  private static String firstGroup(String regex, String text) {
+    return Pattern.compile(regex, Pattern.DOTALL)
+        .matcher(text)
         .results()
-        .map(block -> block.group(1))
-        .filter(code -> code.contains("public class " + name + " "))
         .findFirst()
-        .orElseThrow();
+        .orElseThrow()
+        .group(1);
   }
 }

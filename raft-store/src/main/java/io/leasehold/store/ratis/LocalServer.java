@@ -1,6 +1,5 @@
 package io.leasehold.store.ratis;
 
-import io.leasehold.store.workaround.RoleSnapshot;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.folder.SnapshotTaker;
@@ -9,6 +8,7 @@ import io.leasehold.store.members.Membership;
 import io.leasehold.store.members.Watchdog;
 import io.leasehold.store.workaround.AtomicAppends;
 import io.leasehold.store.workaround.RatisInternals;
+import io.leasehold.store.workaround.RoleSnapshot;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
