@@ -134,6 +134,7 @@
         <hazelcast.version>5.4.0</hazelcast.version>
         <jetcd.version>0.8.7</jetcd.version>
         <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
+        <kafka.version>4.4.0</kafka.version>
         <netty.version>4.2.15.Final</netty.version>
         <snappy.version>1.1.10.8</snappy.version>
         <vertx.version>5.1.2</vertx.version>
@@ -176,6 +177,18 @@
           <groupId>org.apache.curator</groupId>
           <artifactId>curator-recipes</artifactId>
           <version>${curator.version}</version>
+        </dependency>
+        <dependency>
+          <!-- Only its assignor runs, which needs none of its compression libraries. -->
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>kafka-clients</artifactId>
+          <version>${kafka.version}</version>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
         </dependency>
         <dependency>
           <groupId>org.apache.zookeeper</groupId>

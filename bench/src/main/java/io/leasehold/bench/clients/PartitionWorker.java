@@ -1,0 +1,45 @@
+package io.leasehold.bench.clients;
+
+import io.leasehold.LeaseSettings;
+import io.leasehold.partition.AsyncPartitionTask;
+import io.leasehold.partition.Partitions;
+import io.leasehold.raft.RemoteLeases;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+
+/** A worker with its own remote client, both with default settings. Thread-safe. */
+final class PartitionWorker implements AutoCloseable {
+
+  private final MeterRegistry meters = new SimpleMeterRegistry();
+  private final RemoteLeases client;
+  private final Partitions partitions;
+
+  PartitionWorker(String seeds, String name, int count, AsyncPartitionTask task) {
+    RemoteLeasesConfig config = RemoteLeasesConfig.of(MemberMain.CLUSTER, seeds).withName(name);
+    this.client = RemoteLeases.builder(config).meters(meters).connect();
+    this.partitions =
+        Partitions.builder(client, LeaseSettings.of("orders", name, Clients.TTL), count)
+            .startAsync(task);
+  }
+
+  double lostLeases() {
+    return meters.get("leasehold.losses").counters().stream().mapToDouble(Counter::count).sum();
+  }
+
+  /** Counts new connections after a disconnect, and moves away from a slow member. */
+  double reconnections() {
+    return meters.get("leasehold.remote.connects").functionCounter().count() - 1;
+  }
+
+  /** Leaves the group without waiting. */
+  void leave() {
+    var unused = partitions.shutdown();
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

@@ -1,0 +1,160 @@
+package io.leasehold.bench.clients;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.leasehold.bench.cluster.ChildJvm;
+import io.leasehold.concurrent.Threads;
+import io.leasehold.harness.process.Patience;
+import io.leasehold.partition.PartitionContext;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The workers of one group of partitions, and the changes to its membership. Not thread-safe. */
+final class WorkerGroup implements AutoCloseable {
+
+  /** Lets moves that follow a balanced moment count towards the same change. */
+  private static final Duration AFTERMATH = Duration.ofMillis(500);
+
+  private final String seeds;
+  private final int partitions;
+  private final TaskLog log;
+
+  /** The workers in this JVM, oldest first. */
+  private final Map<String, PartitionWorker> workers = new LinkedHashMap<>();
+
+  /** The workers of the last balance, including one in another process. */
+  private List<String> balanced = List.of();
+
+  private int joined;
+  private double lostByLeavers;
+
+  /** The effect of one change, and the fewest moves that it needs. */
+  record Change(TaskLog.Period period, int minimum) {}
+
+  WorkerGroup(String seeds, int partitions) {
+    this.seeds = seeds;
+    this.partitions = partitions;
+    this.log = new TaskLog(partitions, System::nanoTime);
+  }
+
+  List<String> names() {
+    return List.copyOf(workers.keySet());
+  }
+
+  /** Starts workers without a pause between them, and waits for the balance. */
+  void add(int count) {
+    for (int i = 0; i < count; i++) {
+      String name = "worker-" + joined++;
+      workers.put(name, new PartitionWorker(seeds, name, partitions, it -> run(name, it)));
+    }
+    awaitBalance(names());
+  }
+
+  private CompletableFuture<Void> run(String worker, PartitionContext context) {
+    log.started(context.partition(), worker);
+    CompletableFuture<Void> stopped = new CompletableFuture<>();
+    context.onCancel(
+        () -> {
+          log.ended(context.partition(), worker);
+          stopped.complete(null);
+        });
+    return stopped;
+  }
+
+  /** Closes the oldest worker, which changes every rank, and waits for the balance. */
+  void removeOldest() {
+    try (PartitionWorker oldest = workers.remove(names().get(0))) {
+      lostByLeavers += oldest.lostLeases();
+    }
+    awaitBalance(names());
+  }
+
+  Change join() {
+    add(1);
+    return new Change(takePeriod(), partitions / workers.size());
+  }
+
+  Change leave() {
+    int share = log.load(names().get(0));
+    removeOldest();
+    return new Change(takePeriod(), share);
+  }
+
+  /** Adds a worker process, and kills it when its leases have the longest time to live. */
+  Change kill(Path folder) throws IOException {
+    String name = "victim";
+    List<String> arguments = List.of(seeds, name, Integer.toString(partitions));
+    Process victim =
+        ChildJvm.start(WorkerMain.class, List.of(), arguments, folder.resolve(name + ".err"));
+    try {
+      CompletableFuture<Void> renewed = new CompletableFuture<>();
+      Threads.daemon(name, () -> follow(victim, name, renewed)).start();
+      awaitBalance(Stream.concat(names().stream(), Stream.of(name)).toList());
+      var unused = takePeriod();
+      victim.getOutputStream().write('\n');
+      victim.getOutputStream().flush();
+      renewed.orTimeout(MemberProcess.LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+    } finally {
+      victim.toHandle().destroyForcibly(); // Process would also close the input
+    }
+    int share = log.load(name);
+    log.killed(name);
+    awaitBalance(names());
+    return new Change(takePeriod(), share);
+  }
+
+  private void follow(Process process, String name, CompletableFuture<Void> renewed) {
+    for (var lines = process.inputReader(UTF_8).lines().iterator(); lines.hasNext(); ) {
+      String line = lines.next();
+      String argument = line.substring(line.indexOf(' ') + 1);
+      if (line.startsWith(WorkerMain.STARTED)) {
+        log.started(Integer.parseInt(argument), name);
+      } else if (line.startsWith(WorkerMain.ENDED)) {
+        log.ended(Integer.parseInt(argument), name);
+      } else if (line.equals(WorkerMain.RENEWED)) {
+        renewed.complete(null);
+      }
+    }
+  }
+
+  private void awaitBalance(List<String> names) {
+    balanced = Patience.until(
+        partitions + " partitions are balanced on " + names.size() + " workers",
+        MemberProcess.LIMIT,
+        () -> Optional.of(names).filter(log::isBalanced));
+  }
+
+  /** Waits for late moves, and returns the task starts since the previous period. */
+  TaskLog.Period takePeriod() {
+    Patience.rest(AFTERMATH);
+    awaitBalance(balanced);
+    return log.takePeriod();
+  }
+
+  double lostLeases() {
+    return lostByLeavers + workers.values().stream().mapToDouble(PartitionWorker::lostLeases).sum();
+  }
+
+  /** Counts the reconnections of the current workers. */
+  double reconnections() {
+    return workers.values().stream().mapToDouble(PartitionWorker::reconnections).sum();
+  }
+
+  int overlaps() {
+    return log.overlaps();
+  }
+
+  @Override
+  public void close() {
+    workers.values().forEach(PartitionWorker::leave);
+    workers.values().parallelStream().forEach(PartitionWorker::close);
+  }
+}
