@@ -39,6 +39,7 @@ final class GroupView {
   private final Map<String, Peer> peers = new ConcurrentHashMap<>();
   private final AtomicReferenceArray<@Nullable Holder> holders;
   private final Set<Integer> heldUnderOtherScheme = new HashSet<>();
+  private int heldCount;
 
   GroupView(LeaseNames names, Registration own) {
     this.names = names;
@@ -66,8 +67,10 @@ final class GroupView {
     if (partition >= count) {
       return schemesChanged;
     }
-    Holder next = held ? new Holder(requireNonNull(event.owner()), event.fencingToken()) : null;
+    // Interned, because each plan looks up the id of every holder.
+    Holder next = held ? new Holder(requireNonNull(event.owner()).intern(), event.fencingToken()) : null;
     Holder previous = holders.getAndSet(partition, next);
+    heldCount += (next == null ? 0 : 1) - (previous == null ? 0 : 1);
     String planned = plan[partition];
     boolean followsPlan =
         next != null
@@ -84,7 +87,7 @@ final class GroupView {
     if (!id.equals(event.owner()) || event.value().isEmpty()) {
       return false; // an unrelated lease under the same prefix
     }
-    Peer peer = new Peer(id, event.fencingToken(), Registration.parse(event.value()).orElse(null));
+    Peer peer = new Peer(id.intern(), event.fencingToken(), Registration.parse(event.value()).orElse(null));
     return !peer.equals(peers.put(id, peer));
   }
 
@@ -116,6 +119,11 @@ final class GroupView {
 
   private boolean agrees(Peer peer) {
     return peer.registration() != null && peer.registration().count() == count;
+  }
+
+  /** Returns the number of partitions whose lease is held. */
+  int heldCount() {
+    return heldCount;
   }
 
   /** Returns the owner of a partition's lease, or null if it is free. */

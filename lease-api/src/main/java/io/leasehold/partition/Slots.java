@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Slots {
 
-  /** Paces a cold start, and bounds the rejected requests of a client at its lease limit. */
-  private static final int ACQUIRES_MAX = 256;
-
   private final BiFunction<Integer, SingletonListener, Singleton> starter;
   private final WorkerLog log;
   private final Executor events;
@@ -59,12 +56,14 @@ final class Slots {
   /**
    * Competes for the partitions that have no slot. Queueing behind a holder is not paced, so that a
    * task that never stops delays no other partition.
+   *
+   * @param acquiresMax the most free partitions to request at a time
    */
-  void add(int[] partitions, IntPredicate isFree) {
+  void add(int[] partitions, IntPredicate isFree, int acquiresMax) {
     int acquiring = select(slot -> !slot.hasStarted && isFree.test(slot.partition)).size();
     for (int partition : partitions) {
       if (!slots.containsKey(partition)
-          && (!isFree.test(partition) || acquiring++ < ACQUIRES_MAX)) {
+          && (!isFree.test(partition) || acquiring++ < acquiresMax)) {
         Slot slot = new Slot(partition);
         slot.singleton = starter.apply(partition, slot);
         slots.put(partition, slot);

@@ -52,6 +52,7 @@ final class Worker implements PartitionStatistics {
   private final String id;
   private final Singletons singletons;
   private final Timer timer;
+  private final ColdStart coldStart;
   private final EventQueue events = new EventQueue();
   private final List<Subscription> subscriptions = new ArrayList<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -84,6 +85,7 @@ final class Worker implements PartitionStatistics {
     this.id = settings.owner();
     this.singletons = singletons;
     this.timer = timer;
+    this.coldStart = new ColdStart(registration.count());
     this.view = new GroupView(names, registration);
     this.log = new WorkerLog(settings.name(), timer);
     this.plan = new String[registration.count()];
@@ -177,9 +179,13 @@ final class Worker implements PartitionStatistics {
     if (closing) {
       finishIfStopped();
     } else if (!planScheduled && membership != null) {
-      planScheduled = true;
-      var unused = timer.schedule(PLAN_DELAY, () -> events.execute(this::rebalance));
+      schedulePlan(PLAN_DELAY);
     }
+  }
+
+  private void schedulePlan(Duration delay) {
+    planScheduled = true;
+    var unused = timer.schedule(delay, () -> events.execute(this::rebalance));
   }
 
   private void rebalance() {
@@ -197,21 +203,27 @@ final class Worker implements PartitionStatistics {
       withdraw();
       return;
     }
-    replan();
+    List<Ranked> workers = view.ranked();
+    Duration pause = coldStart.nextPause(workers.size(), view.heldCount() > 0);
+    if (!pause.isZero()) {
+      schedulePlan(pause);
+      return;
+    }
+    replan(workers);
     slots.retain(partition -> id.equals(plan[partition]));
     if (!view.isHeldUnderOtherScheme()) {
       try {
         slots.add(
             IntStream.range(0, plan.length).filter(it -> id.equals(plan[it])).toArray(),
-            partition -> view.holderOf(partition) == null);
+            partition -> view.holderOf(partition) == null,
+ ColdStart.acquiresMax(plan.length - view.heldCount(), workers.size()));
       } catch (IllegalStateException providerClosed) {
         close();
       }
     }
   }
 
-  private void replan() {
-    List<Ranked> workers = view.ranked();
+  private void replan(List<Ranked> workers) {
     int[] ranks =
         Assignment.plan(
             holders(workers), workers.stream().mapToInt(it -> it.registration().cap()).toArray());

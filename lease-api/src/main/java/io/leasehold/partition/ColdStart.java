@@ -1,0 +1,51 @@
+package io.leasehold.partition;
+
+import java.time.Duration;
+
+/**
+ * Limits the load of a large group whose partitions are free. Every grant is an event for every
+ * worker, so an unpaced start can delay renewals until leases are lost. Not thread-safe.
+ */
+final class ColdStart {
+
+  private static final Duration PAUSE_PER_THOUSAND = Duration.ofMillis(200);
+  private static final int PAUSES_MAX = 5;
+
+  /** The watch events that a group's pending acquires of free partitions may cause. */
+  private static final int EVENTS_MAX = 50_000;
+
+  /** Also bounds the rejected requests of a client at its lease limit. */
+  private static final int ACQUIRES_MAX = 256;
+
+  private final Duration pause;
+  private int pausesLeft = PAUSES_MAX;
+  private int knownWorkers;
+
+  ColdStart(int count) {
+    this.pause = PAUSE_PER_THOUSAND.multipliedBy(count / 1_000);
+  }
+
+  /**
+   * Returns how long to postpone the first plan. While no partition is held and workers keep
+   * arriving, early workers would only start tasks that soon move. Once zero, it stays zero.
+   */
+  Duration nextPause(int workers, boolean anyHeld) {
+    if (anyHeld || workers <= knownWorkers || pausesLeft == 0) {
+      pausesLeft = 0;
+      return Duration.ZERO;
+    }
+    pausesLeft--;
+    knownWorkers = workers;
+    return pause;
+  }
+
+  /**
+   * Returns how many free partitions one worker may request at a time. One join or leave frees too
+   * few to lower this limit.
+   */
+  static int acquiresMax(int free, int workers) {
+    return (long) free * workers <= EVENTS_MAX
+        ? ACQUIRES_MAX
+        : Math.max(1, Math.min(ACQUIRES_MAX, EVENTS_MAX / workers / workers));
+  }
+}

@@ -1,0 +1,52 @@
+package io.leasehold.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class ColdStartTest {
+
+  @Test
+  void workersThatArriveTogetherStartEachTaskOnce() {
+    try (Group group = new Group()) {
+      List<Partitions> workers =
+          IntStream.range(0, 4).mapToObj(number -> group.join("n" + number, 3_000)).toList();
+      group.time.advance(Duration.ofSeconds(2));
+
+      assertThat(workers).allSatisfy(worker -> assertThat(worker.owned()).hasSize(750));
+      assertThat(group.runs).hasSize(3_000);
+    }
+  }
+
+  @Test
+  void steadyArrivalsPostponeThePlanFiveTimes() {
+    ColdStart start = new ColdStart(10_000);
+
+    assertThat(IntStream.rangeClosed(1, 7).mapToLong(it -> start.nextPause(it, false).toSeconds()))
+        .containsExactly(2L, 2L, 2L, 2L, 2L, 0L, 0L);
+  }
+
+  @Test
+  void workerOfARunningGroupNeverPauses() {
+    ColdStart start = new ColdStart(10_000);
+
+    assertThat(start.nextPause(2, true)).isZero();
+    assertThat(start.nextPause(3, false)).isZero();
+  }
+
+  @Test
+  void smallGroupDoesNotPause() {
+    assertThat(new ColdStart(999).nextPause(1, false)).isZero();
+  }
+
+  @Test
+  void onlyManyFreePartitionsWithManyWatchersArePaced() {
+    assertThat(ColdStart.acquiresMax(10_000, 100)).isEqualTo(5);
+    assertThat(ColdStart.acquiresMax(10_000, 1_000)).isOne();
+    assertThat(ColdStart.acquiresMax(10_000, 10)).isEqualTo(256);
+    assertThat(ColdStart.acquiresMax(100, 100)).isEqualTo(256);
+  }
+}
