@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseEvent.Kind;
+import io.leasehold.Subscription;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** What observers are told, and in which order. */
@@ -43,6 +45,55 @@ final class ObserverTest {
     stage.settle();
 
     assertThat(seen).extracting(LeaseEvent::kind).containsExactly(Kind.GRANTED, Kind.FREE);
+  }
+
+  @Test
+  void observerThatClosesItsWatchReceivesNoMoreOfABurst() {
+    AtomicReference<Subscription> watch = new AtomicReference<>();
+    watch.set(
+        stage
+            .holder
+            .inspector()
+            .watchAll(
+                event -> {
+                  seen.add(event);
+                  if (seen.size() == 3) {
+                    watch.get().close();
+                  }
+                }));
+    stage.settle();
+
+    burst(5);
+
+    assertThat(seen).hasSize(3);
+  }
+
+  @Test
+  void observerThatThrowsReceivesAWholeBurstInOrder() {
+    var unused =
+        stage
+            .holder
+            .inspector()
+            .watchAll(
+                event -> {
+                  seen.add(event);
+                  if (seen.size() == 3) {
+                    throw new IllegalStateException("expected by the test");
+                  }
+                });
+    stage.settle();
+
+    burst(100);
+
+    assertThat(seen).hasSize(200).extracting(LeaseEvent::fencingToken).isSorted();
+  }
+
+  private void burst(int cycles) {
+    for (int i = 0; i < cycles; i++) {
+      stage.otherAcquires();
+      stage.otherReleases();
+    }
+    stage.settle();
   }
 
   private void watch() {

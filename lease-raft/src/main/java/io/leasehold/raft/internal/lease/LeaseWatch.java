@@ -38,6 +38,9 @@ final class LeaseWatch implements LeaseStore.Watcher {
   /** Keeps a page of the longest names, owners and values within one remote message. */
   private static final int PAGE_SIZE_MAX = 500;
 
+  /** Shares a thread hand-off among events, without occupying an application's executor for long. */
+  private static final int EVENTS_PER_TASK = 64;
+
   private static final Duration RETRY = Duration.ofMillis(500);
 
   private final ClientContext client;
@@ -51,6 +54,9 @@ final class LeaseWatch implements LeaseStore.Watcher {
   private boolean readingPage;
   private boolean closed;
   private long round;
+
+  /** Set by the closing thread, so that a running task delivers no further event. */
+  private volatile boolean unsubscribed;
 
   /** Null until this round has a view of the table. */
   private @Nullable InitialState state;
@@ -68,6 +74,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
     Subscription events = transport.watch(filter, this);
     runtime.run(this::begin);
     return () -> {
+      unsubscribed = true;
       events.close();
       runtime.run(this::close);
     };
@@ -83,7 +90,11 @@ final class LeaseWatch implements LeaseStore.Watcher {
       }
     }
     if (!relevant.isEmpty()) {
-      runtime.run(() -> relevant.forEach(event -> received(new Indexed(index, event))));
+      runtime.run(
+          () -> {
+            relevant.forEach(event -> received(new Indexed(index, event)));
+            deliverNext();
+          });
     }
   }
 
@@ -104,7 +115,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
       return;
     }
     if (state != null && !readingPage) {
-      deliverIfNew(received);
+      enqueueIfNew(received);
     } else if (!buffered.offer(received)) {
       restart(Reread.BEHIND);
     }
@@ -159,10 +170,10 @@ final class LeaseWatch implements LeaseStore.Watcher {
             return;
           }
           initial.addPage(page);
-          deliverNext();
           for (Indexed next = buffered.poll(); next != null; next = buffered.poll()) {
-            deliverIfNew(next);
+            enqueueIfNew(next);
           }
+          deliverNext();
         });
   }
 
@@ -173,60 +184,60 @@ final class LeaseWatch implements LeaseStore.Watcher {
   }
 
   /** The replica writes before it publishes, so a page may already include an event. */
-  private void deliverIfNew(Indexed received) {
-    if (state != null && !state.includes(received.event().name(), received.index())) {
-      deliver(received);
-    }
-  }
-
-  private void deliver(Indexed event) {
-    if (!backlog.offer(event)) {
+  private void enqueueIfNew(Indexed received) {
+    if (state != null
+        && !state.includes(received.event().name(), received.index())
+        && !backlog.offer(received)) {
       LOG.warn(
           "An observer of {} fell behind by {} events; restarting from the current state",
           filter,
           backlog.size());
       restart(Reread.BEHIND);
-      return;
     }
-    deliverNext();
   }
 
-  private @Nullable LeaseEvent nextEvent() {
-    if (state == null || readingPage) {
-      return null;
+  /** Takes the next events, up to the end of the current page. */
+  private List<LeaseEvent> nextEvents(InitialState initial) {
+    List<LeaseEvent> events = new ArrayList<>();
+    while (events.size() < EVENTS_PER_TASK && !initial.needsPage()) {
+      LeaseEvent next = initial.next();
+      if (next == null) {
+        Indexed change = backlog.poll();
+        if (change == null) {
+          break;
+        }
+        next = change.event();
+      }
+      // Recorded on delivery, because a restart discards the backlog.
+      switch (next.kind()) {
+        case CURRENT, GRANTED -> reportedHeld.add(next.name());
+        case FREE, RELEASED, EXPIRED, TAKEN_OVER -> reportedHeld.remove(next.name());
+        case REVOKED -> {} // still held; the end follows, as FREE if its event is missed
+      }
+      events.add(next);
     }
-    if (state.needsPage()) {
-      readPage(state); // resumes the delivery
-      return null;
-    }
-    LeaseEvent initial = state.next();
-    if (initial != null) {
-      return initial;
-    }
-    Indexed change = backlog.poll();
-    return change == null ? null : change.event();
+    return events;
   }
 
   private void deliverNext() {
-    LeaseEvent next = delivering || closed ? null : nextEvent();
-    if (next == null) {
+    if (delivering || closed || state == null || readingPage) {
+      return;
+    }
+    if (state.needsPage()) {
+      readPage(state); // resumes the delivery
+      return;
+    }
+    List<LeaseEvent> events = nextEvents(state);
+    if (events.isEmpty()) {
       return;
     }
     delivering = true;
-    // Recorded on delivery, because a restart discards the backlog.
-    switch (next.kind()) {
-      case CURRENT, GRANTED -> reportedHeld.add(next.name());
-      case FREE, RELEASED, EXPIRED, TAKEN_OVER -> reportedHeld.remove(next.name());
-      case REVOKED -> {} // still held; the end follows, as FREE if its event is missed
-    }
     runtime
         .callbacks()
         .execute(
             () -> {
               try {
-                observer.accept(next);
-              } catch (RuntimeException | Error e) {
-                LOG.warn("An observer failed on {}", Quoted.line(next.toString()), e);
+                events.forEach(this::notifyObserver);
               } finally {
                 runtime.run(
                     () -> {
@@ -235,6 +246,16 @@ final class LeaseWatch implements LeaseStore.Watcher {
                     });
               }
             });
+  }
+
+  private void notifyObserver(LeaseEvent event) {
+    try {
+      if (!unsubscribed) {
+        observer.accept(event);
+      }
+    } catch (RuntimeException | Error e) {
+      LOG.warn("An observer failed on {}", Quoted.line(event.toString()), e);
+    }
   }
 
   private void close() {
