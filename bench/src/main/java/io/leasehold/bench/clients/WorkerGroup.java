@@ -1,6 +1,7 @@
 package io.leasehold.bench.clients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.leasehold.bench.cluster.ChildJvm;
 import io.leasehold.concurrent.Threads;
@@ -71,7 +72,7 @@ final class WorkerGroup implements AutoCloseable {
 
   /** Closes the oldest worker, which changes every rank, and waits for the balance. */
   void removeOldest() {
-    try (PartitionWorker oldest = workers.remove(names().get(0))) {
+    try (PartitionWorker oldest = requireNonNull(workers.remove(names().get(0)))) {
       lostByLeavers += oldest.lostLeases();
     }
     awaitBalance(names());

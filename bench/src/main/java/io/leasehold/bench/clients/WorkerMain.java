@@ -20,7 +20,7 @@ final class WorkerMain {
   public static void main(String[] args) throws IOException {
     BenchLog.quiet();
     CompletableFuture<PartitionContext> first = new CompletableFuture<>();
-    try (PartitionWorker unused =
+    PartitionWorker worker =
         new PartitionWorker(
             args[0],
             args[1],
@@ -35,7 +35,8 @@ final class WorkerMain {
                     stopped.complete(null);
                   });
               return stopped;
-            })) {
+            });
+ try (worker) {
       while (System.in.read() >= 0) {
         awaitRenewal(first.join());
         System.out.println(RENEWED);
