@@ -17,14 +17,15 @@ import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,9 @@ final class Worker implements PartitionStatistics {
 
   /** The id of each partition's intended worker, or null. */
   private final @Nullable String[] plan;
+
+  /** The partitions that the plan has for this worker. */
+  private BitSet assigned = new BitSet();
 
   private @Nullable Singleton membership;
 
@@ -210,11 +214,11 @@ final class Worker implements PartitionStatistics {
       return;
     }
     replan(workers);
-    slots.retain(partition -> id.equals(plan[partition]));
+    slots.retain(assigned::get);
     if (!view.isHeldUnderOtherScheme()) {
       try {
         slots.add(
-            IntStream.range(0, plan.length).filter(it -> id.equals(plan[it])).toArray(),
+            assigned.stream().toArray(),
             partition -> view.holderOf(partition) == null,
  ColdStart.acquiresMax(plan.length - view.heldCount(), workers.size()));
       } catch (IllegalStateException providerClosed) {
@@ -223,26 +227,34 @@ final class Worker implements PartitionStatistics {
     }
   }
 
+  /** Runs several times per move on every worker, so its loops over all partitions stay plain. */
   private void replan(List<Ranked> workers) {
     int[] ranks =
         Assignment.plan(
             holders(workers), workers.stream().mapToInt(it -> it.registration().cap()).toArray());
-    int kept = 0;
-    int added = 0;
-    int removed = 0;
+    String[] ids = workers.stream().map(Ranked::id).toArray(String[]::new);
+    int own = Arrays.asList(ids).indexOf(id);
+    BitSet before = assigned;
+    assigned = new BitSet();
+    int unassigned = 0;
     for (int partition = 0; partition < plan.length; partition++) {
-      boolean before = id.equals(plan[partition]);
-      plan[partition] =
-          ranks[partition] == Assignment.NOBODY ? null : workers.get(ranks[partition]).id();
-      boolean after = id.equals(plan[partition]);
-      kept += before && after ? 1 : 0;
-      added += !before && after ? 1 : 0;
-      removed += before && !after ? 1 : 0;
+      int rank = ranks[partition];
+      String next = rank == Assignment.NOBODY ? null : ids[rank];
+      if (!Objects.equals(next, plan[partition])) {
+        plan[partition] = next;
+      }
+      if (rank == own) {
+        assigned.set(partition);
+      } else if (next == null) {
+        unassigned++;
+      }
     }
-    if (added + removed > 0) {
-      log.rebalanced(workers.size(), kept + added, added, removed);
+    if (!assigned.equals(before)) {
+      int load = assigned.cardinality();
+      int kept = (int) assigned.stream().filter(before::get).count();
+      log.rebalanced(ids.length, load, load - kept, before.cardinality() - kept);
     }
-    log.overCapacity((int) Arrays.stream(ranks).filter(it -> it == Assignment.NOBODY).count());
+    log.overCapacity(unassigned);
   }
 
   /**
@@ -254,14 +266,17 @@ final class Worker implements PartitionStatistics {
     workers.forEach(worker -> ranks.put(worker.id(), ranks.size()));
     int own = requireNonNull(ranks.remove(id));
     int[] holders = new int[plan.length];
-    Arrays.setAll(holders, it -> ranks.getOrDefault(view.holderOf(it), Assignment.NOBODY));
+    for (int partition = 0; partition < holders.length; partition++) {
+      holders[partition] = ranks.getOrDefault(view.holderOf(partition), Assignment.NOBODY);
+    }
     slots.held().forEach(partition -> holders[partition] = own);
     return holders;
   }
 
   private void withdraw() {
     Arrays.fill(plan, null);
-    slots.retain(partition -> false);
+    assigned.clear();
+    slots.retain(assigned::get);
   }
 
   private void close() {

@@ -95,9 +95,7 @@ public final class ManyPartitions implements Callable<Integer> {
   }
 
   private void measure(WorkerGroup group, MemberProcess member, Path folder) throws IOException {
-    long start = System.nanoTime();
-    group.add(workers);
-    double seconds = (System.nanoTime() - start) / 1e9;
+    double seconds = group.add(workers).toNanos() / 1e9;
     int starts = group.takePeriod().starts();
     add("Log entries/s at rest", 1, entriesPerSecond(member));
     // After the window, so that losses and reconnections that the start caused are included.

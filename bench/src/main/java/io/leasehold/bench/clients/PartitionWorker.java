@@ -1,6 +1,10 @@
 package io.leasehold.bench.clients;
 
 import io.leasehold.LeaseSettings;
+import io.leasehold.harness.process.Patience;
+import io.leasehold.raft.ClientHealth;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import io.leasehold.partition.AsyncPartitionTask;
 import io.leasehold.partition.Partitions;
 import io.leasehold.raft.RemoteLeases;
@@ -9,17 +13,29 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 
-/** A worker with its own remote client, both with default settings. Thread-safe. */
+/** A worker with its own remote client, both with default settings. Not thread-safe. */
 final class PartitionWorker implements AutoCloseable {
 
   private final MeterRegistry meters = new SimpleMeterRegistry();
   private final RemoteLeases client;
-  private final Partitions partitions;
+  private final String name;
+  private @Nullable Partitions partitions;
 
-  PartitionWorker(String seeds, String name, int count, AsyncPartitionTask task) {
+  PartitionWorker(String seeds, String name) {
     RemoteLeasesConfig config = RemoteLeasesConfig.of(MemberMain.CLUSTER, seeds).withName(name);
     this.client = RemoteLeases.builder(config).meters(meters).connect();
-    this.partitions =
+    this.name = name;
+  }
+
+  void awaitConnection() {
+    Patience.until(
+        name + " is connected",
+        MemberProcess.LIMIT,
+        () -> Optional.of(client.health().toCompletableFuture().join()).filter(ClientHealth::serves));
+  }
+
+  void start(int count, AsyncPartitionTask task) {
+    partitions =
         Partitions.builder(client, LeaseSettings.of("orders", name, Clients.TTL), count)
             .startAsync(task);
   }
@@ -35,7 +51,9 @@ final class PartitionWorker implements AutoCloseable {
 
   /** Leaves the group without waiting. */
   void leave() {
-    var unused = partitions.shutdown();
+    if (partitions != null) {
+var unused = partitions.shutdown();
+}
   }
 
   @Override

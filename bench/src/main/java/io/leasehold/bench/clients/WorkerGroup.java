@@ -50,13 +50,25 @@ final class WorkerGroup implements AutoCloseable {
     return List.copyOf(workers.keySet());
   }
 
-  /** Starts workers without a pause between them, and waits for the balance. */
-  void add(int count) {
+  /**
+   * Connects workers one by one, then starts them together and waits for the balance. The clients
+   * of one JVM share their I/O threads, which simultaneous handshakes would overload.
+   *
+   * @return the time from the start to the balance
+   */
+  Duration add(int count) {
+    Map<String, PartitionWorker> added = new LinkedHashMap<>();
     for (int i = 0; i < count; i++) {
       String name = "worker-" + joined++;
-      workers.put(name, new PartitionWorker(seeds, name, partitions, it -> run(name, it)));
+      PartitionWorker worker = new PartitionWorker(seeds, name);
+      workers.put(name, worker);
+      added.put(name, worker);
+      worker.awaitConnection();
     }
+    long start = System.nanoTime();
+    added.forEach((name, worker) -> worker.start(partitions, context -> run(name, context)));
     awaitBalance(names());
+    return Duration.ofNanos(System.nanoTime() - start);
   }
 
   private CompletableFuture<Void> run(String worker, PartitionContext context) {

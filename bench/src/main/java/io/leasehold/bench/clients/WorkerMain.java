@@ -20,10 +20,8 @@ final class WorkerMain {
   public static void main(String[] args) throws IOException {
     BenchLog.quiet();
     CompletableFuture<PartitionContext> first = new CompletableFuture<>();
-    PartitionWorker worker =
-        new PartitionWorker(
-            args[0],
-            args[1],
+    try (PartitionWorker worker = new PartitionWorker(args[0], args[1])) {
+ worker.start(
             Integer.parseInt(args[2]),
             context -> {
               first.complete(context);
@@ -36,7 +34,6 @@ final class WorkerMain {
                   });
               return stopped;
             });
- try (worker) {
       while (System.in.read() >= 0) {
         awaitRenewal(first.join());
         System.out.println(RENEWED);

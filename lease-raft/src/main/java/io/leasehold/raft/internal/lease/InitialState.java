@@ -32,6 +32,7 @@ final class InitialState {
   /** The log index of each page, by the name after which the page starts. */
   private final TreeMap<String, Long> pageIndexes = new TreeMap<>(LeaseInspector.NAME_ORDER);
 
+  private long highestIndex;
   private Iterator<LeaseReading> page = Collections.emptyIterator();
   private @Nullable Iterator<String> free;
 
@@ -90,6 +91,7 @@ final class InitialState {
   void addPage(LeaseStore.Moment moment) {
     List<LeaseReading> leases = moment.leases();
     pageIndexes.put(Objects.requireNonNull(cursor), moment.index());
+    highestIndex = Math.max(highestIndex, moment.index());
     page = leases.iterator();
     cursor =
         filter.exact() || leases.size() < pageSize ? null : leases.get(pageSize - 1).lease().name();
@@ -98,6 +100,6 @@ final class InitialState {
   /** Whether a page shows, or will show, a change that the replica has applied at this index. */
   boolean includes(String lease, long index) {
     boolean unread = cursor != null && LeaseInspector.NAME_ORDER.compare(lease, cursor) > 0;
-    return unread || index <= pageIndexes.lowerEntry(lease).getValue();
+    return unread || (index <= highestIndex && index <= pageIndexes.lowerEntry(lease).getValue());
   }
 }
