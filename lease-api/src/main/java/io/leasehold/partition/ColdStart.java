@@ -25,6 +25,11 @@ final class ColdStart {
     this.pause = PAUSE_PER_THOUSAND.multipliedBy(count / 1_000);
   }
 
+  /** Returns the length of one pause; zero for a small group. */
+  Duration pause() {
+    return pause;
+  }
+
   /**
    * Returns how long to postpone the first plan. While no partition is held and workers keep
    * arriving, early workers would only start tasks that soon move. Once zero, it stays zero.

@@ -68,7 +68,8 @@ final class GroupView {
       return schemesChanged;
     }
     // Interned, because each plan looks up the id of every holder.
-    Holder next = held ? new Holder(requireNonNull(event.owner()).intern(), event.fencingToken()) : null;
+    Holder next =
+        held ? new Holder(requireNonNull(event.owner()).intern(), event.fencingToken()) : null;
     Holder previous = holders.getAndSet(partition, next);
     heldCount += (next == null ? 0 : 1) - (previous == null ? 0 : 1);
     String planned = plan[partition];
@@ -87,8 +88,13 @@ final class GroupView {
     if (!id.equals(event.owner()) || event.value().isEmpty()) {
       return false; // an unrelated lease under the same prefix
     }
-    Peer peer = new Peer(id.intern(), event.fencingToken(), Registration.parse(event.value()).orElse(null));
+    Peer peer =
+        new Peer(id.intern(), event.fencingToken(), Registration.parse(event.value()).orElse(null));
     return !peer.equals(peers.put(id, peer));
+  }
+
+  boolean hasWorkers() {
+    return !peers.isEmpty();
   }
 
   boolean hasWorker(String id, long token) {

@@ -62,8 +62,7 @@ final class Slots {
   void add(int[] partitions, IntPredicate isFree, int acquiresMax) {
     int acquiring = select(slot -> !slot.hasStarted && isFree.test(slot.partition)).size();
     for (int partition : partitions) {
-      if (!slots.containsKey(partition)
-          && (!isFree.test(partition) || acquiring++ < acquiresMax)) {
+      if (!slots.containsKey(partition) && (!isFree.test(partition) || acquiring++ < acquiresMax)) {
         Slot slot = new Slot(partition);
         slot.singleton = starter.apply(partition, slot);
         slots.put(partition, slot);

@@ -69,6 +69,7 @@ final class Worker implements PartitionStatistics {
   /** The grant of this worker's own lease, while it lasts. */
   private @Nullable SingletonContext registered;
 
+  private boolean begun;
   private boolean planScheduled;
   private boolean closing;
   private boolean hasLeft;
@@ -107,29 +108,44 @@ final class Worker implements PartitionStatistics {
   /** Joins the group. Throws if the provider is closed or cannot watch. */
   void begin(LeaseProvider provider) {
     LeaseInspector inspector = provider.inspector();
-    LeaseSettings own = settings.withName(names.worker(id)).withValue(registration.text());
-    Singleton.Builder builder = singletons.builder(own, new Membership());
+    var unusedHandle = provider.lease(ownLease()); // fails if the provider is closed
     Subscription watch =
         inspector.watchPrefix(names.prefix(), it -> events.execute(() -> observed(it)));
     Subscription hook = provider.beforeClose(this::stopWork); // runs before the singletons' hooks
-    Singleton started;
-    try {
-      started = builder.startAsync(Worker::untilCancelled);
-    } catch (RuntimeException failure) {
-      watch.close();
-      hook.close();
-      throw failure;
-    }
     events.execute(
         () -> {
-          membership = started;
+          begun = true;
           subscriptions.addAll(List.of(watch, hook));
           if (closing) {
             leave();
+          } else if (coldStart.pause().isZero() || view.hasWorkers()) {
+            register();
           } else {
-            changed();
+            Timer.Cancellable wait =
+                timer.schedule(coldStart.pause(), () -> events.execute(this::register));
+            subscriptions.add(wait::cancel);
           }
         });
+  }
+
+  /**
+   * The others release partitions as soon as they see this worker. In a large group it therefore
+   * registers once the watch has reached the workers' leases, or after a pause if there are none.
+   */
+  private void register() {
+    if (!begun || closing || membership != null) {
+      return;
+    }
+    try {
+      membership =
+          singletons.builder(ownLease(), new Membership()).startAsync(Worker::untilCancelled);
+    } catch (IllegalStateException providerClosed) {
+      close();
+    }
+  }
+
+  private LeaseSettings ownLease() {
+    return settings.withName(names.worker(id)).withValue(registration.text());
   }
 
   private static CompletionStage<Void> untilCancelled(SingletonContext context) {
@@ -175,6 +191,9 @@ final class Worker implements PartitionStatistics {
 
   private void observed(LeaseEvent event) {
     if (!closing && view.apply(event, plan)) {
+      if (view.hasWorkers()) {
+        register();
+      }
       changed();
     }
   }
@@ -220,7 +239,7 @@ final class Worker implements PartitionStatistics {
         slots.add(
             assigned.stream().toArray(),
             partition -> view.holderOf(partition) == null,
- ColdStart.acquiresMax(plan.length - view.heldCount(), workers.size()));
+            ColdStart.acquiresMax(plan.length - view.heldCount(), workers.size()));
       } catch (IllegalStateException providerClosed) {
         close();
       }
@@ -282,7 +301,7 @@ final class Worker implements PartitionStatistics {
   private void close() {
     if (!closing) {
       closing = true;
-      if (membership != null) { // otherwise begin is still running
+      if (begun) {
         leave();
       }
     }
@@ -291,16 +310,16 @@ final class Worker implements PartitionStatistics {
   /** Releases the worker's lease first, so that successors queue while the tasks stop. */
   private void leave() {
     subscriptions.forEach(Subscription::close);
+    CompletionStage<Void> released =
+        membership == null ? CompletableFuture.completedFuture(null) : membership.shutdown();
     var unused =
-        requireNonNull(membership)
-            .shutdown()
-            .thenRun(
-                () ->
-                    events.execute(
-                        () -> {
-                          hasLeft = true;
-                          finishIfStopped();
-                        }));
+        released.thenRun(
+            () ->
+                events.execute(
+                    () -> {
+                      hasLeft = true;
+                      finishIfStopped();
+                    }));
     withdraw();
   }
 

@@ -14,10 +14,34 @@ final class ColdStartTest {
     try (Group group = new Group()) {
       List<Partitions> workers =
           IntStream.range(0, 4).mapToObj(number -> group.join("n" + number, 3_000)).toList();
-      group.time.advance(Duration.ofSeconds(2));
+      group.time.advance(Duration.ofSeconds(3));
 
       assertThat(workers).allSatisfy(worker -> assertThat(worker.owned()).hasSize(750));
       assertThat(group.runs).hasSize(3_000);
+    }
+  }
+
+  @Test
+  void workerJoinsARunningGroupWithoutAPause() {
+    try (Group group = new Group()) {
+      Partitions first = group.join("a", 3_000);
+      group.time.advance(Duration.ofSeconds(2));
+      assertThat(first.owned()).hasSize(3_000);
+
+      assertThat(group.join("b", 3_000).owned()).hasSize(1_500);
+    }
+  }
+
+  @Test
+  void workerThatClosesBeforeItRegistersLeavesNothing() {
+    try (Group group = new Group()) {
+      Partitions worker = group.join("a", 3_000);
+      assertThat(group.leases("orders/")).isEmpty();
+
+      assertThat(worker.shutdown()).isCompleted();
+
+      group.time.advance(Duration.ofSeconds(2));
+      assertThat(group.leases("orders/")).isEmpty();
     }
   }
 

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryLeases;
+import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -102,12 +103,19 @@ final class PartitionsTest {
   void textsWorkAtTheirLimitsAndAreRejectedBeyondThem() {
     LeaseSettings longest =
         SETTINGS.withOwner("o".repeat(243)).withName("n".repeat(247)).withValue("\n".repeat(960));
+    VirtualTime time = new VirtualTime();
     Partitions worker =
         Partitions.builder(leases, longest, Partitions.COUNT_MAX)
+            .timer(time)
             .priority(Integer.MIN_VALUE)
             .maxPerWorker(1)
             .start(context -> new CountDownLatch(1).await());
-    await().until(() -> worker.ownerOf(0).isPresent());
+    await()
+        .until(
+            () -> {
+              time.advance(Duration.ofSeconds(4));
+              return worker.ownerOf(0).isPresent();
+            });
     assertThat(worker.ownerOf(0).orElseThrow().value()).isEqualTo(longest.value());
 
     assertRejected(longest.withOwner("o".repeat(244)), "owner must have at most 243 bytes");

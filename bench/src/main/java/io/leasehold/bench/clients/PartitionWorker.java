@@ -2,16 +2,16 @@ package io.leasehold.bench.clients;
 
 import io.leasehold.LeaseSettings;
 import io.leasehold.harness.process.Patience;
-import io.leasehold.raft.ClientHealth;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import io.leasehold.partition.AsyncPartitionTask;
 import io.leasehold.partition.Partitions;
+import io.leasehold.raft.ClientHealth;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A worker with its own remote client, both with default settings. Not thread-safe. */
 final class PartitionWorker implements AutoCloseable {
@@ -31,7 +31,8 @@ final class PartitionWorker implements AutoCloseable {
     Patience.until(
         name + " is connected",
         MemberProcess.LIMIT,
-        () -> Optional.of(client.health().toCompletableFuture().join()).filter(ClientHealth::serves));
+        () ->
+            Optional.of(client.health().toCompletableFuture().join()).filter(ClientHealth::serves));
   }
 
   void start(int count, AsyncPartitionTask task) {
@@ -52,8 +53,8 @@ final class PartitionWorker implements AutoCloseable {
   /** Leaves the group without waiting. */
   void leave() {
     if (partitions != null) {
-var unused = partitions.shutdown();
-}
+      var unused = partitions.shutdown();
+    }
   }
 
   @Override

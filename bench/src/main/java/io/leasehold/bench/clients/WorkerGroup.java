@@ -139,10 +139,11 @@ final class WorkerGroup implements AutoCloseable {
   }
 
   private void awaitBalance(List<String> names) {
-    balanced = Patience.until(
-        partitions + " partitions are balanced on " + names.size() + " workers",
-        MemberProcess.LIMIT,
-        () -> Optional.of(names).filter(log::isBalanced));
+    balanced =
+        Patience.until(
+            partitions + " partitions are balanced on " + names.size() + " workers",
+            MemberProcess.LIMIT,
+            () -> Optional.of(names).filter(log::isBalanced));
   }
 
   /** Waits for late moves, and returns the task starts since the previous period. */

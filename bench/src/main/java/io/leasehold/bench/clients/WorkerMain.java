@@ -21,19 +21,19 @@ final class WorkerMain {
     BenchLog.quiet();
     CompletableFuture<PartitionContext> first = new CompletableFuture<>();
     try (PartitionWorker worker = new PartitionWorker(args[0], args[1])) {
- worker.start(
-            Integer.parseInt(args[2]),
-            context -> {
-              first.complete(context);
-              System.out.println(STARTED + context.partition());
-              CompletableFuture<Void> stopped = new CompletableFuture<>();
-              context.onCancel(
-                  () -> {
-                    System.out.println(ENDED + context.partition());
-                    stopped.complete(null);
-                  });
-              return stopped;
-            });
+      worker.start(
+          Integer.parseInt(args[2]),
+          context -> {
+            first.complete(context);
+            System.out.println(STARTED + context.partition());
+            CompletableFuture<Void> stopped = new CompletableFuture<>();
+            context.onCancel(
+                () -> {
+                  System.out.println(ENDED + context.partition());
+                  stopped.complete(null);
+                });
+            return stopped;
+          });
       while (System.in.read() >= 0) {
         awaitRenewal(first.join());
         System.out.println(RENEWED);

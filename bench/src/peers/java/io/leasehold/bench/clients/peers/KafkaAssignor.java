@@ -48,7 +48,10 @@ public final class KafkaAssignor implements PeerAssignor {
   }
 
   private static Map<String, List<TopicPartition>> rebalance(
-      Cluster topic, List<String> members, Map<String, List<TopicPartition>> owned, int generation) {
+      Cluster topic,
+      List<String> members,
+      Map<String, List<TopicPartition>> owned,
+      int generation) {
     Map<String, Subscription> subscriptions = new HashMap<>();
     for (String member : members) {
       List<TopicPartition> own = owned.getOrDefault(member, List.of());

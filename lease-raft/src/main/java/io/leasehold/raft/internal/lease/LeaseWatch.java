@@ -38,7 +38,9 @@ final class LeaseWatch implements LeaseStore.Watcher {
   /** Keeps a page of the longest names, owners and values within one remote message. */
   private static final int PAGE_SIZE_MAX = 500;
 
-  /** Shares a thread hand-off among events, without occupying an application's executor for long. */
+  /**
+   * Shares a thread hand-off among events, without occupying an application's executor for long.
+   */
   private static final int EVENTS_PER_TASK = 64;
 
   private static final Duration RETRY = Duration.ofMillis(500);
