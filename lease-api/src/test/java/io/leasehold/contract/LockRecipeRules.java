@@ -41,6 +41,8 @@ public interface LockRecipeRules {
         .allMatch(call -> call.join().checkAlive())
         .extracting(call -> call.join().slot())
         .containsExactlyInAnyOrder(0, 1, 2);
+    recipes.assertWaiting(recipes.permit(N1, 3), recipes.permit(N2, 3), recipes.permit(N3, 3));
+    recipes.endWaits();
   }
 
   @Test
