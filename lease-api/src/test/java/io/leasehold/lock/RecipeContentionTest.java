@@ -35,7 +35,7 @@ final class RecipeContentionTest {
     for (Duration maxWait : List.of(Duration.ofNanos(round * 5_000L), FOREVER)) {
       try (HeldLease held = acquire.within(maxWait)) {
         assertThat(load.addAndGet(weight)).isLessThanOrEqualTo(loadMax);
-        Thread.yield();
+        assertThat(leases.inspector().list().toCompletableFuture().join()).isNotEmpty();
         assertThat(held.checkAlive()).isTrue();
         load.addAndGet(-weight);
       } catch (TimeoutException e) {
