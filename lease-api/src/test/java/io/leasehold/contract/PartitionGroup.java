@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * The workers of one rule, at most one per node, and a record of their tasks. Closing it asserts
- * that the tasks of each partition ran one after another, in token order. All workers have the same
- * owner, and their node's name as value.
+ * that the tasks of each partition held it one after another, in token order. All workers have the
+ * same owner, and their node's name as value.
  */
 final class PartitionGroup implements AutoCloseable {
 
@@ -112,8 +112,7 @@ final class PartitionGroup implements AutoCloseable {
   }
 
   private boolean precedes(Run earlier, Run later) {
-    boolean over =
-        crashed.contains(earlier.node) ? !earlier.context.isHeld() : earlier.stopped.isDone();
+    boolean over = earlier.stopped.isDone() || !earlier.context.isHeld();
     return over && earlier.context.fencingToken() < later.context.fencingToken();
   }
 

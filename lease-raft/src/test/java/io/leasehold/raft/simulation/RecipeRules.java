@@ -25,9 +25,10 @@ public record RecipeRules(Scene scene) implements PartitionRules, LockRecipeRule
 
   /** Runs a rule on a simulated cluster. Its failure is the cause of the exception. */
   public static void run(int number) throws ReflectiveOperationException {
-    try (Complaints unused = Complaints.listen();
+    try (Complaints complaints = Complaints.listen();
         SimulatedCluster cluster = new SimulatedCluster()) {
       byNumber().get(number).invoke(new RecipeRules(new Scene(cluster)));
+      complaints.check();
     }
   }
 }
