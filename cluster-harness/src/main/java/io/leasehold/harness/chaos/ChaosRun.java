@@ -20,6 +20,7 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * A run under faults, from building its surroundings to the history it leaves. Confined to the
@@ -151,7 +152,7 @@ final class ChaosRun implements AutoCloseable {
       node.start();
     }
     long limit = log.now() + START_LIMIT.toNanos();
-    while (!cluster.nodes().stream().allMatch(ChaosNode::isReady)) {
+    while (!allAreReady()) {
       for (ChaosNode node : cluster.nodes()) {
         if (node.look()) {
           throw new IOException(
@@ -169,6 +170,10 @@ final class ChaosRun implements AutoCloseable {
       }
     }
     log.say("leader: %s", leader().orElse("none"));
+  }
+
+  private boolean allAreReady() {
+    return cluster.nodes().stream().allMatch(ChaosNode::isReady);
   }
 
   private Optional<String> leader() {
@@ -198,11 +203,18 @@ final class ChaosRun implements AutoCloseable {
     }
     workUntil(log, begin, plan.end());
     faults.endAll();
-    awaitRecovery(log, begin);
+    if (!await(log, begin, RECOVER_LIMIT, this::allAreReady)) {
+      log.say("not every node recovered; see the results below");
+    }
     log.mark(Mark.What.FAULTS_OVER);
     log.say("fault injection finished");
+    RecipeRecovery recipes = RecipeRecovery.begin(cluster.nodes());
     Duration calm = FaultPlan.calmAtTheEnd(settings.duration());
     workUntil(log, begin, Duration.ofNanos(log.now() - begin).plus(calm));
+    if (!await(
+        log, begin, RECOVER_LIMIT.plus(settings.ttl().multipliedBy(2)), recipes::isComplete)) {
+      log.say("not every recipe recovered; see the results below");
+    }
   }
 
   private void killDuringReplacement(
@@ -239,15 +251,17 @@ final class ChaosRun implements AutoCloseable {
     }
   }
 
-  private void awaitRecovery(RunLog log, long begin) throws IOException {
-    long limit = log.now() + RECOVER_LIMIT.toNanos();
-    while (!cluster.nodes().stream().allMatch(ChaosNode::isReady)) {
-      workUntil(log, begin, Duration.ofNanos(log.now() - begin).plus(STEP));
-      if (log.now() > limit) {
-        log.say("not every node recovered; see the results below");
-        return;
+  /** Keeps the run going until a condition holds; returns false after the limit. */
+  private boolean await(RunLog log, long begin, Duration limit, BooleanSupplier condition)
+      throws IOException {
+    long deadline = log.now() + limit.toNanos();
+    while (!condition.getAsBoolean()) {
+      if (log.now() > deadline) {
+        return false;
       }
+      workUntil(log, begin, Duration.ofNanos(log.now() - begin).plus(STEP));
     }
+    return true;
   }
 
   /** Does what is due and looks after the nodes until a time since {@code begin}. */

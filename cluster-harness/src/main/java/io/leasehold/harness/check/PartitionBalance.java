@@ -1,6 +1,5 @@
 package io.leasehold.harness.check;
 
-import io.leasehold.harness.check.history.HistoryHeader.Parameters;
 import io.leasehold.harness.check.history.Recipe;
 import java.util.Collections;
 import java.util.List;
@@ -10,39 +9,28 @@ import java.util.stream.LongStream;
 
 /**
  * L4: at the end of the workload, every partition has a valid task, and the loads of all processes
- * differ by at most one. If a host stall disturbed the end, any instant since the last fault
- * counts. An imbalance is not checked if the run ended before a rebalance was due.
+ * differ by at most one. If the end was disturbed, any instant since the last fault counts. The run
+ * waits for this balance, so no time bound is needed here.
  */
 final class PartitionBalance implements Check {
 
-  /** The last sample of a task may precede the drain by this much. */
-  private static final long LAST_SAMPLE_NANOS = 500_000_000L;
-
-  private static final int ROUND_TRIPS = 20;
+  /** The length of the end, which covers the pause between samples and the clocks' errors. */
+  private static final long END_NANOS = 1_000_000_000L;
 
   @Override
   public void judge(History history, Findings findings) {
-    if (history.drainedAt() == Call.NEVER) {
+    long end = history.drainedAt();
+    if (end == Call.NEVER) {
       return;
     }
-    Parameters parameters = history.header().parameters();
     long over = history.faultsOverAt();
-    long end = history.drainedAt() - LAST_SAMPLE_NANOS;
-    // A dead worker's lease expires, and then a partition that was handed over to that worker.
-    long expiries = 2 * history.longestTtlNanos();
-    long roundTrip = RoundTrip.nanos(history, call -> call.invokedAt() >= over);
-    long rebalance = expiries + parameters.answerNanos() + ROUND_TRIPS * roundTrip;
-    long from = history.calm().between(end - rebalance, end) ? end : over;
-    List<TaskRun> tasks = history.grantsOf(Recipe.PARTITION);
-    boolean balanced =
-        LongStream.concat(LongStream.of(from, end), tasks.stream().mapToLong(TaskRun::aliveAt))
-            .filter(instant -> from <= instant && instant <= end)
-            .anyMatch(instant -> Assignment.at(instant, history).isBalanced());
-    if (balanced) {
-      findings.judged(Rule.L4, 1);
-    } else if (end - over >= parameters.settleNanos() + rebalance) {
-      Assignment last = Assignment.at(end, history);
-      findings.judged(Rule.L4, 1);
+    long from = history.calm().between(end - END_NANOS, end) ? end - END_NANOS : over;
+    LongStream starts = history.grantsOf(Recipe.PARTITION).stream().mapToLong(TaskRun::aliveAt);
+    findings.judged(Rule.L4, 1);
+    if (LongStream.concat(LongStream.of(from), starts)
+        .filter(instant -> from <= instant && instant <= end)
+        .noneMatch(instant -> Assignment.at(instant, history).isBalanced())) {
+      Assignment last = Assignment.at(end - END_NANOS, history);
       findings.violated(
           Rule.L4,
           "",

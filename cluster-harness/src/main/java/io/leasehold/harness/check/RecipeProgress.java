@@ -3,15 +3,16 @@ package io.leasehold.harness.check;
 import io.leasehold.harness.check.Calm.Disturbance;
 import io.leasehold.harness.check.History.NodeRun;
 import io.leasehold.harness.check.history.Recipe;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * L5: each recipe has had a valid grant by the end of the workload, and no process waits too long
- * for its next permit, read lease, write lease or scope. Every process asks for each continuously,
- * so a deadlock, a lost wake-up, a leaked grant or starvation shows as such a wait. Only calm time
- * counts, and not the time in which another process deliberately held the recipe for long.
+ * L5: each recipe has had a valid grant by the end of the workload, and permits, read leases, write
+ * leases and scopes keep being granted. Every process asks for each continuously, so a deadlock, a
+ * lost wake-up or a leaked grant shows as a wait of all processes, and starvation as a wait of one.
+ * Only calm time counts, and not the time in which a process deliberately held the recipe for long.
  */
 final class RecipeProgress implements Check {
 
@@ -19,7 +20,6 @@ final class RecipeProgress implements Check {
   private static final long TURN_NANOS = 1_000_000_000L;
 
   private static final int TURN_ROUND_TRIPS = 20;
-
   private static final long LONG_HOLD_NANOS = 400_000_000L;
 
   @Override
@@ -28,15 +28,12 @@ final class RecipeProgress implements Check {
       return;
     }
     for (Recipe recipe : Recipe.values()) {
-      List<TaskRun> grants =
-          history.grantsOf(recipe).stream().filter(grant -> grant.firstAlive() != null).toList();
       findings.judged(Rule.L5, 1);
-      if (grants.isEmpty()) {
+      if (history.grantsOf(recipe).stream().allMatch(grant -> grant.firstAlive() == null)) {
         String what = "no %s was ever valid".formatted(recipe.word());
         findings.violated(Rule.L5, "", history.drainedAt(), what, List.of());
       } else if (recipe != Recipe.PARTITION) {
-        Waits waits = new Waits(history, recipe, findings);
-        history.nodes().keySet().forEach(process -> waits.judge(process, grants));
+        new Waits(history, recipe, findings).judge();
       }
     }
   }
@@ -46,68 +43,92 @@ final class RecipeProgress implements Check {
     private final History history;
     private final Recipe recipe;
     private final Findings findings;
+    private final List<TaskRun> competing;
     private final Calm calm;
-    private final long limit;
+
+    /** A dead holder's lease expires, and then one that was handed over to a dead waiter. */
+    private final long expiriesNanos;
 
     Waits(History history, Recipe recipe, Findings findings) {
       this.history = history;
       this.recipe = recipe;
       this.findings = findings;
-      this.calm = history.calm().without(longHolds(history, recipe));
-      this.limit =
-          history.longestTtlNanos()
-              + history.header().parameters().answerNanos()
-              + history.header().nodes().size() * TURN_NANOS;
-    }
-
-    private static List<Disturbance> longHolds(History history, Recipe recipe) {
-      Stream<Recipe> competing =
+      Stream<Recipe> kinds =
           recipe == Recipe.READER || recipe == Recipe.WRITER
               ? Stream.of(Recipe.READER, Recipe.WRITER)
               : Stream.of(recipe);
-      return competing
-          .flatMap(each -> history.grantsOf(each).stream())
-          .filter(grant -> grant.seenUntil() - grant.begunAt() > LONG_HOLD_NANOS)
-          .map(grant -> new Disturbance(grant.begunAt(), grant.seenUntil()))
-          .toList();
+      competing = kinds.flatMap(kind -> history.grantsOf(kind).stream()).toList();
+      List<Disturbance> longHolds =
+          competing.stream()
+              .filter(grant -> grant.seenUntil() - grant.begunAt() > LONG_HOLD_NANOS)
+              .map(grant -> new Disturbance(grant.begunAt(), grant.seenUntil()))
+              .toList();
+      calm = history.calm().without(longHolds);
+      expiriesNanos = 2 * history.longestTtlNanos();
     }
 
-    void judge(NodeRun process, List<TaskRun> grants) {
-      NodeHistory life = history.nodes().getOrDefault(process, NodeHistory.UNKNOWN);
-      long end = Math.min(life.endedAt(), history.drainedAt());
-      List<Long> instants = new ArrayList<>(List.of(Math.max(0, life.startedAt()), end));
-      grants.stream()
-          .filter(grant -> process.equals(new NodeRun(grant.handle().node(), grant.handle().run())))
-          .forEach(grant -> instants.add(Math.min(grant.aliveAt(), end)));
-      instants.sort(null);
-      findings.judged(Rule.L5, instants.size() - 1L);
-      for (int i = 1; i < instants.size(); i++) {
-        judgeWait(process.node(), instants.get(i - 1), instants.get(i));
+    void judge() {
+      judgeGaps("all processes", competing.stream(), 0, history.drainedAt(), 1);
+      history
+          .nodes()
+          .forEach(
+              (process, life) ->
+                  judgeGaps(
+                      process.node(),
+                      history.grantsOf(recipe).stream().filter(grant -> isOf(process, grant)),
+                      Math.max(0, life.startedAt()),
+                      Math.min(life.endedAt(), history.drainedAt()),
+                      history.header().nodes().size()));
+    }
+
+    private static boolean isOf(NodeRun process, TaskRun grant) {
+      return process.equals(new NodeRun(grant.handle().node(), grant.handle().run()));
+    }
+
+    /** Checks the gaps between grants, each of which may last the given number of turns. */
+    private void judgeGaps(String who, Stream<TaskRun> grants, long start, long end, int turns) {
+      long[] instants =
+          LongStream.concat(LongStream.of(start, end), grants.mapToLong(TaskRun::aliveAt))
+              .filter(instant -> instant <= end)
+              .sorted()
+              .toArray();
+      long fixed = expiriesNanos + history.header().parameters().answerNanos() + turns * TURN_NANOS;
+      for (int i = 1; i < instants.length; i++) {
+        long from = instants[i - 1];
+        long to = instants[i];
+        findings.judged(Rule.L5, 1);
+        // Measuring the round trip reads all calls, so it is done for long gaps only.
+        if (calm.after(from, fixed) < to) {
+          long limit = fixed + roundTripNanos(from, to) * TURN_ROUND_TRIPS * turns;
+          if (calm.after(from, limit) < to) {
+            findings.violated(
+                Rule.L5,
+                "",
+                calm.after(from, limit),
+                "%s had no %s grant in %s without a fault or a long hold"
+                    .formatted(who, recipe.word(), CallText.duration(limit)),
+                List.of(new Evidence("waiting", who, CallText.span(from, to), from, to)));
+          }
+        }
       }
     }
 
-    private void judgeWait(String node, long from, long to) {
-      if (calm.after(from, limit) >= to) {
-        return; // Measuring the round trip reads all calls.
-      }
-      long roundTrip =
-          RoundTrip.nanos(
-              history,
-              call ->
-                  call.returnedAt() >= from
-                      && call.invokedAt() <= to
-                      && history.calm().between(call.returnedAt(), call.returnedAt()));
-      long allowed = limit + roundTrip * TURN_ROUND_TRIPS * history.header().nodes().size();
-      long due = calm.after(from, allowed);
-      if (due < to) {
-        findings.violated(
-            Rule.L5,
-            "",
-            due,
-            "%s had no %s grant in %s without a fault or a long hold"
-                .formatted(node, recipe.word(), CallText.duration(allowed)),
-            List.of(new Evidence("waiting", node, CallText.span(from, to), from, to)));
-      }
+    /**
+     * Returns the mean duration of the calls that returned in calm time without queueing, so that
+     * the limit scales with a busy host. Each is weighted by its duration, because a slow period
+     * contains few calls.
+     */
+    private long roundTripNanos(long from, long to) {
+      double[] durations =
+          history.leases().stream()
+              .flatMap(lease -> lease.calls().stream())
+              .filter(call -> call.isOk() && call.invoke().waitNanos() == 0)
+              .filter(call -> call.returnedAt() >= from && call.invokedAt() <= to)
+              .filter(call -> history.calm().between(call.returnedAt(), call.returnedAt()))
+              .mapToDouble(call -> (double) (call.returnedAt() - call.invokedAt()))
+              .toArray();
+      double sum = Arrays.stream(durations).sum();
+      return sum > 0 ? (long) (Arrays.stream(durations).map(it -> it * it).sum() / sum) : 0;
     }
   }
 }

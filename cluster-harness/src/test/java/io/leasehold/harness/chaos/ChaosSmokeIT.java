@@ -53,7 +53,7 @@ class ChaosSmokeIT {
                 assertThat(score.judged()).as("%s", rule).isPositive();
               }
             });
-    assertThat(List.of(Rule.S19, Rule.S20, Rule.S21, Rule.S22, Rule.L5))
+    assertThat(List.of(Rule.S19, Rule.S20, Rule.S21, Rule.S22, Rule.L4, Rule.L5))
         .as("the recipes were checked")
         .allMatch(rule -> judgement.verdict().rules().get(rule).judged() > 0);
     assertThat(judgement.verdict().totals().byKind())

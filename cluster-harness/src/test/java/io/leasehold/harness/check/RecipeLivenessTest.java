@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * L4 and L5: a planted violation of each statement, and the nearest valid history. With a TTL of 1
- * s, a rebalance is due after 3 s, and a process' next grant after 5 s.
+ * s, the next grant is due after 4 s, and that of one process after 6 s.
  */
 final class RecipeLivenessTest {
 
@@ -45,17 +45,9 @@ final class RecipeLivenessTest {
   @Test
   void balanceMustLastUnlessTheEndIsDisturbed() {
     assertThat(score(Rule.L4, assigned(18_000, 4, 4, 4))).isEqualTo(new Score(1, 1));
-    assertThat(score(Rule.L4, assigned(18_000, 4, 4, 4).fault(17_000, 19_000)))
+    assertThat(score(Rule.L4, assigned(18_000, 4, 4, 4).fault(17_000, 19_500)))
         .isEqualTo(new Score(1, 0));
-    assertThat(score(Rule.L4, assigned(18_000, 5, 4, 3).fault(17_000, 19_000)))
-        .isEqualTo(new Score(1, 1));
-  }
-
-  @Test
-  void imbalanceIsNotCheckedBeforeARebalanceIsDue() {
-    assertThat(score(Rule.L4, assigned(END, 6, 6, 0).faultsOver(16_600)))
-        .isEqualTo(new Score(0, 0));
-    assertThat(score(Rule.L4, assigned(END, 6, 6, 0).faultsOver(16_400)))
+    assertThat(score(Rule.L4, assigned(18_000, 5, 4, 3).fault(17_000, 19_500)))
         .isEqualTo(new Score(1, 1));
   }
 
@@ -86,39 +78,46 @@ final class RecipeLivenessTest {
 
   @ParameterizedTest
   @EnumSource(names = {"PERMIT", "READER", "WRITER", "SCOPE"})
-  void deadlockOrStarvationFails(Recipe recipe) {
-    assertThat(messages(Rule.L5, stalling(recipe, 12_000)))
+  void starvationFails(Recipe recipe) {
+    assertThat(messages(Rule.L5, starving(recipe)))
         .singleElement()
         .asString()
-        .startsWith("n1 had no " + recipe.word() + " grant in 5");
+        .startsWith("n1 had no " + recipe.word() + " grant in 6");
   }
 
   @Test
   void faultAndEndOfTheProcessExcuseAWait() {
-    assertThat(messages(Rule.L5, stalling(Recipe.SCOPE, 12_000).fault(13_000, 16_100))).isEmpty();
-    assertThat(messages(Rule.L5, stalling(Recipe.SCOPE, 12_000).fault(13_000, 15_900))).hasSize(1);
-    assertThat(messages(Rule.L5, stalling(Recipe.SCOPE, 12_000).life("n1", 1, 16_000, Step.KILL)))
+    assertThat(messages(Rule.L5, starving(Recipe.SCOPE).fault(13_000, 15_100))).isEmpty();
+    assertThat(messages(Rule.L5, starving(Recipe.SCOPE).fault(13_000, 14_900))).hasSize(1);
+    assertThat(messages(Rule.L5, starving(Recipe.SCOPE).life("n1", 1, 16_000, Step.KILL)))
         .isEmpty();
   }
 
   @Test
   void onlyACompetingLongHoldExcusesAWait() {
-    Story reading = stalling(Recipe.WRITER, 12_000);
-    Story unrelated = stalling(Recipe.WRITER, 12_000);
-    reading.valid("n2", Recipe.READER.lease(0), 99, 13_000, 17_000);
-    unrelated.valid("n2", Recipe.PERMIT.lease(1), 99, 13_000, 17_000);
+    Story reading = starving(Recipe.WRITER);
+    Story unrelated = starving(Recipe.WRITER);
+    reading.valid("n2", Recipe.READER.lease(0), 99, 12_500, 14_900);
+    unrelated.valid("n2", Recipe.PERMIT.lease(1), 99, 12_500, 14_900);
 
     assertThat(messages(Rule.L5, reading)).isEmpty();
     assertThat(messages(Rule.L5, unrelated)).hasSize(1);
   }
 
   @Test
-  void slowStoreExtendsBothBounds() {
-    Story waiting = stalling(Recipe.WRITER, 12_000).refused(Story.B, 13_000, 13_100);
-    Story unbalanced = assigned(END, 6, 6, 0).refused(Story.B, 13_000, 14_000);
+  void slowStoreExtendsTheBound() {
+    Story story = starving(Recipe.WRITER).refused(Story.B, 13_000, 13_100);
 
-    assertThat(messages(Rule.L5, waiting)).isEmpty();
-    assertThat(score(Rule.L4, unbalanced)).isEqualTo(new Score(0, 0));
+    assertThat(messages(Rule.L5, story)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"PERMIT", "SCOPE"})
+  void deadlockFailsSoonerThanStarvation(Recipe recipe) {
+    assertThat(messages(Rule.L5, stalling(recipe, 15_000)))
+        .singleElement()
+        .asString()
+        .startsWith("all processes had no " + recipe.word() + " grant in 4");
   }
 
   private static Story started() {
@@ -141,15 +140,22 @@ final class RecipeLivenessTest {
     return story;
   }
 
-  /** n1 gets each recipe every 4 s, but the given one only until the given time. */
+  /** n1 gets each recipe every 3 s, but the given one only until the given time. */
   private static Story stalling(Recipe stalled, long until) {
     Story story = started();
     for (Recipe recipe : Recipe.values()) {
-      for (long at = 4_000; at <= (recipe == stalled ? until : END); at += 4_000) {
+      for (long at = 3_000; at <= (recipe == stalled ? until : END); at += 3_000) {
         story.valid("n1", recipe.lease(0), at, at, at + 10);
       }
     }
     return story;
+  }
+
+  /** n1 gets the given recipe for the last time at 12 s, and n2 from then on. */
+  private static Story starving(Recipe recipe) {
+    return stalling(recipe, 12_000)
+        .valid("n2", recipe.lease(0), 15_500, 15_500, 15_510)
+        .valid("n2", recipe.lease(0), 18_500, 18_500, 18_510);
   }
 
   private static Score score(Rule rule, Story story) {

@@ -21,6 +21,7 @@ final class LockClient {
   private final Function<Duration, CompletionStage<Acquired>> recipe;
   private boolean waitsLong;
   private boolean stopped;
+  private volatile boolean hadGrant;
 
   /** A grant, with its tokens by the leases' names in the history. */
   record Acquired(HeldLease held, Map<String, Long> tokens) {
@@ -51,6 +52,16 @@ final class LockClient {
     stopped = true;
   }
 
+  /** Resets {@link #hadGrant()}; on any thread. */
+  void forgetGrants() {
+    hadGrant = false;
+  }
+
+  /** Returns whether a valid grant has been recorded; on any thread. */
+  boolean hadGrant() {
+    return hadGrant;
+  }
+
   private void acquire() {
     if (!stopped) {
       waitsLong = !waitsLong;
@@ -68,6 +79,9 @@ final class LockClient {
     }
     HeldLease held = acquired.held();
     RecordedGrant grant = RecordedGrant.start(holder, acquired.tokens(), held::checkAlive);
+    if (held.checkAlive()) {
+      hadGrant = true;
+    }
     later(
         stopped ? Duration.ZERO : mix.holdOfRecipe(ttl),
         () -> {

@@ -7,17 +7,19 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The task of every partition. It runs until it is cancelled, and may then stop slowly. Every third
  * task of a process fails early instead, so failures accompany each rebalance and then die out.
- * Confined to the holder's timer, except for {@link #start}.
+ * Confined to the holder's timer, except for {@link #start} and {@link #lasting}.
  */
 final class PartitionWork implements AsyncPartitionTask {
 
   private final RecordedGrant.Holder holder;
   private final Duration ttl;
   private final Mix mix;
+  private final AtomicInteger lasting = new AtomicInteger();
   private int started;
 
   PartitionWork(RecordedGrant.Holder holder, Duration ttl, Mix mix) {
@@ -33,6 +35,11 @@ final class PartitionWork implements AsyncPartitionTask {
     return stopped;
   }
 
+  /** Returns the number of recorded tasks that are neither cancelled nor about to fail. */
+  int lasting() {
+    return lasting.get();
+  }
+
   private void run(PartitionContext context, CompletableFuture<Void> stopped) {
     Map<String, Long> token =
         Map.of(Recipe.PARTITION.lease(context.partition()), context.fencingToken());
@@ -41,6 +48,9 @@ final class PartitionWork implements AsyncPartitionTask {
     context.onCancel(() -> later(linger, () -> stop(grant, stopped, false)));
     if (started++ % 3 == 0) {
       later(mix.untilFailure(), () -> stop(grant, stopped, true));
+    } else {
+      lasting.incrementAndGet();
+      context.onCancel(lasting::decrementAndGet);
     }
   }
 

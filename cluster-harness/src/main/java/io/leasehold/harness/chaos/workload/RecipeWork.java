@@ -30,6 +30,7 @@ final class RecipeWork {
   private final Mix mix;
   private final LeaseSemaphore semaphore;
   private final ReadWriteLease readWrite;
+  private final PartitionWork tasks;
   private final Partitions partitions;
   private final List<LockClient> clients;
 
@@ -41,10 +42,11 @@ final class RecipeWork {
     RecordedGrant.Holder holder = new RecordedGrant.Holder(node, run, recorder, timer);
     semaphore = LeaseSemaphore.of(leases, settings("exports", node, ttl), Recipe.PERMITS);
     readWrite = ReadWriteLease.of(leases, settings("catalog", node, ttl));
+    tasks = new PartitionWork(holder, ttl, mix);
     partitions =
         Partitions.builder(leases, settings("orders", node, ttl), Recipe.PARTITIONS)
             .retryInterval(RETRY_INTERVAL)
-            .startAsync(new PartitionWork(holder, ttl, mix));
+            .startAsync(tasks);
     clients =
         List.of(
             new LockClient(holder, ttl, mix, this::permit),
@@ -60,6 +62,17 @@ final class RecipeWork {
   void stop() {
     var unusedClients = timer.schedule(Duration.ZERO, () -> clients.forEach(LockClient::stop));
     var unusedWorker = partitions.shutdown();
+  }
+
+  void forgetGrants() {
+    clients.forEach(LockClient::forgetGrants);
+  }
+
+  /**
+   * Returns the partitions' load, or -1 until each client has had a grant that is not forgotten.
+   */
+  int recoveredLoad() {
+    return clients.stream().allMatch(LockClient::hadGrant) ? tasks.lasting() : -1;
   }
 
   private static LeaseSettings settings(String name, String node, Duration ttl) {

@@ -179,6 +179,8 @@ public final class WorkloadCommand implements Callable<Integer> {
         case "status" ->
             answers.println(
                 "@status " + role.status() + (work.singleton().isRunning() ? " task" : " idle"));
+        case "calm" -> work.recipes().forgetGrants();
+        case "recipes" -> answers.println("@recipes " + work.recipes().recoveredLoad());
         case "drain" -> {
           var unused = timer.schedule(Duration.ZERO, work::stop);
         }
