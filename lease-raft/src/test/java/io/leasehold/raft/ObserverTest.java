@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseEvent.Kind;
 import io.leasehold.Subscription;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -79,6 +80,8 @@ final class ObserverTest {
                   seen.add(event);
                   if (seen.size() == 3) {
                     throw new IllegalStateException("expected by the test");
+                  } else if (seen.size() == 5) {
+                    throwUndeclared(new IOException("as a Kotlin observer may"));
                   }
                 });
     stage.settle();
@@ -86,6 +89,11 @@ final class ObserverTest {
     burst(100);
 
     assertThat(seen).hasSize(200).extracting(LeaseEvent::fencingToken).isSorted();
+  }
+
+  @SuppressWarnings("unchecked")
+  private static <T extends Throwable> void throwUndeclared(Throwable failure) throws T {
+    throw (T) failure;
   }
 
   private void burst(int cycles) {

@@ -255,7 +255,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
       if (!unsubscribed) {
         observer.accept(event);
       }
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) { // other JVM languages throw checked exceptions, too
       LOG.warn("An observer failed on {}", Quoted.line(event.toString()), e);
     }
   }
