@@ -73,6 +73,8 @@ final class Watch implements Subscription {
     }
     if (event.kind() == StoreEvent.Kind.GRANTED) {
       held.add(event.name());
+    } else if (event.kind() != StoreEvent.Kind.REVOKED) { // a revoked lease may still be held
+      held.remove(event.name());
     }
     tell(event.forObservers());
   }

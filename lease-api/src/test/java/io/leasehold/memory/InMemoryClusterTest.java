@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.Lease;
+import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
@@ -48,6 +49,22 @@ final class InMemoryClusterTest {
     } catch (CompletionException failed) {
       return failed.getCause() == null ? failed : failed.getCause();
     }
+  }
+
+  @Test
+  void watchForgetsALeaseWhoseEndItHasReported() {
+    List<LeaseEvent> seen = new ArrayList<>();
+    Subscription unusedWatch = cluster.node("n2").inspector().watchAll(seen::add);
+    Lease printer = printer("n1");
+    assertThat(acquired(printer)).isTrue();
+    assertThat(printer.release()).isCompleted();
+    seen.clear();
+
+    cluster.disconnect("n2");
+    assertThat(acquired(cluster.node("n1").lease(PRINTER.withName("scanner")))).isTrue();
+    cluster.reconnect("n2");
+
+    assertThat(seen).extracting(LeaseEvent::name).containsExactly("scanner");
   }
 
   @Test
