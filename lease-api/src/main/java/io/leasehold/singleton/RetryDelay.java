@@ -8,11 +8,14 @@ final class RetryDelay {
 
   private static final double JITTER = 0.2;
 
+  /** Prevents overflow, since timers count in nanoseconds. */
+  private static final Duration INTERVAL_MAX = Duration.ofDays(36_500);
+
   private final Duration interval;
   private final RandomGenerator random;
 
   RetryDelay(Duration interval, RandomGenerator random) {
-    this.interval = interval;
+    this.interval = interval.compareTo(INTERVAL_MAX) > 0 ? INTERVAL_MAX : interval;
     this.random = random;
   }
 

@@ -148,6 +148,18 @@ final class PartitionFaultsTest {
   }
 
   @Test
+  void endedTaskReleasesItsPartitionEvenIfTheRetryIntervalIsEndless() {
+    Partitions a = group.join("a", 1, it -> it.retryInterval(Duration.ofMillis(Long.MAX_VALUE)));
+
+    group.last(0).ended().complete(null);
+    group.time.advance(TTL);
+
+    assertThat(group.leases("orders/partitions/")).isEmpty();
+    assertThat(group.runs).hasSize(1);
+    assertThat(a.shutdown()).isCompleted();
+  }
+
+  @Test
   void shutdownCompletesWhenTheLastTaskHasStoppedAndLeavesNoLease() {
     Partitions a = group.join("a", 3);
     group.stuck = partition -> partition == 1;
