@@ -3,28 +3,33 @@ package io.leasehold.raft.spring;
 import io.leasehold.partition.Partitions;
 import io.leasehold.raft.PartitionMeters;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Arrays;
 import java.util.List;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 
-/** Registers the meters of all {@link Partitions} beans in the application's registry, if any. */
+/**
+ * Registers the meters of the {@link Partitions} beans in the application's registry, if any. Skips
+ * the beans that do not exist yet, because creating one would start its tasks.
+ */
 @AutoConfiguration
 @ConditionalOnProperty(name = "leasehold.enabled", havingValue = "true", matchIfMissing = true)
 @ConditionalOnBean(Partitions.class)
 public final class LeaseholdPartitionsAutoConfiguration
     implements SmartInitializingSingleton, DisposableBean {
 
-  private final ObjectProvider<Partitions> workers;
+  private final ConfigurableListableBeanFactory beans;
   private final ObjectProvider<MeterRegistry> registries;
   private List<PartitionMeters> registered = List.of();
 
   LeaseholdPartitionsAutoConfiguration(
-      ObjectProvider<Partitions> workers, ObjectProvider<MeterRegistry> registries) {
-    this.workers = workers;
+      ConfigurableListableBeanFactory beans, ObjectProvider<MeterRegistry> registries) {
+    this.beans = beans;
     this.registries = registries;
   }
 
@@ -33,7 +38,11 @@ public final class LeaseholdPartitionsAutoConfiguration
     registries.ifUnique(
         registry ->
             registered =
-                workers.stream().map(it -> PartitionMeters.register(it, registry)).toList());
+                Arrays.stream(beans.getBeanNamesForType(Partitions.class, false, false))
+                    .filter(beans::containsSingleton)
+                    .map(name -> beans.getBean(name, Partitions.class))
+                    .map(worker -> PartitionMeters.register(worker, registry))
+                    .toList());
   }
 
   @Override
