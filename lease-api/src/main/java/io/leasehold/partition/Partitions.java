@@ -151,8 +151,9 @@ public final class Partitions implements AutoCloseable {
 
   /**
    * Calls {@link #shutdown()} and waits for up to the TTL. A task that is still running then keeps
-   * its partition until it stops. Does not wait if called from a {@link PartitionTask}; an {@link AsyncPartitionTask} must call {@link #shutdown()} instead. An
-   * interrupt is preserved and does not shorten the wait. Idempotent; never throws.
+   * its partition until it stops. Does not wait if called from a {@link PartitionTask}; an {@link
+   * AsyncPartitionTask} must call {@link #shutdown()} instead. An interrupt is preserved and does
+   * not shorten the wait. Idempotent; never throws.
    */
   @Override
   public void close() {
