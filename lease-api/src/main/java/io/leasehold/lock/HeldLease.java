@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -30,6 +31,7 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
 
   private final List<Grant> grants = new ArrayList<>();
   private final CompletableFuture<LeaseLost> loss = new CompletableFuture<>();
+  private final List<Consumer<LeaseLost>> handlers = new CopyOnWriteArrayList<>();
   private final AtomicBoolean released = new AtomicBoolean();
 
   /** One lease, with the token that it had when it was acquired. */
@@ -52,6 +54,7 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
       lease.expireOnClose();
       grants.add(new Grant(lease, lease.fencingToken().orElse(0), lease.onLost(loss::complete)));
     }
+    var unused = loss.thenRun(this::reportLoss);
   }
 
   /**
@@ -84,20 +87,27 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
    */
   public Subscription onLost(Consumer<LeaseLost> handler) {
     Arguments.checkNotNull("handler", handler);
-    AtomicBoolean subscribed = new AtomicBoolean(true);
-    var unused =
-        loss.thenAccept(
-                lost -> {
-                  if (subscribed.get()) {
-                    handler.accept(lost);
-                  }
-                })
-            .exceptionally(
-                failure -> {
-                  LOGGER.log(System.Logger.Level.WARNING, "A loss handler failed", failure);
-                  return null;
-                });
-    return () -> subscribed.set(false);
+    Consumer<LeaseLost> registered = lost -> handler.accept(lost); // one per subscription
+    handlers.add(registered);
+    if (loss.isDone()) {
+      callOnce(registered);
+    }
+    return () -> handlers.remove(registered);
+  }
+
+  private void reportLoss() {
+    grants.forEach(grant -> grant.losses().close()); // the holder may never close a lost lease
+    handlers.forEach(this::callOnce);
+  }
+
+  private void callOnce(Consumer<LeaseLost> handler) {
+    if (handlers.remove(handler)) {
+      try {
+        handler.accept(loss.join());
+      } catch (RuntimeException | Error e) {
+        LOGGER.log(System.Logger.Level.WARNING, "A loss handler failed", e);
+      }
+    }
   }
 
   /**

@@ -6,11 +6,15 @@ import static io.leasehold.lock.RecipeFixture.granted;
 import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.LeaseLost;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +38,38 @@ final class HeldLeaseTest {
     held.onLost(lost -> losses.add("late " + lost.lease()));
 
     assertThat(losses).containsExactly("early b", "late b");
+  }
+
+  @Test
+  void unsubscribedHandlerIsNotRetained() {
+    Consumer<LeaseLost> handler = lost -> losses.add(lost.lease());
+    WeakReference<?> reference = new WeakReference<>(handler);
+
+    held.onLost(handler).close();
+    handler = null;
+
+    awaitCollected(reference);
+    assertThat(held.checkAlive()).isTrue();
+  }
+
+  @Test
+  void providerForgetsALostScopeThatIsNeverClosed() throws Exception {
+    List<WeakReference<?>> reported = new ArrayList<>();
+    LeaseScope.acquire(fixture.node("n1"), "c", TTL, ZERO)
+        .onLost(lost -> reported.add(new WeakReference<>(lost)));
+
+    fixture.revoke("c");
+
+    awaitCollected(reported.get(0));
+  }
+
+  private static void awaitCollected(WeakReference<?> reference) {
+    await()
+        .until(
+            () -> {
+              System.gc();
+              return reference.refersTo(null);
+            });
   }
 
   @Test
