@@ -13,8 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.Map;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -28,9 +26,6 @@ record Contender(
 
   static final Timer SYSTEM_TIMER = Contender::scheduleInRealTime;
   static final RandomGenerator SYSTEM_RANDOM = new SecureRandom();
-
-  /** Counts per provider instead of per JVM, so that a seeded run is repeatable. */
-  private static final Map<LeaseProvider, Long> ID_COUNTS = new WeakHashMap<>();
 
   Contender {
     Arguments.checkNotNull("provider", provider);
@@ -66,14 +61,9 @@ record Contender(
     return settings.withOwner(settings.owner() + "#" + newId()).withAcquireRetries(1);
   }
 
-  /** Returns a random id. The count separates callers whose generators have the same seed. */
   String newId() {
-    long count;
-    synchronized (ID_COUNTS) {
-      count = ID_COUNTS.merge(provider, 1L, Long::sum);
-    }
     synchronized (random) {
-      return HexFormat.of().toHexDigits(random.nextLong() + count);
+      return HexFormat.of().toHexDigits(random.nextLong());
     }
   }
 

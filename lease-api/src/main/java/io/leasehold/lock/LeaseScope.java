@@ -107,7 +107,8 @@ public final class LeaseScope extends HeldLease {
    * tests.
    *
    * @param timer ends the wait
-   * @param random chooses the owner's suffix
+   * @param random chooses the owner's suffix. Do not seed two generators alike, because calls with
+   *     the same suffix would share their grants
    */
   public static CompletionStage<LeaseScope> acquireAllAsync(
       LeaseProvider leases,

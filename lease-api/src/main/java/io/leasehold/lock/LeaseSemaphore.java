@@ -83,7 +83,8 @@ public final class LeaseSemaphore {
    * Like {@link #of(LeaseProvider, LeaseSettings, int)}, for deterministic tests.
    *
    * @param timer ends waits
-   * @param random chooses slots and owner suffixes
+   * @param random chooses slots and owner suffixes. Do not seed two generators alike, because calls
+   *     with the same owner and suffix would share a permit
    */
   public static LeaseSemaphore of(
       LeaseProvider provider,

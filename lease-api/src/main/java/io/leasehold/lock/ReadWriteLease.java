@@ -73,7 +73,8 @@ public final class ReadWriteLease {
    * Like {@link #of(LeaseProvider, LeaseSettings)}, for deterministic tests.
    *
    * @param timer ends waits
-   * @param random chooses reader ids and owner suffixes; seed it differently on each node
+   * @param random chooses reader ids and owner suffixes. Do not seed two generators alike, because
+   *     calls with the same owner and suffix would share a grant
    */
   public static ReadWriteLease of(
       LeaseProvider provider, LeaseSettings settings, Timer timer, RandomGenerator random) {

@@ -19,11 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -260,16 +257,11 @@ final class AcquisitionTest {
   }
 
   @Test
-  void callersWithTheSameOwnerAndSeedExcludeEachOther() {
-    Supplier<CompletionStage<LeaseScope>> write =
-        () ->
-            ReadWriteLease.of(
-                    fixture.node("n1"), settings("catalog"), fixture.time, new SplittableRandom(1))
-                .acquireWriteAsync(ZERO);
+  void callersWithTheSameOwnerExcludeEachOther() {
+    LeaseScope first = granted(fixture.write(fixture.node("n1"), ZERO));
 
-    LeaseScope first = granted(write.get());
-
-    assertThat(failure(write.get())).isInstanceOf(TimeoutException.class);
+    assertThat(failure(fixture.write(fixture.node("n1"), ZERO)))
+        .isInstanceOf(TimeoutException.class);
     assertThat(first.checkAlive()).isTrue();
   }
 }
