@@ -59,7 +59,8 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
 
   /**
    * Returns the fencing token of this grant, or the greatest token of a scope with several names.
-   * It does not change after a loss or a release.
+   * It does not change after a loss or a release. Kubernetes counts tokens per lease, so there use
+   * {@link LeaseScope#fencingToken(String)} for a scope with several names.
    */
   public long fencingToken() {
     return grants.stream().mapToLong(Grant::token).max().orElseThrow();
