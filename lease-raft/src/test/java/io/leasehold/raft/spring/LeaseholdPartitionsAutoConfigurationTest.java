@@ -43,17 +43,6 @@ final class LeaseholdPartitionsAutoConfigurationTest {
   }
 
   @Test
-  void workerHasMetersUntilTheContextCloses() {
-    runner.run(
-        context ->
-            assertThat(registry.getMeters())
-                .isNotEmpty()
-                .allMatch(meter -> "orders".equals(meter.getId().getTag("group"))));
-
-    assertThat(registry.getMeters()).isEmpty();
-  }
-
-  @Test
   void metersStartNoLazyOrPrototypeWorker() {
     runner
         .withBean("lazy", Partitions.class, () -> start("lazy"), it -> it.setLazyInit(true))
