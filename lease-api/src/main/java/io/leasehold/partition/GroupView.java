@@ -38,6 +38,10 @@ final class GroupView {
   private final String scheme;
   private final Map<String, Peer> peers = new ConcurrentHashMap<>();
   private final AtomicReferenceArray<@Nullable Holder> holders;
+
+  /** The holders' ids again, contiguous and interned, because each plan looks up all of them. */
+  private final @Nullable String[] holderIds;
+
   private final Set<Integer> heldUnderOtherScheme = new HashSet<>();
   private int heldCount;
 
@@ -46,6 +50,7 @@ final class GroupView {
     this.count = own.count();
     this.scheme = own.scheme();
     this.holders = new AtomicReferenceArray<>(count);
+    this.holderIds = new String[count];
   }
 
   /**
@@ -67,10 +72,10 @@ final class GroupView {
     if (partition >= count) {
       return schemesChanged;
     }
-    // Interned, because each plan looks up the id of every holder.
     Holder next =
         held ? new Holder(requireNonNull(event.owner()).intern(), event.fencingToken()) : null;
     Holder previous = holders.getAndSet(partition, next);
+    holderIds[partition] = next == null ? null : next.id();
     heldCount += (next == null ? 0 : 1) - (previous == null ? 0 : 1);
     String planned = plan[partition];
     boolean followsPlan =
@@ -134,8 +139,7 @@ final class GroupView {
 
   /** Returns the owner of a partition's lease, or null if it is free. */
   @Nullable String holderOf(int partition) {
-    Holder holder = holders.get(partition);
-    return holder == null ? null : holder.id();
+    return holderIds[partition];
   }
 
   /** Returns empty if the partition is free, or its holder has left the group. */
