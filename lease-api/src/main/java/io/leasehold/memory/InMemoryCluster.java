@@ -44,6 +44,9 @@ import java.util.function.Consumer;
  * boolean acquired = cluster.node("n2").lease(once).acquire().toCompletableFuture().join();
  * }</pre>
  *
+ * <p>Callbacks therefore nest. Hundreds of waiters that each release in their callback, such as the
+ * readers queued behind a writer, can overflow the stack; test those in real time.
+ *
  * <p>To run a {@link io.leasehold.singleton.Singleton} on virtual time, pass the time as its
  * builder's {@code timer} and use an asynchronous task. See docs/guide.md.
  *
