@@ -278,7 +278,7 @@ final class Worker implements PartitionStatistics {
 
   /**
    * Returns each holder's rank. This worker's holdings come from its tasks, because the watch lags
-   * behind its own acquires and releases, and a plan that ignores them can oscillate.
+   * behind its own acquires and releases.
    */
   private int[] holders(List<Ranked> workers) {
     Map<String, Integer> ranks = new HashMap<>();

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class AssignmentTest {
 
+  @SuppressWarnings("ArrayRecordComponent") // cases are never compared
   private record Case(int seed, int[] holders, int[] caps, SplittableRandom random) {}
 
   private static void forAll(Consumer<Case> property) {
