@@ -49,14 +49,15 @@ final class Assignment {
   private static int[] quotas(int count, int[] caps) {
     int level = 0;
     for (int step = Integer.highestOneBit(count); step > 0; step /= 2) {
-      if (Arrays.stream(filled(caps, level + step)).sum() <= count) {
+      if (total(caps, level + step) <= count) {
         level += step;
       }
     }
-    int[] quotas = filled(caps, level);
-    int remainder = count - Arrays.stream(quotas).sum();
-    for (int rank = 0; rank < caps.length && remainder > 0; rank++) {
-      if (caps[rank] > level) {
+    int[] quotas = new int[caps.length];
+    int remainder = count - total(caps, level);
+    for (int rank = 0; rank < caps.length; rank++) {
+      quotas[rank] = Math.min(caps[rank], level);
+      if (caps[rank] > level && remainder > 0) {
         quotas[rank]++;
         remainder--;
       }
@@ -64,7 +65,11 @@ final class Assignment {
     return quotas;
   }
 
-  private static int[] filled(int[] caps, int level) {
-    return Arrays.stream(caps).map(cap -> Math.min(cap, level)).toArray();
+  private static int total(int[] caps, int level) {
+    int total = 0;
+    for (int cap : caps) {
+      total += Math.min(cap, level);
+    }
+    return total;
   }
 }

@@ -27,38 +27,27 @@ final class GroupView {
   /** A worker with this worker's version and count. */
   record Ranked(String id, long token, Registration registration) {}
 
-  private record Holder(String id, long token) {}
-
   private static final Comparator<Ranked> RANK_ORDER =
       Comparator.comparing((Ranked it) -> it.registration().priority(), Comparator.reverseOrder())
           .thenComparingLong(Ranked::token);
+
+  final Holders holders;
 
   private final LeaseNames names;
   private final int count;
   private final String scheme;
   private final Map<String, Peer> peers = new ConcurrentHashMap<>();
-  private final AtomicReferenceArray<@Nullable Holder> holders;
-
-  /** The holders' ids again, contiguous and interned, because each plan looks up all of them. */
-  private final @Nullable String[] holderIds;
-
   private final Set<Integer> heldUnderOtherScheme = new HashSet<>();
-  private int heldCount;
 
   GroupView(LeaseNames names, Registration own) {
     this.names = names;
     this.count = own.count();
     this.scheme = own.scheme();
-    this.holders = new AtomicReferenceArray<>(count);
-    this.holderIds = new String[count];
+    this.holders = new Holders(count);
   }
 
-  /**
-   * Applies an event, and returns whether it may change the plan.
-   *
-   * @param plan the worker id that the last plan has for each partition, or null
-   */
-  boolean apply(LeaseEvent event, @Nullable String[] plan) {
+  /** Applies an event, and returns whether it may change the plan. */
+  boolean apply(LeaseEvent event, Plan plan) {
     // No further event follows an unsafe revocation, so every revocation counts as the end.
     boolean held = event.kind() == Kind.CURRENT || event.kind() == Kind.GRANTED;
     OptionalInt number = names.partitionIn(event.name());
@@ -72,16 +61,11 @@ final class GroupView {
     if (partition >= count) {
       return schemesChanged;
     }
-    Holder next =
-        held ? new Holder(requireNonNull(event.owner()).intern(), event.fencingToken()) : null;
-    Holder previous = holders.getAndSet(partition, next);
-    holderIds[partition] = next == null ? null : next.id();
-    heldCount += (next == null ? 0 : 1) - (previous == null ? 0 : 1);
-    String planned = plan[partition];
+    String next = held ? requireNonNull(event.owner()) : null;
+    String previous = holders.put(partition, next, event.fencingToken());
+    String planned = plan.workerOf(partition);
     boolean followsPlan =
-        next != null
-            ? next.id().equals(planned)
-            : previous == null || !previous.id().equals(planned);
+        next != null ? next.equals(planned) : previous == null || !previous.equals(planned);
     return schemesChanged || !followsPlan;
   }
 
@@ -94,7 +78,7 @@ final class GroupView {
       return false; // an unrelated lease under the same prefix
     }
     Peer peer =
-        new Peer(id.intern(), event.fencingToken(), Registration.parse(event.value()).orElse(null));
+        new Peer(id, event.fencingToken(), Registration.parse(event.value()).orElse(null));
     return !peer.equals(peers.put(id, peer));
   }
 
@@ -132,19 +116,9 @@ final class GroupView {
     return peer.registration() != null && peer.registration().count() == count;
   }
 
-  /** Returns the number of partitions whose lease is held. */
-  int heldCount() {
-    return heldCount;
-  }
-
-  /** Returns the owner of a partition's lease, or null if it is free. */
-  @Nullable String holderOf(int partition) {
-    return holderIds[partition];
-  }
-
   /** Returns empty if the partition is free, or its holder has left the group. */
   Optional<PartitionOwner> ownerOf(int partition) {
-    Holder holder = holders.get(partition);
+    Holders.Grant holder = holders.grant(partition);
     if (holder == null) {
       return Optional.empty();
     }

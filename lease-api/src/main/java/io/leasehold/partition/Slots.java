@@ -1,5 +1,7 @@
 package io.leasehold.partition;
 
+import io.leasehold.time.Timer;
+import java.time.Duration;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;
 import io.leasehold.singleton.SingletonListener;
@@ -21,36 +23,55 @@ import org.jspecify.annotations.Nullable;
  */
 final class Slots {
 
+  /** Lets the successor queue while the task still runs, which shortens the time without one. */
+  private static final Duration STOP_DELAY = Duration.ofMillis(250);
+
+  /** Notified on the event queue when a task starts, is cancelled or ends, or a slot is removed. */
+  interface Changes {
+    void changed(int partition, boolean started);
+  }
+
   private final BiFunction<Integer, SingletonListener, Singleton> starter;
   private final WorkerLog log;
   private final Executor events;
-  private final Runnable onChange;
+  private final Timer timer;
+  private final Changes changes;
   private final Map<Integer, Slot> slots = new ConcurrentSkipListMap<>();
   private final LongAdder starts = new LongAdder();
   private final LongAdder failures = new LongAdder();
 
   /**
    * @param starter starts a partition's singleton
-   * @param onChange runs on the event queue when a task starts or ends, or a slot is removed
    */
   Slots(
       BiFunction<Integer, SingletonListener, Singleton> starter,
       WorkerLog log,
+      Timer timer,
       Executor events,
-      Runnable onChange) {
+      Changes changes) {
     this.starter = starter;
     this.log = log;
     this.events = events;
-    this.onChange = onChange;
+    this.timer = timer;
+    this.changes = changes;
   }
 
-  /** Stops the tasks of the other partitions and releases them, or leaves their queues. */
+  /**
+   * Gives up the other partitions: leaves their queues now, and stops their tasks after a delay.
+   *
+   * @param wanted asked again after the delay
+   */
   void retain(IntPredicate wanted) {
     for (Slot slot : slots.values()) {
       if (!wanted.test(slot.partition)) {
-        slot.close();
+        slot.giveUp(wanted);
       }
     }
+  }
+
+  /** Stops all tasks and releases their partitions, and leaves all queues. */
+  void closeAll() {
+    slots.values().forEach(Slot::close);
   }
 
   /**
@@ -115,8 +136,27 @@ final class Slots {
     /** Null once closing has begun. */
     private @Nullable Singleton singleton;
 
+    private boolean stopScheduled;
+
     Slot(int partition) {
       this.partition = partition;
+    }
+
+    void giveUp(IntPredicate wanted) {
+      SingletonContext current = run;
+      if (current == null || !current.checkAlive()) {
+        close();
+      } else if (!stopScheduled) {
+        stopScheduled = true;
+        var unused = timer.schedule(STOP_DELAY, () -> events.execute(() -> closeUnless(wanted)));
+      }
+    }
+
+    private void closeUnless(IntPredicate wanted) {
+      stopScheduled = false;
+      if (!wanted.test(partition)) {
+        close();
+      }
     }
 
     void close() {
@@ -129,7 +169,7 @@ final class Slots {
 
     private void remove() {
       slots.remove(partition);
-      onChange.run();
+      changes.changed(partition, false);
     }
 
     @Override
@@ -137,12 +177,12 @@ final class Slots {
       run = context;
       hasStarted = true;
       starts.increment();
-      events.execute(onChange);
+      events.execute(() -> changes.changed(partition, true));
     }
 
     @Override
     public void cancelled(String why) {
-      events.execute(onChange);
+      events.execute(() -> changes.changed(partition, false));
     }
 
     @Override
@@ -152,7 +192,7 @@ final class Slots {
         failures.add(cause == null ? 0 : 1);
         log.taskEnded(partition, cause);
       }
-      events.execute(onChange);
+      events.execute(() -> changes.changed(partition, false));
     }
 
     @Override

@@ -58,11 +58,10 @@ final class Worker implements PartitionStatistics {
   private final List<Subscription> subscriptions = new ArrayList<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-  /** The id of each partition's intended worker, or null. */
-  private final @Nullable String[] plan;
+  private Plan plan = Plan.NONE;
 
-  /** The partitions that the plan has for this worker. */
-  private BitSet assigned = new BitSet();
+  /** Whether something has happened that the plan did not foresee. */
+  private boolean stale = true;
 
   private @Nullable Singleton membership;
 
@@ -93,7 +92,6 @@ final class Worker implements PartitionStatistics {
     this.coldStart = new ColdStart(registration.count());
     this.view = new GroupView(names, registration);
     this.log = new WorkerLog(settings.name(), timer);
-    this.plan = new String[registration.count()];
     LeaseSettings shared = settings.withValue(registration.scheme());
     this.slots =
         new Slots(
@@ -101,8 +99,9 @@ final class Worker implements PartitionStatistics {
                 startTask.apply(
                     number, singletons.builder(shared.withName(names.partition(number)), listener)),
             log,
+            timer,
             events::execute,
-            this::changed);
+            this::slotChanged);
   }
 
   /** Joins the group. Throws if the provider is closed or cannot watch. */
@@ -194,8 +193,14 @@ final class Worker implements PartitionStatistics {
       if (view.hasWorkers()) {
         register();
       }
+      stale = true;
       changed();
     }
+  }
+
+  private void slotChanged(int partition, boolean started) {
+    stale |= started != plan.isOwn(partition);
+    changed();
   }
 
   private void changed() {
@@ -227,75 +232,32 @@ final class Worker implements PartitionStatistics {
       return;
     }
     List<Ranked> workers = view.ranked();
-    Duration pause = coldStart.nextPause(workers.size(), view.heldCount() > 0);
+    Duration pause = coldStart.nextPause(workers.size(), view.holders.held() > 0);
     if (!pause.isZero()) {
       schedulePlan(pause);
       return;
     }
-    replan(workers);
-    slots.retain(assigned::get);
+    if (stale) {
+      stale = false;
+      Plan before = plan;
+      plan = Plan.of(workers, view.holders, id, slots.held());
+      log.planned(before, plan);
+    }
+    slots.retain(partition -> plan.isOwn(partition));
     if (!view.isHeldUnderOtherScheme()) {
+      int free = registration.count() - view.holders.held();
       try {
-        slots.add(
-            assigned.stream().toArray(),
-            partition -> view.holderOf(partition) == null,
-            ColdStart.acquiresMax(plan.length - view.heldCount(), workers.size()));
+        slots.add(plan.own(), view.holders::isFree, ColdStart.acquiresMax(free, workers.size()));
       } catch (IllegalStateException providerClosed) {
         close();
       }
     }
   }
 
-  /** Runs several times per move on every worker, so its loops over all partitions stay plain. */
-  private void replan(List<Ranked> workers) {
-    int[] ranks =
-        Assignment.plan(
-            holders(workers), workers.stream().mapToInt(it -> it.registration().cap()).toArray());
-    String[] ids = workers.stream().map(Ranked::id).toArray(String[]::new);
-    int own = Arrays.asList(ids).indexOf(id);
-    BitSet before = assigned;
-    assigned = new BitSet();
-    int unassigned = 0;
-    for (int partition = 0; partition < plan.length; partition++) {
-      int rank = ranks[partition];
-      String next = rank == Assignment.NOBODY ? null : ids[rank];
-      if (!Objects.equals(next, plan[partition])) {
-        plan[partition] = next;
-      }
-      if (rank == own) {
-        assigned.set(partition);
-      } else if (next == null) {
-        unassigned++;
-      }
-    }
-    if (!assigned.equals(before)) {
-      int load = assigned.cardinality();
-      int kept = (int) assigned.stream().filter(before::get).count();
-      log.rebalanced(ids.length, load, load - kept, before.cardinality() - kept);
-    }
-    log.overCapacity(unassigned);
-  }
-
-  /**
-   * Returns each holder's rank. This worker's holdings come from its tasks, because the watch lags
-   * behind its own acquires and releases.
-   */
-  private int[] holders(List<Ranked> workers) {
-    Map<String, Integer> ranks = new HashMap<>();
-    workers.forEach(worker -> ranks.put(worker.id(), ranks.size()));
-    int own = requireNonNull(ranks.remove(id));
-    int[] holders = new int[plan.length];
-    for (int partition = 0; partition < holders.length; partition++) {
-      holders[partition] = ranks.getOrDefault(view.holderOf(partition), Assignment.NOBODY);
-    }
-    slots.held().forEach(partition -> holders[partition] = own);
-    return holders;
-  }
-
   private void withdraw() {
-    Arrays.fill(plan, null);
-    assigned.clear();
-    slots.retain(assigned::get);
+    plan = Plan.NONE;
+    stale = true;
+    slots.closeAll();
   }
 
   private void close() {

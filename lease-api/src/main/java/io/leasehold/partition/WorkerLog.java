@@ -29,12 +29,22 @@ final class WorkerLog {
     this.timer = timer;
   }
 
-  void rebalanced(int workers, int share, int added, int removed) {
-    LOGGER.log(
-        Level.INFO,
-        prefix
-            + "%s assigned to this worker (+%s, -%s); workers: %s"
-                .formatted(share, added, removed, workers));
+  /** Logs a change of this worker's share, and partitions that no worker has room for. */
+  void planned(Plan before, Plan after) {
+    int added = after.ownBeyond(before);
+    int removed = before.ownBeyond(after);
+    if (added + removed > 0) {
+      LOGGER.log(
+          Level.INFO,
+          prefix
+              + "%s assigned to this worker (+%s, -%s); workers: %s"
+                  .formatted(after.own().length, added, removed, after.workers()));
+    }
+    report(
+        after.unassigned() == 0
+            ? ""
+            : "%s unassigned, because every worker is at its cap; start more workers or raise maxPerWorker"
+                .formatted(after.unassigned()));
   }
 
   void conflict(int count, Peer oldest) {
@@ -46,15 +56,6 @@ final class WorkerLog {
                 other == null
                     ? "another version"
                     : other.count() + " partitions instead of " + count));
-  }
-
-  /** Reports the number of partitions that no worker has room for, which may be zero. */
-  void overCapacity(int partitions) {
-    report(
-        partitions == 0
-            ? ""
-            : "%s unassigned, because every worker is at its cap; start more workers or raise maxPerWorker"
-                .formatted(partitions));
   }
 
   private void report(String current) {

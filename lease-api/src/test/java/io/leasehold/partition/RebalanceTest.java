@@ -1,5 +1,7 @@
 package io.leasehold.partition;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import static io.leasehold.partition.Group.TTL;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -45,6 +47,22 @@ final class RebalanceTest {
     assertThat(c.owned()).containsExactly(4, 8, 9);
     assertThat(group.runs).extracting(Group.Run::node).containsExactly("c", "c", "c");
     assertThat(c.statistics().workers()).isEqualTo(3);
+  }
+
+  @Test
+  void taskRunsUntilItsSuccessorHasQueuedAndStaysIfThatWorkerLeavesAtOnce() {
+    Partitions a = group.join("a", 2);
+    Partitions b =
+        Partitions.builder(group.cluster.node("b"), Group.settings("b"), 2)
+            .timer(group.time)
+            .startAsync(context -> new CompletableFuture<>());
+
+    group.time.advance(Duration.ofMillis(100));
+    assertThat(group.leases("orders/partitions/")).map(LeaseStatus::waiters).containsExactly(0, 1);
+    group.leave(b);
+
+    assertThat(a.owned()).containsExactly(0, 1);
+    assertThat(group.runs).hasSize(2);
   }
 
   @Test
