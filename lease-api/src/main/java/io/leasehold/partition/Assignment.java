@@ -1,7 +1,5 @@
 package io.leasehold.partition;
 
-import java.util.Arrays;
-
 /**
  * Computes the worker that should hold each partition. Workers are identified by their rank.
  *

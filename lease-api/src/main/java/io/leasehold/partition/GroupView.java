@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,8 +76,7 @@ final class GroupView {
     if (!id.equals(event.owner()) || event.value().isEmpty()) {
       return false; // an unrelated lease under the same prefix
     }
-    Peer peer =
-        new Peer(id, event.fencingToken(), Registration.parse(event.value()).orElse(null));
+    Peer peer = new Peer(id, event.fencingToken(), Registration.parse(event.value()).orElse(null));
     return !peer.equals(peers.put(id, peer));
   }
 

@@ -1,10 +1,10 @@
 package io.leasehold.partition;
 
-import io.leasehold.time.Timer;
-import java.time.Duration;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;
 import io.leasehold.singleton.SingletonListener;
+import io.leasehold.time.Timer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,5 @@
 package io.leasehold.partition;
 
-import static java.util.Objects.requireNonNull;
-
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
@@ -16,12 +14,7 @@ import io.leasehold.singleton.SingletonListener;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,15 +1,15 @@
 package io.leasehold.partition;
 
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import static io.leasehold.partition.Group.TTL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseStatus;
 import io.leasehold.servers.Warnings;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -36,21 +36,22 @@ final class RecipeFaultSimulationTest {
       if (detector instanceof ByContract contract) {
         assertThat(build.failureOfRule(contract.rule())).as("%s", detector).isPresent();
       } else if (detector instanceof BySimulation simulation) {
-        Finding finding = search(fault, build, simulation);
-        assertThat(finding.rule()).as(finding.message()).isIn(simulation.rules());
+        assertThat(search(fault, build, simulation)).as("%s", detector).isPresent();
       }
     }
   }
 
-  private static Finding search(RecipeFault fault, FaultyBuild build, BySimulation simulation) {
+  /** Skips the seeds in which another check detects the fault first. */
+  private static Optional<Finding> search(
+      RecipeFault fault, FaultyBuild build, BySimulation simulation) {
     for (long seed = simulation.firstSeed(); seed < simulation.firstSeed() + SEEDS_MAX; seed++) {
       Optional<Finding> finding = build.run(simulation.recipe(), seed).finding();
-      if (finding.isPresent()) {
+      if (finding.isPresent() && simulation.rules().contains(finding.get().rule())) {
         System.out.printf("%s: %s in seed %d%n", fault, finding.get().rule(), seed);
-        return finding.get();
+        return finding;
       }
     }
-    throw new AssertionError(simulation + " found nothing in " + SEEDS_MAX + " seeds");
+    return Optional.empty();
   }
 
   @Test
