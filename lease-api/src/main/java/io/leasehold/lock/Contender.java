@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/** What all acquires of one recipe instance share: provider, settings, timer and randomness. */
+/** The provider, settings, timer and randomness that the acquires of one recipe instance share. */
 record Contender(
     LeaseProvider provider, LeaseSettings settings, Timer timer, RandomGenerator random) {
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What all recipes share: the deadline, cancellation, failures and the provider's shutdown. */
+/** The deadline, cancellation, failures and provider shutdown, which all recipes handle alike. */
 final class AcquisitionTest {
 
   /** More steps than any recipe takes. */

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 final class RecipeProgress implements Check {
 
-  /** What each process may add to a wait with its short holds and its requests. */
+  /** The time that each process may add to a wait with its short holds and its requests. */
   private static final long TURN_NANOS = 1_000_000_000L;
 
   private static final int TURN_ROUND_TRIPS = 20;

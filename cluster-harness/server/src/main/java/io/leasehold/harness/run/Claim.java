@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** What a command must hold in order to run: a lease, or a permit of a semaphore. */
+/** The lease or semaphore permit that a command must hold in order to run. */
 interface Claim {
 
   /**
