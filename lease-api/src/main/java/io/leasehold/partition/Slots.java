@@ -136,15 +136,19 @@ final class Slots {
     /** Null once closing has begun. */
     private @Nullable Singleton singleton;
 
+    /** The last run whose start the event queue has processed. */
+    private @Nullable SingletonContext reported;
+
     private boolean stopScheduled;
 
     Slot(int partition) {
       this.partition = partition;
     }
 
+    /** Stops an unreported task immediately, since the plan may not have counted it in the cap. */
     void giveUp(IntPredicate wanted) {
       SingletonContext current = run;
-      if (current == null || !current.checkAlive()) {
+      if (current == null || !current.equals(reported) || !current.checkAlive()) {
         close();
       } else if (!stopScheduled) {
         stopScheduled = true;
@@ -177,7 +181,11 @@ final class Slots {
       run = context;
       hasStarted = true;
       starts.increment();
-      events.execute(() -> changes.changed(partition, true));
+      events.execute(
+          () -> {
+            reported = context;
+            changes.changed(partition, true);
+          });
     }
 
     @Override

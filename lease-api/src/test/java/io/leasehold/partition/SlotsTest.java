@@ -1,0 +1,55 @@
+package io.leasehold.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.singleton.Singleton;
+import io.leasehold.singleton.SingletonListener;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Tasks that start while the worker's event queue is busy, as they can on real threads. */
+final class SlotsTest {
+
+  @AutoClose private final Group group = new Group();
+  private final List<Runnable> events = new ArrayList<>();
+  private final Slots slots =
+      new Slots(
+          this::start,
+          new WorkerLog("orders", group.time),
+          group.time,
+          events::add,
+          (partition, started) -> {});
+
+  private Singleton start(int partition, SingletonListener listener) {
+    Singleton.Builder builder =
+        Singleton.builder(group.cluster.node("a"), Group.settings("a").withName("p" + partition));
+    return SingletonListener.attach(builder, listener)
+        .timer(group.time)
+        .startAsync(
+            context -> {
+              CompletableFuture<Void> ended = new CompletableFuture<>();
+              context.onCancel(() -> ended.complete(null));
+              return ended;
+            });
+  }
+
+  private void add(int partition) {
+    slots.add(new int[] {partition}, free -> true, 1);
+    group.settle();
+  }
+
+  @Test
+  void taskThatStartedDuringPlanningIsStoppedWithoutDelay() {
+    add(0);
+    List.copyOf(events).forEach(Runnable::run);
+    add(1);
+    assertThat(slots.running()).containsExactly(0, 1);
+
+    slots.retain(partition -> false);
+
+    assertThat(slots.running()).containsExactly(0);
+  }
+}
