@@ -20,7 +20,7 @@ final class LockClient {
   private final Mix mix;
   private final Function<Duration, CompletionStage<Acquired>> recipe;
   private boolean waitsLong;
-  private boolean stopped;
+  private volatile boolean stopped;
   private volatile boolean hadGrant;
 
   /** A grant, with its tokens by the leases' names in the history. */
@@ -47,7 +47,7 @@ final class LockClient {
     later(mix.thinkBetweenGrants(), this::acquire);
   }
 
-  /** Makes no further requests. */
+  /** Makes no further requests; on any thread. */
   void stop() {
     stopped = true;
   }

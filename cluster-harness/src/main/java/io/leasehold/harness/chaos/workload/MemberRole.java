@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 final class MemberRole implements Role {
 
   private static final String ADD = "add ";
-  private static final String HEAP = "heap ";
   private static final Duration REPLICA_PAUSE = Duration.ofMillis(100);
   private static final Duration HEALTH_PAUSE = Duration.ofMillis(200);
 
@@ -68,8 +67,6 @@ final class MemberRole implements Role {
       default -> {
         if (command.startsWith(ADD)) {
           var unused = leases.addMember(Member.parse(command.substring(ADD.length())));
-        } else if (command.startsWith(HEAP)) {
-          HeapExhaustion.run(Duration.ofMillis(Long.parseLong(command.substring(HEAP.length()))));
         } else {
           return false;
         }

@@ -1,5 +1,10 @@
 package io.leasehold.harness.chaos.workload;
 
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
 import static java.util.stream.Collectors.toMap;
 
 import io.leasehold.LeaseProvider;
@@ -31,20 +36,25 @@ final class RecipeWork {
   private final LeaseSemaphore semaphore;
   private final ReadWriteLease readWrite;
   private final PartitionWork tasks;
-  private final Partitions partitions;
-  private final List<LockClient> clients;
+  private final RecordedGrant.Holder holder;
+  private final Set<Future<?>> pending = ConcurrentHashMap.newKeySet();
+  private volatile @Nullable Partitions partitions;
+  private volatile List<LockClient> clients = List.of();
 
-  /** Joins the partitions' group; the clients wait for {@link #start()}. */
   RecipeWork(String node, int run, LeaseProvider leases, Duration ttl, Recorder recorder, Mix mix) {
     this.leases = leases;
     this.ttl = ttl;
     this.mix = mix;
-    RecordedGrant.Holder holder = new RecordedGrant.Holder(node, run, recorder, timer);
+    holder = new RecordedGrant.Holder(node, run, recorder, timer);
     semaphore = LeaseSemaphore.of(leases, settings("exports", node, ttl), Recipe.PERMITS);
     readWrite = ReadWriteLease.of(leases, settings("catalog", node, ttl));
     tasks = new PartitionWork(holder, ttl, mix);
+  }
+
+  /** Joins the partitions' group and starts the clients. May be called again after a stop. */
+  synchronized void start() {
     partitions =
-        Partitions.builder(leases, settings("orders", node, ttl), Recipe.PARTITIONS)
+        Partitions.builder(leases, settings("orders", holder.node(), ttl), Recipe.PARTITIONS)
             .retryInterval(RETRY_INTERVAL)
             .startAsync(tasks);
     clients =
@@ -53,15 +63,29 @@ final class RecipeWork {
             new LockClient(holder, ttl, mix, this::read),
             new LockClient(holder, ttl, mix, this::write),
             new LockClient(holder, ttl, mix, this::scope));
+    List<LockClient> started = clients;
+    var unused = timer.schedule(Duration.ZERO, () -> started.forEach(LockClient::start));
   }
 
-  void start() {
-    var unused = timer.schedule(Duration.ZERO, () -> clients.forEach(LockClient::start));
+  /** Leaves the group and withdraws all acquires. Grants are released at their usual time. */
+  synchronized void stop() {
+    clients.forEach(LockClient::stop);
+    Partitions worker = partitions;
+    partitions = null;
+    pending.forEach(acquire -> acquire.cancel(false));
+    if (worker != null) {
+      var unused = worker.shutdown();
+    }
   }
 
-  void stop() {
-    var unusedClients = timer.schedule(Duration.ZERO, () -> clients.forEach(LockClient::stop));
-    var unusedWorker = partitions.shutdown();
+  private <T> CompletionStage<T> tracked(CompletionStage<T> acquire) {
+    CompletableFuture<T> future = acquire.toCompletableFuture();
+    pending.add(future);
+    var unused = future.whenComplete((held, failure) -> pending.remove(future));
+    if (partitions == null) {
+      future.cancel(false);
+    }
+    return future;
   }
 
   void forgetGrants() {
@@ -80,20 +104,17 @@ final class RecipeWork {
   }
 
   private CompletionStage<Acquired> permit(Duration maxWait) {
-    return semaphore
-        .acquireAsync(maxWait)
+    return tracked(semaphore.acquireAsync(maxWait))
         .thenApply(permit -> Acquired.of(permit, Recipe.PERMIT.lease(permit.slot())));
   }
 
   private CompletionStage<Acquired> read(Duration maxWait) {
-    return readWrite
-        .acquireReadAsync(maxWait)
+    return tracked(readWrite.acquireReadAsync(maxWait))
         .thenApply(held -> Acquired.of(held, Recipe.READER.lease(0)));
   }
 
   private CompletionStage<Acquired> write(Duration maxWait) {
-    return readWrite
-        .acquireWriteAsync(maxWait)
+    return tracked(readWrite.acquireWriteAsync(maxWait))
         .thenApply(held -> Acquired.of(held, Recipe.WRITER.lease(0)));
   }
 
@@ -104,7 +125,7 @@ final class RecipeWork {
             .limit(3)
             .distinct()
             .toList();
-    return LeaseScope.acquireAllAsync(leases, names, ttl, maxWait)
+    return tracked(LeaseScope.acquireAllAsync(leases, names, ttl, maxWait))
         .thenApply(
             held ->
                 new Acquired(

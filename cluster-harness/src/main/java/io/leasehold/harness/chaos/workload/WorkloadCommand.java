@@ -39,6 +39,7 @@ public final class WorkloadCommand implements Callable<Integer> {
   /** The store of this node has stopped: a supervisor would start it anew. */
   public static final int STORE_FAILED = 3;
 
+  private static final String HEAP = "heap ";
   private static final String CLUSTER = "chaos";
   private static final String SINGLETON = "singleton";
   private static final int CLIENT_LEASES_MAX = 10_000;
@@ -190,7 +191,9 @@ public final class WorkloadCommand implements Callable<Integer> {
           return;
         }
         default -> {
-          if (!role.execute(line)) {
+          if (line.startsWith(HEAP)) {
+            exhaustHeap(Duration.ofMillis(Long.parseLong(line.substring(HEAP.length()))), work);
+          } else if (!role.execute(line)) {
             answers.println("@what? " + line);
           }
         }
@@ -198,6 +201,13 @@ public final class WorkloadCommand implements Callable<Integer> {
     }
     // Whoever asked is gone, and nobody will ask for this process' leases.
     Runtime.getRuntime().halt(0);
+  }
+
+  /** A full heap can drop a callback, and with it a recipe's next step, so the recipes pause. */
+  private static void exhaustHeap(Duration length, Work work) {
+    work.recipes().stop();
+    HeapExhaustion.run(length);
+    work.recipes().start();
   }
 
   /** All that this node does with leases. Confined to the workload's timer. */
