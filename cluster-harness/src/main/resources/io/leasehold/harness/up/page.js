@@ -253,6 +253,9 @@
     say(byId("more-leases"), `Showing the ${leases.length} newest of ${held} leases. The "leases" command lists all.`);
     byId("leases-note").hidden = !state.leasesNote;
     say(byId("leases-note"), state.leases ? state.leasesNote || "" : "The current holders are unknown.");
+    // The load's rows come and go, and would keep moving the button that stops it.
+    const card = byId("leases-title").closest("section");
+    card.style.minHeight = state.isLoaded ? card.offsetHeight + "px" : "";
     countDown();
   }
 

@@ -125,7 +125,7 @@ final class UpPageIT {
     browser.picture("killed-dark");
     assertThat(audit.lowContrasts()).isEmpty();
 
-    browser.button("Start " + holder).click();
+    activate("Start " + holder);
 
     awaitShares(Map.of("n1", 8L, "n2", 8L, "n3", 8L));
     assertThat(browser.text("#leases") + browser.text("#events")).doesNotContain("orders/");
@@ -161,9 +161,9 @@ final class UpPageIT {
   void everybodyCanUseIt() {
     acquire("audited", "archive", "n1", "30s", "0s");
     awaitText("#leases", "audited");
-    browser.button("Pause n2").click();
+    activate("Pause n2");
     awaitText("article[aria-labelledby='node-n2']", "paused");
-    browser.button("Partition n3").click();
+    activate("Partition n3");
     awaitText("article[aria-labelledby='node-n3']", "partitioned");
 
     assertThat(audit.namelessControls()).isEmpty();
@@ -177,9 +177,9 @@ final class UpPageIT {
     assertThat(browser.button("Revoke audited").isDisplayed()).isTrue();
     browser.picture("telephone-dark");
     browser.width(1280);
-    browser.button("Resume n2").click();
+    activate("Resume n2");
     awaitText("article[aria-labelledby='node-n2'] .pill", "serving");
-    browser.button("Heal n3").click();
+    activate("Heal n3");
     awaitText("#summary", "3 of 3 nodes serving");
   }
 
@@ -189,14 +189,14 @@ final class UpPageIT {
     awaitText("#leases", "indexer on n1");
     assertThat(isEnabled("Release kept")).isTrue();
     assertThat(isEnabled("Revoke kept")).isTrue();
-    browser.button("Kill n2").click();
+    activate("Kill n2");
     awaitText("article[aria-labelledby='node-n2']", "down");
     assertThat(isEnabled("Start n2")).isTrue();
     assertThat(isEnabled("Pause n2")).isFalse();
     assertThat(isEnabled("Partition n2")).isFalse();
     assertThat(isEnabled("Make leader n2")).isFalse();
 
-    browser.button("Pause n3").click();
+    activate("Pause n3");
 
     awaitText("#summary", "0 of 3 nodes serving");
     awaitText("#leases-note", "the last known holders");
@@ -208,10 +208,10 @@ final class UpPageIT {
     assertThat(audit.lowContrasts()).isEmpty();
     browser.picture("no-majority-light");
 
-    browser.button("Resume n3").click();
+    activate("Resume n3");
 
     await("a majority").atMost(Duration.ofSeconds(20)).until(() -> isEnabled("Release kept"));
-    browser.button("Release kept").click();
+    activate("Release kept");
     awaitText("#no-leases", "No other leases");
   }
 
@@ -227,7 +227,7 @@ final class UpPageIT {
     assertThat(browser.text("#leases .holder")).startsWith("<b>eve</b> on ");
     assertThat(browser.findAll("#leases img, #events img, #leases b")).isEmpty();
     assertThat(browser.run("return document.title")).isEqualTo("Leasehold");
-    browser.button("Revoke " + hostile).click();
+    activate("Revoke " + hostile);
     awaitText("#events", "revoked from <b>eve</b>");
     awaitText("#no-leases", "No other leases");
   }
@@ -250,14 +250,14 @@ final class UpPageIT {
 
   @Test
   void loadIsDrawnInCharts() {
-    browser.button("Run a small load").click();
+    activate("Run a small load");
     awaitText("#load", "Stop the load");
     await("changes in the chart")
         .until(() -> !browser.text("#rate .legend").matches("(?s).*lease changes/s (0|–).*"));
-    browser.find("#hide-load").click();
+    browser.find("#hide-load").sendKeys(Keys.SPACE);
     awaitText("#events", "\"load-1\" granted");
     browser.picture("load-light");
-    browser.button("Stop the load").click();
+    activate("Stop the load");
     awaitText("#load", "Run a small load");
   }
 
@@ -271,7 +271,7 @@ final class UpPageIT {
       browser.open(former.url());
       awaitText("#summary", "1 of 1 nodes serving");
       browser.run("window.isTheSamePage = true");
-      browser.button("Pause n1").click();
+      activate("Pause n1");
       awaitText("article", "paused");
 
       former.kill();
@@ -320,7 +320,12 @@ final class UpPageIT {
     fill("owner", owner);
     fill("ttl", ttl);
     fill("wait", wait);
-    browser.button("Acquire").click();
+    activate("Acquire");
+  }
+
+  /** Uses the keyboard, because a pointer misses a button that a live update has just moved. */
+  private void activate(String button) {
+    browser.button(button).sendKeys(Keys.SPACE);
   }
 
   private boolean isEnabled(String button) {

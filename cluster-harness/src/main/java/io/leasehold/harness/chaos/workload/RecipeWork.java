@@ -1,10 +1,5 @@
 package io.leasehold.harness.chaos.workload;
 
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
-import org.jspecify.annotations.Nullable;
 import static java.util.stream.Collectors.toMap;
 
 import io.leasehold.LeaseProvider;
@@ -17,8 +12,13 @@ import io.leasehold.lock.ReadWriteLease;
 import io.leasehold.partition.Partitions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This process' use of the four recipes: a worker of the partitions, and one client each for
