@@ -78,6 +78,7 @@ final class RecipeWork {
     }
   }
 
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
   private <T> CompletionStage<T> tracked(CompletionStage<T> acquire) {
     CompletableFuture<T> future = acquire.toCompletableFuture();
     pending.add(future);
