@@ -111,17 +111,30 @@ final class Cluster implements Subject, AutoCloseable {
         leader(false) != leader);
   }
 
+  /** Runs one caller on the current leader, and returns its {@link PacedCycles#run latencies}. */
+  long[] runPaced(long start, Duration period, int cycles)
+      throws IOException, InterruptedException {
+    var placed = place(Scenario.FIRST_MINUTE, leader(false)).entrySet().iterator().next();
+    WorkerProcess worker = placed.getKey();
+    worker.send(new Worker.RunPaced(placed.getValue().get(0), start, period.toNanos(), cycles));
+    return worker.receive(long[].class, period.multipliedBy(cycles).plus(TIMEOUT));
+  }
+
   private Map<WorkerProcess, List<Worker.CallerId>> place(Scenario scenario, int leader) {
     Map<WorkerProcess, List<Worker.CallerId>> callers = new LinkedHashMap<>();
+    Worker.Names names =
+        switch (scenario.workload) {
+          case HANDOVER -> Worker.Names.CONTENDED;
+          case NEW_NAMES -> Worker.Names.NEW_EACH_CYCLE;
+          case LEADER, SPREAD, REMOTE -> Worker.Names.OWN;
+        };
     for (int caller = 0; caller < scenario.callers; caller++) {
       int connection = scenario.connection(caller, leader, load.connections);
       boolean inMember = candidate.store().isEmbedded() && !scenario.isRemote();
       callers
           .computeIfAbsent(
               workers.get(inMember ? connection : workers.size() - 1), worker -> new ArrayList<>())
-          .add(
-              new Worker.CallerId(
-                  caller, connection, scenario.workload == Scenario.Workload.HANDOVER));
+          .add(new Worker.CallerId(caller, connection, names));
     }
     return callers;
   }

@@ -71,6 +71,15 @@ public final class Compare implements Callable<Integer> {
       defaultValue = "3m")
   private Duration warmUp = Duration.ZERO;
 
+  @Option(names = "--cold-rounds", description = "New clusters per store in first-minute.")
+  private int coldRounds = 3;
+
+  @Option(
+      names = "--cold-time",
+      description = "Measured time of a new cluster.",
+      defaultValue = "1m")
+  private Duration coldTime = Duration.ZERO;
+
   @Option(names = "--connections", description = "Clients that the remote callers share.")
   private int connections = 8;
 
@@ -196,6 +205,8 @@ public final class Compare implements Callable<Integer> {
             new Cluster.Load(duration, connections, blocking),
             rounds,
             warmUp,
+            coldRounds,
+            coldTime,
             seed);
     return new Comparison(plan, folder, delays, cli().getOut()).run(chart);
   }
@@ -234,6 +245,12 @@ public final class Compare implements Callable<Integer> {
               + names());
     }
     require(rounds >= 1 && rounds <= 1000, "--rounds is " + rounds + "; use 1 to 1000");
+    require(
+        coldRounds >= 1 && coldRounds <= 1000,
+        "--cold-rounds is " + coldRounds + "; use 1 to 1000");
+    require(
+        coldTime.compareTo(FirstMinute.PERIOD) >= 0 && coldTime.toHours() < 1,
+        "--cold-time is " + coldTime.toMillis() + "ms; use at least 100ms and less than 1h");
     require(
         connections >= 1 && connections <= 64, "--connections is " + connections + "; use 1 to 64");
     require(

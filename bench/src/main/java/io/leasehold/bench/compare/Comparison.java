@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One run: the plaintext clusters and their scenarios, then the TLS clusters and theirs. */
+/** One run: the plaintext clusters and their scenarios, then the TLS clusters, then new ones. */
 final class Comparison {
 
   /**
@@ -23,6 +23,7 @@ final class Comparison {
    *
    * @param candidates the first is the reference for all ratios
    * @param warmUp the average warm-up per cluster
+   * @param coldTime the measured time of a new cluster
    */
   record Plan(
       List<Candidate> candidates,
@@ -30,6 +31,8 @@ final class Comparison {
       Cluster.Load load,
       int rounds,
       Duration warmUp,
+      int coldRounds,
+      Duration coldTime,
       long seed) {
 
     String reference() {
@@ -62,8 +65,12 @@ final class Comparison {
       runPhase(
           tls ? plan.warmUp.dividedBy(2) : plan.warmUp, // TLS has one row
           plan.scenarios.stream()
+              .filter(scenario -> scenario.setting != Scenario.Setting.COLD)
               .filter(scenario -> (scenario.setting == Scenario.Setting.TLS) == tls)
               .toList());
+    }
+    if (plan.scenarios.contains(Scenario.FIRST_MINUTE)) {
+      complete &= new FirstMinute(plan, folder, out).run();
     }
     if (!results.isEmpty()) {
       Chart.write(results, plan.reference(), chart);

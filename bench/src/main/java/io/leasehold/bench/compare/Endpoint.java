@@ -3,11 +3,11 @@ package io.leasehold.bench.compare;
 import io.leasehold.bench.load.Contender;
 import java.util.Optional;
 
-/** One worker's access to a running store. Confined to one thread. */
+/** One worker's access to a running store. */
 public interface Endpoint {
 
   /**
-   * Creates a contender.
+   * Creates a contender. Thread-safe once the connection has had its first call.
    *
    * @param connection selects a network client, which connects to node {@code connection % 3}; an
    *     embedded member ignores it

@@ -16,7 +16,8 @@ final class Floor implements Store {
   @Override
   public boolean supports(Scenario scenario) {
     return scenario.workload == Scenario.Workload.LEADER
-        && scenario.setting != Scenario.Setting.TLS;
+        && scenario.setting != Scenario.Setting.TLS
+        && scenario.setting != Scenario.Setting.COLD;
   }
 
   @Override

@@ -7,6 +7,7 @@ public enum Scenario {
   LEADER_64(Workload.LEADER, 64, Setting.LOOPBACK),
   LEADER_256(Workload.LEADER, 256, Setting.LOOPBACK),
   LEADER_1(Workload.LEADER, 1, Setting.LOOPBACK),
+  NEW_NAMES_64(Workload.NEW_NAMES, 64, Setting.LOOPBACK),
   SPREAD_64(Workload.SPREAD, 64, Setting.LOOPBACK),
   SPREAD_256(Workload.SPREAD, 256, Setting.LOOPBACK),
   HANDOVER(Workload.HANDOVER, Site.NODES, Setting.LOOPBACK),
@@ -14,10 +15,12 @@ public enum Scenario {
   DC_64(Workload.LEADER, 64, Setting.DATA_CENTRE),
   DC_1(Workload.LEADER, 1, Setting.DATA_CENTRE),
   DC_HANDOVER(Workload.HANDOVER, Site.NODES, Setting.DATA_CENTRE),
-  TLS_64(Workload.LEADER, 64, Setting.TLS);
+  TLS_64(Workload.LEADER, 64, Setting.TLS),
+  FIRST_MINUTE(Workload.LEADER, 1, Setting.COLD);
 
   enum Workload {
     LEADER,
+    NEW_NAMES,
     SPREAD,
     REMOTE,
     HANDOVER
@@ -26,7 +29,8 @@ public enum Scenario {
   enum Setting {
     LOOPBACK,
     DATA_CENTRE,
-    TLS
+    TLS,
+    COLD
   }
 
   final Workload workload;
@@ -47,7 +51,7 @@ public enum Scenario {
   /** The connection that a caller uses; see {@link Endpoint#contender}. */
   int connection(int caller, int leader, int remoteConnections) {
     return switch (workload) {
-      case LEADER -> leader;
+      case LEADER, NEW_NAMES -> leader;
       case SPREAD, HANDOVER -> caller % Site.NODES;
       case REMOTE -> caller % remoteConnections;
     };
@@ -57,6 +61,7 @@ public enum Scenario {
     String load =
         switch (workload) {
           case LEADER -> (callers == 1 ? "1 caller" : callers + " callers") + " on the leader";
+          case NEW_NAMES -> callers + " callers, ever-new names";
           case SPREAD -> callers + " callers on three nodes";
           case REMOTE -> callers + " remote callers";
           case HANDOVER -> "Hand-overs between nodes";
@@ -65,6 +70,7 @@ public enum Scenario {
       case LOOPBACK -> load;
       case DATA_CENTRE -> load + ", data centre";
       case TLS -> load + ", TLS";
+      case COLD -> load + ", new cluster";
     };
   }
 

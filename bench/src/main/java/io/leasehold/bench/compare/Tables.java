@@ -67,7 +67,7 @@ final class Tables {
         : "n/a";
   }
 
-  private static String ratio(Estimate ratio) {
+  static String ratio(Estimate ratio) {
     String median = number(ratio.median(), 2);
     return Double.isNaN(ratio.low())
         ? median

@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 
 /**
  * A JVM that hosts an {@link Endpoint} and its callers. It reads a {@link Site} and then requests
@@ -38,7 +40,8 @@ final class Worker {
   @JsonSubTypes({
     @JsonSubTypes.Type(FindLeader.class),
     @JsonSubTypes.Type(Prepare.class),
-    @JsonSubTypes.Type(Run.class)
+    @JsonSubTypes.Type(Run.class),
+    @JsonSubTypes.Type(RunPaced.class)
   })
   sealed interface Request {}
 
@@ -51,7 +54,17 @@ final class Worker {
   /** Runs callers and returns a {@link Tally}. Times are {@link System#nanoTime()} values. */
   record Run(List<CallerId> callers, boolean blocking, long start, long end) implements Request {}
 
-  record CallerId(int number, int connection, boolean contended) {}
+  /** Runs one cycle per period, and returns the {@link PacedCycles#run latencies}. */
+  record RunPaced(CallerId caller, long start, long period, int cycles) implements Request {}
+
+  record CallerId(int number, int connection, Names names) {}
+
+  /** The leases that a caller uses. */
+  enum Names {
+    OWN,
+    CONTENDED,
+    NEW_EACH_CYCLE
+  }
 
   private final int number;
   private final Endpoint endpoint;
@@ -104,12 +117,17 @@ final class Worker {
       prepare.callers.forEach(this::contender);
       return true;
     }
+    if (request instanceof RunPaced paced) {
+      return new PacedCycles(System::nanoTime, LockSupport::parkNanos)
+          .run(contender(paced.caller), paced.start, paced.period, paced.cycles);
+    }
     Run run = (Run) request;
     Executor backoff = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);
     ClosedLoop loop = new ClosedLoop(System::nanoTime, backoff, run.start, run.end);
     for (CallerId id : run.callers) {
-      if (run.blocking || id.contended) {
-        loop.startBlocking(id.number, contender(id), id.contended);
+      boolean contended = id.names == Names.CONTENDED;
+      if (run.blocking || contended) {
+        loop.startBlocking(id.number, contender(id), contended);
       } else {
         loop.startAsync(id.number, contender(id));
       }
@@ -122,8 +140,13 @@ final class Worker {
         caller,
         id -> {
           String suffix = number + "-" + id.connection + "-" + id.number;
-          return endpoint.contender(
-              id.connection, id.contended ? "contended" : "lease" + suffix, "owner" + suffix);
+          Function<String, Contender> of =
+              lease -> endpoint.contender(id.connection, lease, "owner" + suffix);
+          return switch (id.names) {
+            case OWN -> of.apply("lease" + suffix);
+            case CONTENDED -> of.apply("contended");
+            case NEW_EACH_CYCLE -> new NewNames("new" + suffix + "-", of);
+          };
         });
   }
 }
