@@ -36,12 +36,19 @@ public final class BatchCodec {
 
   /** Returns the lowest entry format that supports all commands of a batch. */
   public int format(Batch batch) {
-    return batch.commands().stream()
-        .mapToInt(each -> CommandKind.of(each).format(each))
-        .reduce(1, Math::max);
+    int format = 1;
+    for (Command command : batch.commands()) {
+      format = Math.max(format, CommandKind.of(command).format(command));
+    }
+    return format;
   }
 
   public byte[] encode(Batch batch) {
+    byte[] plain = PlainBatches.encode(batch);
+    return plain != null ? plain : encodeGenerated(batch);
+  }
+
+  static byte[] encodeGenerated(Batch batch) {
     BatchProto.Builder proto = BatchProto.newBuilder();
     batch
         .origin()
@@ -63,7 +70,14 @@ public final class BatchCodec {
     return decode(ByteString.copyFrom(bytes.duplicate()));
   }
 
-  Batch decode(ByteString bytes) {
+  /** Like {@link #decode(ByteBuffer)}. */
+  public Batch decode(ByteString bytes) {
+    Batch plain =
+        bytes.size() <= BYTES_MAX ? PlainBatches.decode(bytes, limits.commandsPerBatch()) : null;
+    return plain != null ? plain : decodeGenerated(bytes);
+  }
+
+  Batch decodeGenerated(ByteString bytes) {
     try {
       if (bytes.size() > BYTES_MAX) {
         throw new MalformedFieldException("it has " + bytes.size() + " bytes");

@@ -114,12 +114,10 @@ public final class CombinedCodec {
    */
   public static List<BatchReply> decodeReplies(ByteString bytes) {
     if (!isCombined(bytes)) {
-      return List.of(REPLIES.decode(bytes.asReadOnlyByteBuffer()));
+      return List.of(REPLIES.decode(bytes));
     }
     try {
-      return split(bytes).stream()
-          .map(part -> REPLIES.decode(part.asReadOnlyByteBuffer()))
-          .toList();
+      return split(bytes).stream().map(REPLIES::decode).toList();
     } catch (InvalidProtocolBufferException | MalformedFieldException e) {
       throw new MalformedReplyException("malformed combined response: " + e.getMessage(), e);
     }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
@@ -72,8 +73,13 @@ public final class EntryCodec {
    * @throws UnreadableEntryException if the entry is corrupt or has a newer format
    */
   public StampedBatch decode(long index, ByteBuffer bytes) {
+    return decode(index, ByteString.copyFrom(bytes.duplicate()));
+  }
+
+  /** Like {@link #decode(long, ByteBuffer)}. */
+  public StampedBatch decode(long index, ByteString bytes) {
     try {
-      LogEntryProto proto = LogEntryProto.parseFrom(bytes.duplicate());
+      LogEntryProto proto = LogEntryProto.parseFrom(bytes);
       Fields.require(proto.hasFormat(), "format");
       if (Integer.compareUnsigned(proto.getFormat(), FORMAT) > 0) {
         throw new UnreadableEntryException(

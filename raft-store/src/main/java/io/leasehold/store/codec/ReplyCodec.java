@@ -9,12 +9,18 @@ import io.leasehold.store.core.Reply;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /** Encodes replies for the wire and for the table, which keeps them for retries. Immutable. */
 public final class ReplyCodec {
 
   public byte[] encode(BatchReply reply) {
+    byte[] plain = PlainReplies.encode(reply);
+    return plain != null ? plain : encodeGenerated(reply);
+  }
+
+  static byte[] encodeGenerated(BatchReply reply) {
     BatchReplyProto.Builder proto =
         BatchReplyProto.newBuilder()
             .setStatus(status(reply.status()))
@@ -36,8 +42,18 @@ public final class ReplyCodec {
    * @throws MalformedReplyException if the reply is malformed
    */
   public BatchReply decode(ByteBuffer bytes) {
+    return decode(ByteString.copyFrom(bytes.duplicate()));
+  }
+
+  /** Like {@link #decode(ByteBuffer)}. */
+  public BatchReply decode(ByteString bytes) {
+    BatchReply plain = PlainReplies.decode(bytes);
+    return plain != null ? plain : decodeGenerated(bytes);
+  }
+
+  static BatchReply decodeGenerated(ByteString bytes) {
     try {
-      return fromProto(BatchReplyProto.parseFrom(bytes.duplicate()));
+      return fromProto(BatchReplyProto.parseFrom(bytes));
     } catch (InvalidProtocolBufferException | MalformedFieldException e) {
       throw new MalformedReplyException("malformed or unsupported reply: " + e.getMessage(), e);
     }
