@@ -118,10 +118,7 @@ public final class LeaseLimits {
     if (fault.isPresent()) {
       return fault;
     }
-    int bytes = text.getBytes(StandardCharsets.UTF_8).length;
-    return bytes > bytesMax
-        ? Optional.of(tooLong(bytesMax, String.valueOf(bytes)))
-        : Optional.empty();
+    return faultInLength(text, bytesMax);
   }
 
   /** Accepts blank text and control characters. */
@@ -133,6 +130,13 @@ public final class LeaseLimits {
       if (isUnpairedSurrogate(text, i)) {
         return Optional.of("must be well-formed Unicode: unpaired surrogate at " + i);
       }
+    }
+    return faultInLength(text, bytesMax);
+  }
+
+  private static Optional<String> faultInLength(String text, int bytesMax) {
+    if (text.length() <= bytesMax / 3) {
+      return Optional.empty(); // a char takes at most three bytes
     }
     int bytes = text.getBytes(StandardCharsets.UTF_8).length;
     return bytes > bytesMax

@@ -19,6 +19,11 @@ public record EntryOutcome(List<BatchReply> replies, List<Change> changes, List<
 
   /** Whether the entry affects a session in a way that none of its replies reports. */
   public boolean concernsOthers() {
-    return changes.stream().anyMatch(Outcome::leavesEventsPending);
+    for (Change change : changes) {
+      if (Outcome.leavesEventsPending(change)) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -47,4 +47,15 @@ public enum ReplyKind {
   public static ReplyKind of(Reply reply) {
     return requireNonNull(BY_TYPE.get(reply.getClass()), "a reply has no kind");
   }
+
+  /**
+   * Whether the holder's own command caused an event, so that the holder needs only the reply. A
+   * hand-over always follows another event of its lease.
+   *
+   * @param previousName the name in the entry's previous event, or empty
+   */
+  public static boolean reports(Event event, String previousName) {
+    return event instanceof Event.Released
+        || (event instanceof Event.Granted && !event.name().equals(previousName));
+  }
 }

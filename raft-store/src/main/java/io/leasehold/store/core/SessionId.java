@@ -1,5 +1,7 @@
 package io.leasehold.store.core;
 
+import org.jspecify.annotations.Nullable;
+
 /** A unique session id: 128 random bits chosen by the client. */
 public record SessionId(long high, long low) implements Comparable<SessionId> {
 
@@ -7,6 +9,18 @@ public record SessionId(long high, long low) implements Comparable<SessionId> {
   public int compareTo(SessionId other) {
     int byHigh = Long.compareUnsigned(high, other.high);
     return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
+  }
+
+  // The generated methods are linked on first use, and are slow until they are compiled.
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof SessionId id && high == id.high && low == id.low;
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * Long.hashCode(high) + Long.hashCode(low);
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Buffers the reads and changes of one entry, so that later commands see the effects of earlier
@@ -17,17 +18,22 @@ import java.util.TreeSet;
 final class Transaction {
 
   private final LeaseView table;
-  private final Map<String, Row<HeldLease>> leases = new LinkedHashMap<>();
+  private final Map<String, LeaseRow> leases = new LinkedHashMap<>();
   private final Map<SessionId, Row<Session>> sessions = new LinkedHashMap<>();
   private final Map<SessionId, List<Event>> news = new LinkedHashMap<>();
-  private final Map<Claim, Boolean> claims = new LinkedHashMap<>();
+  private final List<ClaimRow> claims = new ArrayList<>();
   private final Map<Claim, OptionalLong> revoked = new LinkedHashMap<>();
   private final List<Event> events = new ArrayList<>();
   private final List<Change> lastReplies = new ArrayList<>();
   private StoreState state;
 
+  // A command uses one lease and one session several times in a row.
+  private @Nullable LeaseRow lastLease;
+  private @Nullable SessionId lastSessionId;
+  private Row<Session> lastSession = new Row<>(Optional.empty());
+
   /** A row's current value and dirty flag. */
-  private static final class Row<T> {
+  private static class Row<T> {
     Optional<T> value;
     boolean changed;
 
@@ -38,6 +44,29 @@ final class Transaction {
     void become(Optional<T> newValue) {
       value = newValue;
       changed = true;
+    }
+  }
+
+  private static final class LeaseRow extends Row<HeldLease> {
+    final String name;
+
+    /** The changed claims on this lease, which is usually one. */
+    @Nullable ClaimRow claims;
+
+    LeaseRow(String name, Optional<HeldLease> read) {
+      super(read);
+      this.name = name;
+    }
+  }
+
+  private static final class ClaimRow {
+    final Claim claim;
+    final @Nullable ClaimRow next;
+    boolean present;
+
+    ClaimRow(Claim claim, @Nullable ClaimRow next) {
+      this.claim = claim;
+      this.next = next;
     }
   }
 
@@ -70,8 +99,11 @@ final class Transaction {
     leaseRow(name).become(Optional.empty());
   }
 
-  private Row<HeldLease> leaseRow(String name) {
-    return leases.computeIfAbsent(name, unread -> new Row<>(table.lease(unread)));
+  private LeaseRow leaseRow(String name) {
+    if (lastLease == null || !lastLease.name.equals(name)) {
+      lastLease = leases.computeIfAbsent(name, unread -> new LeaseRow(unread, table.lease(unread)));
+    }
+    return lastLease;
   }
 
   Optional<Session> session(SessionId id) {
@@ -88,7 +120,11 @@ final class Transaction {
   }
 
   private Row<Session> sessionRow(SessionId id) {
-    return sessions.computeIfAbsent(id, unread -> new Row<>(table.session(unread)));
+    if (!id.equals(lastSessionId)) {
+      lastSession = sessions.computeIfAbsent(id, unread -> new Row<>(table.session(unread)));
+      lastSessionId = id;
+    }
+    return lastSession;
   }
 
   List<Event> news(SessionId id) {
@@ -103,25 +139,37 @@ final class Transaction {
   /** Returns a session's claims, sorted. */
   List<Claim> claims(SessionId id) {
     TreeSet<Claim> merged = new TreeSet<>(table.claims(id));
-    claims.forEach(
-        (claim, present) -> {
-          if (claim.session().equals(id)) {
-            if (present) {
-              merged.add(claim);
-            } else {
-              merged.remove(claim);
-            }
-          }
-        });
+    for (ClaimRow row : claims) {
+      if (row.claim.session().equals(id)) {
+        if (row.present) {
+          merged.add(row.claim);
+        } else {
+          merged.remove(row.claim);
+        }
+      }
+    }
     return List.copyOf(merged);
   }
 
   void putClaim(Claim claim) {
-    claims.put(claim, true);
+    claimRow(claim).present = true;
   }
 
   void removeClaim(Claim claim) {
-    claims.put(claim, false);
+    claimRow(claim).present = false;
+  }
+
+  private ClaimRow claimRow(Claim claim) {
+    LeaseRow lease = leaseRow(claim.name());
+    for (ClaimRow row = lease.claims; row != null; row = row.next) {
+      if (row.claim.equals(claim)) {
+        return row;
+      }
+    }
+    ClaimRow row = new ClaimRow(claim, lease.claims);
+    lease.claims = row;
+    claims.add(row);
+    return row;
   }
 
   void putRevoked(Claim claim, long expiryNanos) {
@@ -148,18 +196,17 @@ final class Transaction {
   EntryOutcome outcome(List<BatchReply> replies) {
     List<Change> changes = new ArrayList<>(4 + leases.size() + claims.size());
     changes.add(new Change.PutState(state));
-    leases.forEach(
-        (name, row) -> {
-          if (row.changed) {
-            changes.add(
-                row.value
-                    .<Change>map(Change.PutLease::new)
-                    .orElseGet(() -> new Change.RemoveLease(name)));
-          }
-        });
-    claims.forEach(
-        (claim, present) ->
-            changes.add(present ? new Change.PutClaim(claim) : new Change.RemoveClaim(claim)));
+    for (LeaseRow row : leases.values()) {
+      if (row.changed) {
+        changes.add(
+            row.value.isPresent()
+                ? new Change.PutLease(row.value.get())
+                : new Change.RemoveLease(row.name));
+      }
+    }
+    for (ClaimRow row : claims) {
+      changes.add(row.present ? new Change.PutClaim(row.claim) : new Change.RemoveClaim(row.claim));
+    }
     revoked.forEach(
         (claim, expiry) ->
             changes.add(

@@ -1,12 +1,13 @@
 package io.leasehold.store.rocks;
 
-import io.leasehold.store.core.Change;
 import io.leasehold.store.core.Claim;
 import io.leasehold.store.core.SessionId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Tracks the first remaining claim of each session that is being emptied, so that scans start
@@ -21,40 +22,46 @@ import java.util.Map;
  */
 final class ClaimFloors {
 
-  /** A floor is raised after this many removals without a new claim in between. */
+  /** A floor is raised after this many removals, in writes that add no claim to the session. */
   static final int REMOVALS_PER_STEP = 2_048;
 
   private final Map<SessionId, byte[]> floors = new HashMap<>();
   private final Map<SessionId, Integer> removals = new HashMap<>();
 
-  /** Records the changes of an entry, and returns the sessions whose floors should be raised. */
-  List<SessionId> record(List<Change> changes) {
-    List<SessionId> due = new ArrayList<>(0);
-    for (Change change : changes) {
-      if (change instanceof Change.PutClaim put) {
-        forget(put.claim().session());
-      } else if (change instanceof Change.RemoveSession remove) {
-        forget(remove.id());
-        due.remove(remove.id());
-      } else if (change instanceof Change.RemoveClaim remove
-          && removals.merge(remove.claim().session(), 1, Integer::sum) == REMOVALS_PER_STEP) {
-        due.add(remove.claim().session());
-      }
+  /** The sessions that gain a claim in the current write. */
+  private final Set<SessionId> growing = new HashSet<>();
+
+  private final List<SessionId> due = new ArrayList<>();
+
+  void added(SessionId session) {
+    if (growing.add(session)) {
+      forget(session);
     }
-    return due;
   }
 
-  private void forget(SessionId session) {
+  void removed(SessionId session) {
+    if (!growing.contains(session)
+        && removals.merge(session, 1, Integer::sum) == REMOVALS_PER_STEP) {
+      due.add(session);
+    }
+  }
+
+  void forget(SessionId session) {
     floors.remove(session);
     removals.remove(session);
+    due.remove(session);
   }
 
-  /** Moves a floor to the session's first claim. The rows must include all recorded changes. */
-  void raise(SessionId session, Rows rows) {
-    List<Claim> first = rows.claims(session, of(session), Long.MAX_VALUE, 1);
-    Claim floor = first.isEmpty() ? new Claim(session, Long.MAX_VALUE, "", 0) : first.get(0);
-    floors.put(session, KeyLayout.claim(floor));
-    removals.remove(session);
+  /** Ends a write, which the rows must include, and raises the floors that are due. */
+  void written(Rows rows) {
+    growing.clear();
+    for (SessionId session : due) {
+      List<Claim> first = rows.claims(session, of(session), Long.MAX_VALUE, 1);
+      Claim floor = first.isEmpty() ? new Claim(session, Long.MAX_VALUE, "", 0) : first.get(0);
+      floors.put(session, KeyLayout.claim(floor));
+      removals.remove(session);
+    }
+    due.clear();
   }
 
   /** Returns the key at which a scan of the session's claims starts. */

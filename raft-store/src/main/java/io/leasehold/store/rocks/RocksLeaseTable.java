@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * with the applied index, so after a crash the table reflects a prefix of the log, and the rest is
  * replayed.
  *
- * <p>Changes collect in a {@link WriteBuffer} and are flushed often enough to keep the replay
- * short. Reads see all applied entries.
+ * <p>Changes collect in a {@link RowBuffer} and are flushed often enough to keep the replay short.
+ * Reads see all applied entries.
  *
  * <p>Confined to the apply thread, except for {@link #appliedIndex}, {@link #appliedTerm}, {@link
  * #checkpoint}, {@link #reader} and {@link #close}, which are thread-safe. Every method may throw
@@ -47,7 +47,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   private static final RowCodec ROWS = new RowCodec();
   private static final RowCodec.Applied NOTHING = new RowCodec.Applied(0, 0);
 
-  /** The write buffer's maximum weight: a few megabytes of heap. */
+  /** The buffer is written and emptied at this weight, which takes a few megabytes of heap. */
   private static final int BUFFER_WEIGHT_MAX = 8_192;
 
   /** The flush interval. Replaying this many entries takes less than a second. */
@@ -58,11 +58,13 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
 
   private final Database database;
   private final Rows rows;
-  private final LeaseCache cache = new LeaseCache();
   private final Object lock = new Object();
 
   @GuardedBy("lock")
-  private final WriteBuffer buffer = new WriteBuffer();
+  private final RowBuffer buffer;
+
+  @GuardedBy("lock")
+  private final StoredNames names;
 
   @GuardedBy("lock")
   private final ClaimFloors floors = new ClaimFloors();
@@ -82,15 +84,13 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   private long rowsSinceFlush;
 
   private volatile RowCodec.Applied applied;
-  private volatile int format;
-  private StoreState state;
 
   private RocksLeaseTable(Database database, Rows rows) {
     this.database = database;
     this.rows = rows;
     this.applied = rows.applied().orElse(NOTHING);
-    this.state = rows.state();
-    this.format = rows.format().orElse(1);
+    this.names = new StoredNames(rows);
+    this.buffer = new RowBuffer(rows, names, floors);
     this.written = applied.index();
   }
 
@@ -159,38 +159,36 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
 
   @Override
   public StoreState state() {
-    return state;
+    synchronized (lock) {
+      return buffer.state();
+    }
   }
 
   @Override
   public Optional<HeldLease> lease(String name) {
-    return cache.lease(name, this::uncachedLease);
-  }
-
-  private Optional<HeldLease> uncachedLease(String name) {
     synchronized (lock) {
-      return buffer.lease(name, rows::lease);
+      return buffer.leases.get(name);
     }
   }
 
   @Override
   public Optional<Session> session(SessionId id) {
     synchronized (lock) {
-      return buffer.session(id, rows::session);
+      return buffer.sessions.get(id);
     }
   }
 
   @Override
   public List<Event> news(SessionId id) {
     synchronized (lock) {
-      return buffer.news(id, rows::news).orElse(List.of());
+      return buffer.news.get(id).orElse(List.of());
     }
   }
 
   @Override
   public Optional<BatchReply> lastReply(SessionId id) {
     synchronized (lock) {
-      return buffer.lastReply(id, rows::lastReply);
+      return buffer.lastReplies.get(id);
     }
   }
 
@@ -203,7 +201,7 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
   }
 
   /**
-   * Applies an entry's changes atomically and in order.
+   * Applies an entry's changes atomically and in order. Claims follow from the changed leases.
    *
    * @param index the entry's index, which must exceed {@link #appliedIndex}
    */
@@ -217,55 +215,25 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
     synchronized (lock) {
       requireIntact();
       broken = true;
-      buffer.add(changes, cache::isKnownFree);
-      if (format < FORMAT && storesValue(changes)) {
-        format = FORMAT;
-      }
-      List<SessionId> shrinking = floors.record(changes);
+      buffer.add(changes);
       applied = after;
       broken = false;
-      for (SessionId session : shrinking) {
-        writeOut();
-        floors.raise(session, rows);
-      }
       if (buffer.weight() >= BUFFER_WEIGHT_MAX) {
         writeOut();
+        buffer.clear();
       }
-    }
-    cache.written(changes);
-    for (Change change : changes) {
-      if (change instanceof Change.PutState put) {
-        state = put.state();
+      if (names.isFilterDue(buffer.state().leases())) {
+        writeOut();
+        names.buildFilter();
       }
-    }
-    entriesSinceFlush++;
-    if (isFlushDue()) {
-      flushSoon();
-    }
-  }
-
-  private static boolean storesValue(List<Change> changes) {
-    for (Change change : changes) {
-      if (change instanceof Change.PutLease put && put.lease().valueChars() > 0) {
-        return true;
+      if (++entriesSinceFlush < ENTRIES_PER_FLUSH && rowsSinceFlush < ROWS_PER_FLUSH) {
+        return;
       }
-    }
-    return false;
-  }
-
-  private boolean isFlushDue() {
-    synchronized (lock) {
-      return entriesSinceFlush >= ENTRIES_PER_FLUSH || rowsSinceFlush >= ROWS_PER_FLUSH;
-    }
-  }
-
-  private void flushSoon() {
-    synchronized (lock) {
       writeOut();
+      entriesSinceFlush = 0;
       rowsSinceFlush = 0;
     }
     database.flushSoon();
-    entriesSinceFlush = 0;
   }
 
   /** Moves the buffered changes to RocksDB. */
@@ -277,17 +245,18 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
     }
     requireIntact();
     broken = true;
-    WriteBuffer changes = buffer;
+    RowBuffer changes = buffer;
+    int[] weight = {0};
     database.write(
         batch -> {
-          changes.fill(batch);
-          if (format > 1) {
-            batch.put(KeyLayout.FORMAT, formatRow(format));
+          weight[0] = changes.writeOut(batch);
+          if (changes.hasStoredValue()) {
+            batch.put(KeyLayout.FORMAT, formatRow(FORMAT));
           }
           batch.put(KeyLayout.APPLIED, ROWS.encode(upTo));
         });
-    rowsSinceFlush += buffer.weight();
-    buffer.clear();
+    rowsSinceFlush += weight[0];
+    floors.written(rows);
     written = upTo.index();
     broken = false;
   }
@@ -365,9 +334,10 @@ public final class RocksLeaseTable implements LeaseView, AutoCloseable {
 
   /** Renews all open sessions at the lease time of the last entry. */
   public void renewAll() {
-    long now = state.leaseTimeNanos();
+    long now = state().leaseTimeNanos();
     synchronized (lock) {
       writeOut();
+      buffer.clear();
     }
     List<Session> sessions = rows.sessions();
     database.write(

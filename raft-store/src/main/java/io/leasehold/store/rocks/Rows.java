@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -107,6 +108,16 @@ final class Rows {
         Arrays.compareUnsigned(first, next) > 0 ? first : next,
         (key, value) ->
             visitor.test(decoded(key, value, v -> ROWS.lease(KeyLayout.leaseName(key), v))));
+  }
+
+  void leaseNames(Consumer<String> visitor) {
+    database.scan(
+        view,
+        KeyLayout.LEASES,
+        (key, value) -> {
+          visitor.accept(KeyLayout.leaseName(key));
+          return true;
+        });
   }
 
   List<Session> sessions() {

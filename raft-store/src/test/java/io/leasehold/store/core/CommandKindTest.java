@@ -92,4 +92,15 @@ final class CommandKindTest {
             Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new))
         .newInstance(values);
   }
+
+  @Test
+  void repliesReportReleasesAndGrantsExceptHandOvers() {
+    Holder holder = new Holder(new SessionId(1, 2), "n1", "a");
+    Event granted = new Event.Granted("printer", holder, 7, 1, 1);
+
+    assertThat(ReplyKind.reports(new Event.Released("printer", holder, 7), "")).isTrue();
+    assertThat(ReplyKind.reports(granted, "scanner")).isTrue();
+    assertThat(ReplyKind.reports(granted, "printer")).isFalse();
+    assertThat(ReplyKind.reports(new Event.Expired("printer", holder, 7), "")).isFalse();
+  }
 }

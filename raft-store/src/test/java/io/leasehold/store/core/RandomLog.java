@@ -177,7 +177,7 @@ public final class RandomLog {
   }
 
   /** Tells the node what became of its batch, and checks that it knows what it holds. */
-  void answered(Batch batch, BatchReply reply, MapLeaseTable table) {
+  public void answered(Batch batch, BatchReply reply, MapLeaseTable table) {
     if (batch.origin().isEmpty()) {
       return;
     }

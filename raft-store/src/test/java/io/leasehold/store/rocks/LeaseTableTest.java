@@ -66,8 +66,21 @@ final class LeaseTableTest {
       assertThat(one.session(id)).isEqualTo(other.session(id));
       assertThat(one.news(id)).isEqualTo(other.news(id));
       assertThat(one.lastReply(id)).isEqualTo(other.lastReply(id));
-      assertThat(one.claims(id)).containsExactlyInAnyOrderElementsOf(other.claims(id));
+      assertThat(one.claims(id)).containsExactlyInAnyOrderElementsOf(claimsIn(other, id));
     }
+  }
+
+  private static List<Claim> claimsIn(LeaseView table, SessionId id) {
+    List<Claim> claims = new ArrayList<>();
+    for (HeldLease lease : NAMES.stream().flatMap(name -> table.lease(name).stream()).toList()) {
+      if (lease.holder().session().equals(id)) { // its waiters have the same session
+        claims.add(new Claim(id, lease.ttlNanos(), lease.name(), lease.acquisitionId()));
+        for (Waiter waiter : lease.queue()) {
+          claims.add(new Claim(id, waiter.ttlNanos(), lease.name(), waiter.acquisitionId()));
+        }
+      }
+    }
+    return claims;
   }
 
   private static List<Change> randomChanges(Random random) {
@@ -91,7 +104,7 @@ final class LeaseTableTest {
     String name = NAMES.get(random.nextInt(NAMES.size()));
     Holder holder = new Holder(id, "n" + random.nextInt(3), "o" + random.nextInt(3));
     Claim claim = new Claim(id, random.nextInt(4), name, random.nextInt(3) - 1);
-    return switch (random.nextInt(11)) {
+    return switch (random.nextInt(9)) {
       case 0 ->
           new Change.PutLease(
               new HeldLease(
@@ -124,9 +137,7 @@ final class LeaseTableTest {
               id,
               new BatchReply(
                   BatchReply.Status.APPLIED, random.nextInt(), List.of(), true, List.of(), 9));
-      case 7 -> new Change.PutClaim(claim);
-      case 8 -> new Change.RemoveClaim(claim);
-      case 9 -> new Change.PutRevoked(claim, random.nextLong());
+      case 7 -> new Change.PutRevoked(claim, random.nextLong());
       default -> new Change.RemoveRevoked(claim);
     };
   }

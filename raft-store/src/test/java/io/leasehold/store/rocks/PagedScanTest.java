@@ -86,14 +86,16 @@ final class PagedScanTest {
       changes.add(
           new Change.PutLease(
               new HeldLease("lease-" + i, holder, i, 1, i, OptionalLong.empty(), List.of())));
-      changes.add(new Change.PutClaim(claim(i)));
     }
     write(changes);
   }
 
   private void remove(int from, int to) {
+    table.reader().close(); // only written claims leave tombstones
     write(
-        IntStream.range(from, to).<Change>mapToObj(i -> new Change.RemoveClaim(claim(i))).toList());
+        IntStream.range(from, to)
+            .<Change>mapToObj(i -> new Change.RemoveLease("lease-" + i))
+            .toList());
   }
 
   private void write(List<Change> changes) {

@@ -11,6 +11,7 @@ import io.leasehold.store.core.Holder;
 import io.leasehold.store.core.Session;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.core.StoreState;
+import io.leasehold.store.core.Waiter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -195,16 +196,16 @@ final class RocksLeaseTableTest {
 
   @Test
   void claimsComeByTtlUpToAnyAndNoMoreThanAsked() {
-    SessionId neighbour = new SessionId(1, 3);
+    Holder neighbour = new Holder(new SessionId(1, 3), "n1", "a");
     List<Claim> claims = new ArrayList<>();
+    List<Waiter> queue = new ArrayList<>();
     for (long ttl : new long[] {5, 300, 70_000, Long.MAX_VALUE}) {
       claims.add(new Claim(A, ttl, "printer", ttl));
+      queue.add(new Waiter(new Holder(A, "n1", "owner-" + ttl), ttl, ttl));
     }
     try (RocksLeaseTable table = RocksLeaseTable.open(folder)) {
-      List<Change> changes = new ArrayList<>();
-      claims.forEach(claim -> changes.add(new Change.PutClaim(claim)));
-      changes.add(new Change.PutClaim(new Claim(neighbour, 1, "printer", 1)));
-      table.write(changes, 1, 1);
+      HeldLease lease = new HeldLease("printer", neighbour, 7, 1, 1, OptionalLong.empty(), queue);
+      table.write(List.of(new Change.PutLease(lease)), 1, 1);
 
       assertThat(table.claims(A)).isEqualTo(claims);
       try (TableReader reader = table.reader()) {

@@ -48,6 +48,7 @@ final class RocksReplicaRandomTest {
       assertThat(onDisk).isEqualTo(inMemory);
       map.write(inMemory.changes(), proposal.entry().term(), proposal.entry().index());
       rocks.write(onDisk.changes(), proposal.entry().term(), proposal.entry().index());
+      log.answered(proposal.batch(), inMemory.reply(), map);
       sinceCheckpoint.add(proposal);
       if (random.nextInt(8) == 0) {
         rocks.reader().close(); // has what was kept back until then written

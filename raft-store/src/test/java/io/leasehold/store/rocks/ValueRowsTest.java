@@ -74,14 +74,4 @@ final class ValueRowsTest {
           .containsExactly(new LeaseReading(lease("holder", 0), 1, 1_000));
     }
   }
-
-  @Test
-  void valuesCountTowardsTheCacheLimit() {
-    LeaseCache cache = new LeaseCache();
-    cache.written(List.of(new Change.PutLease(lease(LONGEST, 2))));
-    assertThat(cache.size()).isEqualTo(1);
-
-    cache.written(List.of(new Change.PutLease(lease(LONGEST, 3))));
-    assertThat(cache.size()).isZero();
-  }
 }

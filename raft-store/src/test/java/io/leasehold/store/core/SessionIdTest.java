@@ -1,0 +1,17 @@
+package io.leasehold.store.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class SessionIdTest {
+
+  @Test
+  void equalityNeedsBothHalves() {
+    assertThat(new SessionId(1, 2))
+        .isEqualTo(new SessionId(1, 2))
+        .hasSameHashCodeAs(new SessionId(1, 2))
+        .isNotEqualTo(new SessionId(1, 3))
+        .isNotEqualTo(new SessionId(3, 2));
+  }
+}
