@@ -57,6 +57,11 @@ final class SimulatedStore implements LeaseStore, Combiner.Log {
   }
 
   @Override
+  public CompletionStage<BatchReply> propose(Batch batch, ByteString encoded, int attempt) {
+    return propose(batch, attempt);
+  }
+
+  @Override
   public CompletionStage<List<BatchReply>> proposeAll(
       List<Batch> batches, ByteString encoded, int attempt) {
     if (!group.allMembersRead(batches)) {

@@ -7,6 +7,7 @@ import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.codec.proto.ClientProtos.Welcome;
 import io.leasehold.store.codec.proto.EventProto;
 import io.leasehold.store.core.Event;
+import io.leasehold.store.core.ReplyKind;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -132,7 +133,7 @@ final class ClientHub implements LeaseStore.Watcher {
     String previousName = "";
     for (Event event : events) {
       Outbound holder =
-          isInReply(event, previousName)
+          ReplyKind.reports(event, previousName)
               ? null
               : clients.get(SessionRange.of(event.holder().session()));
       previousName = event.name();
@@ -150,15 +151,6 @@ final class ClientHub implements LeaseStore.Watcher {
       }
     }
     return selected;
-  }
-
-  /**
-   * Whether the holder's own command caused the event. A hand-over always follows another event of
-   * its lease.
-   */
-  private static boolean isInReply(Event event, String previousName) {
-    return event instanceof Event.Released
-        || (event instanceof Event.Granted && !event.name().equals(previousName));
   }
 
   private static Response push(long index, Events.Builder events) {

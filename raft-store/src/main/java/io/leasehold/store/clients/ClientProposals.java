@@ -70,7 +70,7 @@ final class ClientProposals {
     }
     Batch batch;
     try {
-      batch = BATCHES.decode(request.getBatch().asReadOnlyByteBuffer());
+      batch = BATCHES.decode(request.getBatch());
     } catch (MalformedBatchException e) {
       return CompletableFuture.completedFuture(
           Failures.of(Failure.Code.INVALID, String.valueOf(e.getMessage())));

@@ -10,7 +10,6 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,7 +82,7 @@ public final class Combiner {
   /** Makes single attempts, which may never complete. */
   public interface Log {
 
-    CompletionStage<BatchReply> propose(Batch batch, int attempt);
+    CompletionStage<BatchReply> propose(Batch batch, ByteString encoded, int attempt);
 
     /**
      * Proposes two or more batches as one entry.
@@ -137,20 +136,18 @@ public final class Combiner {
 
   /** See {@link io.leasehold.store.LeaseStore#proposeCombined}. The delay is capped at a second. */
   public CompletionStage<BatchReply> propose(Batch batch, int attempt, Duration maxDelay) {
-    byte[] bytes = codec.encode(batch);
+    ByteString bytes = UnsafeByteOperations.unsafeWrap(codec.encode(batch));
     try {
       // A leader does not decode its own proposals, and an unreadable entry stops its followers.
-      Batch unused = codec.decode(ByteBuffer.wrap(bytes));
+      Batch unused = codec.decode(bytes);
     } catch (MalformedBatchException e) {
       return CompletableFuture.failedFuture(
           new ProposeException("the batch was rejected: " + e.getMessage(), true, e));
     }
-    if (bytes.length > BYTES_MAX || !CombinedCodec.isCombinable(batch)) {
-      return attempt(() -> log.propose(batch, attempt));
+    if (bytes.size() > BYTES_MAX || !CombinedCodec.isCombinable(batch)) {
+      return attempt(() -> log.propose(batch, bytes, attempt));
     }
-    Request request =
-        new Request(
-            batch, UnsafeByteOperations.unsafeWrap(bytes), attempt, new CompletableFuture<>());
+    Request request = new Request(batch, bytes, attempt, new CompletableFuture<>());
     Duration delay = maxDelay.compareTo(DELAY_MAX) > 0 ? DELAY_MAX : maxDelay;
     Group full;
     Group due;
@@ -230,7 +227,8 @@ public final class Combiner {
 
   private CompletionStage<List<BatchReply>> proposeEntry(List<Request> requests, int attempt) {
     if (requests.size() == 1) {
-      return log.propose(requests.get(0).batch(), attempt).thenApply(List::of);
+      Request only = requests.get(0);
+      return log.propose(only.batch(), only.bytes(), attempt).thenApply(List::of);
     }
     return log.proposeAll(
         requests.stream().map(Request::batch).toList(),
@@ -263,7 +261,7 @@ public final class Combiner {
 
   /** If the batch has been applied, this duplicate only fetches its reply. */
   private void sendAlone(Request request, boolean applied) {
-    attempt(() -> log.propose(request.batch(), request.attempt()))
+    attempt(() -> log.propose(request.batch(), request.bytes(), request.attempt()))
         .whenComplete(
             (reply, failure) -> {
               if (failure == null) {

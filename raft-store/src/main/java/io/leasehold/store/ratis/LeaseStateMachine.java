@@ -4,6 +4,7 @@ import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.codec.MalformedBatchException;
 import io.leasehold.store.codec.StampedBatch;
+import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.LeaseMachine;
 import io.leasehold.store.core.StoreState;
@@ -17,6 +18,7 @@ import io.leasehold.time.Ticker;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
@@ -295,7 +297,22 @@ final class LeaseStateMachine extends BaseStateMachine {
     applied = current.state();
     updateLastAppliedTermIndex(term, index);
     listener.applied(index, outcome);
-    return new ReplyMessage(outcome.replies());
+    return response(transaction.getClientRequest(), outcome.replies());
+  }
+
+  /**
+   * Ratis' retry cache retains each response for seconds, on every member, although no call id is
+   * ever reused. Only a forwarded proposal needs its replies there.
+   */
+  private static Message response(@Nullable RaftClientRequest request, List<BatchReply> replies) {
+    if (request == null) {
+      return Message.EMPTY;
+    }
+    if (request.getMessage() instanceof ProposedMessage proposed) {
+      proposed.applied(replies);
+      return Message.EMPTY;
+    }
+    return new ReplyMessage(replies);
   }
 
   /** The leader reuses the batch that it has already decoded. */
@@ -303,9 +320,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     if (transaction.getStateMachineContext() instanceof StampedBatch stamped) {
       return stamped;
     }
-    return entries.decode(
-        index,
-        transaction.getLogEntry().getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+    return entries.decode(index, transaction.getLogEntry().getStateMachineLogEntry().getLogData());
   }
 
   @Override

@@ -84,7 +84,13 @@ final class Proposer {
 
   /** Makes one attempt; see {@link io.leasehold.store.LeaseStore#propose}. */
   CompletableFuture<BatchReply> propose(Batch batch, int attempt) {
-    return route(message(batch), batch.origin(), attempt).thenApply(replies -> replies.get(0));
+    return propose(batch, encode(batch), attempt);
+  }
+
+  /** Like {@link #propose(Batch, int)}, for a batch that is already encoded. */
+  CompletableFuture<BatchReply> propose(Batch batch, ByteString bytes, int attempt) {
+    return route(new ProposedMessage(List.of(batch), bytes), batch.origin(), attempt)
+        .thenApply(replies -> replies.get(0));
   }
 
   /** Makes one attempt with a combined entry; see {@link Combiner.Log#proposeAll}. */
@@ -121,7 +127,8 @@ final class Proposer {
 
   /** Makes one attempt through the local server. */
   CompletableFuture<BatchReply> proposeHere(Batch batch) {
-    return submit(message(batch)).thenApply(replies -> replies.get(0));
+    return submit(new ProposedMessage(List.of(batch), encode(batch)))
+        .thenApply(replies -> replies.get(0));
   }
 
   private CompletableFuture<List<BatchReply>> submit(ProposedMessage message) {
@@ -136,7 +143,9 @@ final class Proposer {
           if (failure != null) {
             throw exception(Futures.unwrap(failure), message.mayBeInLog());
           }
-          return result(answer, message.mayBeInLog());
+          return answer.isSuccess() && !message.replies().isEmpty()
+              ? message.replies()
+              : result(answer, message.mayBeInLog());
         });
   }
 
@@ -240,9 +249,8 @@ final class Proposer {
                     null));
   }
 
-  private ProposedMessage message(Batch batch) {
-    return new ProposedMessage(
-        List.of(batch), UnsafeByteOperations.unsafeWrap(batches.encode(batch)));
+  ByteString encode(Batch batch) {
+    return UnsafeByteOperations.unsafeWrap(batches.encode(batch));
   }
 
   private RaftClientRequest request(String member, Message message, boolean question) {
@@ -263,9 +271,6 @@ final class Proposer {
   private List<BatchReply> result(RaftClientReply answer, boolean mayBeInLog) {
     if (!answer.isSuccess()) {
       throw refusal(answer, mayBeInLog);
-    }
-    if (answer.getMessage() instanceof ReplyMessage message) {
-      return message.replies();
     }
     try {
       return CombinedCodec.decodeReplies(answer.getMessage().getContent());

@@ -239,9 +239,18 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
+    return propose(batch, parts.proposer.encode(batch), attempt);
+  }
+
+  private CompletionStage<BatchReply> propose(Batch batch, ByteString encoded, int attempt) {
     return ValueFallback.propose(
         batch,
-        copy -> serving(() -> parts.proposer.propose(copy, copy.equals(batch) ? attempt : 0)));
+        copy ->
+            serving(
+                () ->
+                    copy.equals(batch)
+                        ? parts.proposer.propose(batch, encoded, attempt)
+                        : parts.proposer.propose(copy, 0)));
   }
 
   @Override
@@ -252,8 +261,8 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private final class CombinedLog implements Combiner.Log {
 
     @Override
-    public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
-      return Replica.this.propose(batch, attempt);
+    public CompletionStage<BatchReply> propose(Batch batch, ByteString encoded, int attempt) {
+      return Replica.this.propose(batch, encoded, attempt);
     }
 
     /** The leader enforces the format; checking it here saves a round trip. */

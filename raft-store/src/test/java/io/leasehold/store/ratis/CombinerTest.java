@@ -201,7 +201,8 @@ final class CombinerTest {
   private final class RecordingLog implements Combiner.Log {
 
     @Override
-    public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
+    public CompletionStage<BatchReply> propose(Batch batch, ByteString encoded, int attempt) {
+      assertThat(codec.decode(encoded)).isEqualTo(batch);
       return record(1).thenApply(replies -> replies.get(0));
     }
 
