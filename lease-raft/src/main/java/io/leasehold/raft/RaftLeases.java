@@ -12,6 +12,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
+import io.leasehold.raft.internal.lease.WarmUp;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.JvmExitBlocker;
 import io.leasehold.raft.internal.runtime.SystemClocks;
@@ -432,6 +433,7 @@ public final class RaftLeases implements LeaseProvider {
               shutdownHook);
       SystemClocks.detectSuspends(timer, provider.client()::distrustClock)
           .ifPresent(assembly::closeFirst);
+      WarmUp.run(); // while the replica looks for a leader
       return new RaftLeases(store, provider);
     }
 

@@ -3,14 +3,13 @@ package io.leasehold.raft.internal.lease;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /** The pending callers of one acquire operation. Confined to the strand. */
 final class AcquireCallers {
 
   private final ClientRuntime runtime;
-  private final List<AcquireCaller> callers = new ArrayList<>();
+  private final List<AcquireCaller> callers = new ArrayList<>(1);
 
   AcquireCallers(ClientRuntime runtime) {
     this.runtime = runtime;
@@ -24,8 +23,8 @@ final class AcquireCallers {
     return callers.isEmpty();
   }
 
-  Set<AcquireCaller> copy() {
-    return Set.copyOf(callers);
+  List<AcquireCaller> copy() {
+    return List.copyOf(callers);
   }
 
   /** Whether any caller is queued, even if its wait has elapsed. */
@@ -35,7 +34,12 @@ final class AcquireCallers {
 
   /** Whether any caller has waiting time left. */
   boolean anyWaitsAt(long nowNanos) {
-    return callers.stream().anyMatch(caller -> caller.waits() && !caller.isOverAt(nowNanos));
+    for (AcquireCaller caller : callers) {
+      if (caller.waits() && !caller.isOverAt(nowNanos)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   List<AcquireCaller> notWaiting() {

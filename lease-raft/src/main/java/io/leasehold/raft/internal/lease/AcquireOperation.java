@@ -51,7 +51,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
   private int formatRetries;
 
   /** The callers present at the last request. A refusal applies only to them. */
-  private Set<AcquireCaller> requesters = Set.of();
+  private List<AcquireCaller> requesters = List.of();
 
   private long acquisitionId;
   private @Nullable PendingCommand request;
@@ -264,7 +264,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
   /** Refuses the callers of the last request, and starts over for those that joined later. */
   @Override
   public void refuseRequesters() {
-    callers.refuseEach(requesters::contains);
+    callers.refuseEach(Set.copyOf(requesters)::contains);
     if (callers.isEmpty()) {
       end(Optional.empty());
     } else {
@@ -287,7 +287,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     if (early != null && early.acquisitionId() == acquisitionId) {
       granted(early.token(), early.index());
     } else if (releases.isEmpty()) {
-      position.keep(requesters);
+      position.keep(Set.copyOf(requesters));
     } else {
       position.leave(true);
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaseRegistry {
 
   private final ClientContext client;
-  private final ConcurrentHashMap<Entry, Entry> entries = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Key, Entry> entries = new ConcurrentHashMap<>();
   private final ReferenceQueue<LeaseState> forgotten = new ReferenceQueue<>();
 
   LeaseRegistry(ClientContext client) {
@@ -36,13 +36,8 @@ final class LeaseRegistry {
 
   /** Returns the state if it is in use. */
   @Nullable LeaseState find(String name, String owner) {
-    LeaseState probe = new LeaseState(client, name, owner);
-    try {
-      Entry entry = entries.get(new Entry(probe, null));
-      return entry == null ? null : entry.get();
-    } finally {
-      Reference.reachabilityFence(probe);
-    }
+    Entry entry = entries.get(new Lookup(name, owner));
+    return entry == null ? null : entry.get();
   }
 
   void forEach(Consumer<LeaseState> action) {
@@ -62,26 +57,56 @@ final class LeaseRegistry {
     }
   }
 
-  /** Serves as its own key, which saves an object per lease. Once cleared, it equals no other. */
-  private static final class Entry extends WeakReference<LeaseState> {
-    private final int hash;
+  /** A name and owner. */
+  private sealed interface Key {
 
-    Entry(LeaseState state, @Nullable ReferenceQueue<LeaseState> queue) {
-      super(state, queue);
-      this.hash = 31 * state.name().hashCode() + state.owner().hashCode();
+    boolean matches(String name, String owner);
+
+    static int hash(String name, String owner) {
+      return 31 * name.hashCode() + owner.hashCode();
+    }
+  }
+
+  private record Lookup(String name, String owner) implements Key {
+
+    @Override
+    public boolean matches(String otherName, String otherOwner) {
+      return name.equals(otherName) && owner.equals(otherOwner);
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-      if (!(other instanceof Entry entry)) {
-        return false;
-      }
-      LeaseState mine = get();
-      LeaseState theirs = entry.get();
-      if (mine == null || theirs == null) {
-        return this == entry;
-      }
-      return mine.name().equals(theirs.name()) && mine.owner().equals(theirs.owner());
+      return other instanceof Key key && key.matches(name, owner);
+    }
+
+    @Override
+    public int hashCode() {
+      return Key.hash(name, owner);
+    }
+  }
+
+  /** Serves as its own key, which saves an object per lease. Once cleared, it equals no other. */
+  private static final class Entry extends WeakReference<LeaseState> implements Key {
+    private final int hash;
+
+    Entry(LeaseState state, ReferenceQueue<LeaseState> queue) {
+      super(state, queue);
+      this.hash = Key.hash(state.name(), state.owner());
+    }
+
+    @Override
+    public boolean matches(String name, String owner) {
+      LeaseState state = get();
+      return state != null && state.name().equals(name) && state.owner().equals(owner);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      LeaseState state = get();
+      return this == other
+          || (state != null
+              && other instanceof Key key
+              && key.matches(state.name(), state.owner()));
     }
 
     @Override

@@ -237,7 +237,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   }
 
   private BatchReply onReply(ByteString encoded, long seenBeforeSend) {
-    BatchReply reply = replies.decode(encoded.asReadOnlyByteBuffer());
+    BatchReply reply = replies.decode(encoded);
     // Unlike the reply to a retry, this status always has the index of a new entry.
     if (reply.status() == BatchReply.Status.SESSION_UNKNOWN
         && reply.index() > 0

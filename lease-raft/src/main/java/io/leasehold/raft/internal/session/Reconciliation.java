@@ -180,10 +180,12 @@ final class Reconciliation {
   }
 
   private static Optional<Reply.Held> heldIn(BatchReply reply) {
-    return reply.replies().stream()
-        .filter(Reply.Held.class::isInstance)
-        .map(Reply.Held.class::cast)
-        .findFirst();
+    for (Reply each : reply.replies()) {
+      if (each instanceof Reply.Held held) {
+        return Optional.of(held);
+      }
+    }
+    return Optional.empty();
   }
 
   private void reconcile(SessionId session, long index) {

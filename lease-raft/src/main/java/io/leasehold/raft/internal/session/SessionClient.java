@@ -15,6 +15,8 @@ import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Timer;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -305,7 +307,9 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
       scheduleWakeUp(untilRenewalNanos, this::sendNextBatch);
       return;
     }
-    sendBatch(open.id(), calls.stream().map(PendingCommand::command).toList(), calls);
+    Command[] commands = new Command[calls.size()];
+    Arrays.setAll(commands, i -> calls.get(i).command());
+    sendBatch(open.id(), List.of(commands), calls);
   }
 
   private void sendBatch(SessionId id, List<Command> commands, List<PendingCommand> calls) {
@@ -397,7 +401,9 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     ended(sent, sent.renews() ? RenewalOutcome.ACKNOWLEDGED : RenewalOutcome.UNCONFIRMED);
     session = opened;
     reconciliation.clear();
-    LOG.info("Session of node {} is open", transport.node());
+    if (!transport.isScratch()) {
+      LOG.info("Session of node {} is open", transport.node());
+    }
   }
 
   private void lost(BatchSender.InFlightBatch sent, BatchReply.Status status) {
@@ -467,10 +473,14 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
       if (current == null) {
         return;
       }
+      List<Event> own = new ArrayList<>();
       for (Event event : events) {
         if (event.holder().session().equals(current.id())) {
-          runtime.run(() -> onEvent(event, index));
+          own.add(event);
         }
+      }
+      if (!own.isEmpty()) {
+        runtime.run(() -> own.forEach(event -> onEvent(event, index)));
       }
     }
 

@@ -22,6 +22,11 @@ public interface Transport {
   /** Returns the node name under which this client opens sessions. */
   String node();
 
+  /** Whether this transport only serves a warm-up, whose session is not logged. */
+  default boolean isScratch() {
+    return false;
+  }
+
   /**
    * Makes one attempt to commit a batch, as {@link LeaseStore#propose} does. The caller handles
    * timeouts and retries.
@@ -44,8 +49,9 @@ public interface Transport {
   }
 
   /**
-   * Subscribes to the events of this client's session in log order; others may be included. A gap
-   * must be reported as {@link LeaseStore.Watcher#replaced}.
+   * Subscribes to the events of this client's session in log order; others may be included. Those
+   * that a command's reply reports may be omitted. A gap must be reported as {@link
+   * LeaseStore.Watcher#replaced}.
    */
   Subscription watch(LeaseStore.Watcher subscriber);
 
