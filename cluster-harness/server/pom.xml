@@ -67,6 +67,15 @@
   </dependencies>
 
   <build>
+    <testResources>
+      <testResource>
+        <directory>${project.basedir}/src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <!-- This module is one level deeper than the parent assumes. -->
+        <directory>${project.basedir}/../../lease-api/src/test/shared</directory>
+      </testResource>
+    </testResources>
     <plugins>
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
