@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
+import io.leasehold.holder.NameFilter;
 import io.leasehold.raft.internal.lease.LeaseClient;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
@@ -95,6 +96,11 @@ final class AsynchronousTransportTest {
     @Override
     public Subscription watch(LeaseStore.Watcher subscriber) {
       return local.watch(subscriber);
+    }
+
+    @Override
+    public Subscription watch(NameFilter leases, LeaseStore.Watcher subscriber) {
+      return local.watch(leases, subscriber);
     }
 
     @Override

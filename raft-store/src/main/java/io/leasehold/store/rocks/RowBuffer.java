@@ -11,10 +11,9 @@ import io.leasehold.store.core.Session;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.core.StoreState;
 import io.leasehold.store.core.Waiter;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
@@ -156,37 +155,35 @@ final class RowBuffer {
     } else if (lease == null) {
       names.removed(name);
     }
-    Set<Claim> before = claims(stored);
-    Set<Claim> after = claims(lease);
-    for (Claim claim : before) {
-      if (!after.contains(claim)) {
+    // Queues keep their order, so one pass finds the claims that stay. A claim that has moved is
+    // deleted and then put again.
+    List<Claim> after = claims(lease);
+    int kept = 0;
+    for (Claim claim : claims(stored)) {
+      if (kept < after.size() && after.get(kept).equals(claim)) {
+        kept++;
+      } else {
         batch.delete(KeyLayout.claim(claim));
         floors.removed(claim.session());
       }
     }
-    for (Claim claim : after) {
-      if (!before.contains(claim)) {
-        batch.put(KeyLayout.claim(claim), EMPTY);
-        floors.added(claim.session());
-      }
+    for (Claim claim : after.subList(kept, after.size())) {
+      batch.put(KeyLayout.claim(claim), EMPTY);
+      floors.added(claim.session());
     }
   }
 
-  private static Set<Claim> claims(@Nullable HeldLease lease) {
+  /** Returns the holder's claim, followed by the waiters'. All are distinct. */
+  private static List<Claim> claims(@Nullable HeldLease lease) {
     if (lease == null) {
-      return Set.of();
+      return List.of();
     }
-    Claim held =
-        new Claim(lease.holder().session(), lease.ttlNanos(), lease.name(), lease.acquisitionId());
-    if (lease.queue().isEmpty()) {
-      return Set.of(held);
-    }
-    Set<Claim> claims = new HashSet<>();
-    claims.add(held);
+    String name = lease.name();
+    List<Claim> claims = new ArrayList<>(1 + lease.queue().size());
+    claims.add(new Claim(lease.holder().session(), lease.ttlNanos(), name, lease.acquisitionId()));
     for (Waiter waiter : lease.queue()) {
       claims.add(
-          new Claim(
-              waiter.holder().session(), waiter.ttlNanos(), lease.name(), waiter.acquisitionId()));
+          new Claim(waiter.holder().session(), waiter.ttlNanos(), name, waiter.acquisitionId()));
     }
     return claims;
   }

@@ -16,7 +16,10 @@ final class StoredNames {
   /** The filter is built after this many reads of absent rows, so a start does not wait for it. */
   static final int MISSES_BEFORE_FILTER = 1_000;
 
-  /** Building it blocks the apply thread for a scan, so it waits until the table is this small. */
+  /**
+   * Building it blocks the apply thread for a scan, which also steps over deleted rows. A table
+   * that has been larger than this since it was opened therefore gets no filter.
+   */
   static final int LEASES_SCANNED_MAX = 20_000;
 
   private static final int BUCKET_BITS = 17;
@@ -24,6 +27,7 @@ final class StoredNames {
   private final Rows rows;
   private byte @Nullable [] counters;
   private long misses;
+  private int mostLeases;
 
   StoredNames(Rows rows) {
     this.rows = rows;
@@ -38,9 +42,10 @@ final class StoredNames {
     return lease;
   }
 
-  /** Whether the filter should be built for a table of this many leases. */
+  /** Records the table's current size, and returns whether the filter should be built. */
   boolean isFilterDue(int leases) {
-    return counters == null && misses >= MISSES_BEFORE_FILTER && leases <= LEASES_SCANNED_MAX;
+    mostLeases = Math.max(mostLeases, leases);
+    return counters == null && misses >= MISSES_BEFORE_FILTER && mostLeases <= LEASES_SCANNED_MAX;
   }
 
   /** Builds the filter. The database must contain all recorded writes. */

@@ -180,14 +180,26 @@ final class LeaseStateMachineTest {
 
   @Test
   void appliesEntriesInTheirOrderAndAnswersEach() {
-    assertThat(reply(apply(1, open())).replies()).containsExactly(new Reply.SessionOpened());
-    assertThat(reply(apply(2, acquire(2, "printer"))).replies())
-        .containsExactly(new Reply.Granted(1));
+    assertThat(follow(1, open()).replies()).containsExactly(new Reply.SessionOpened());
+    assertThat(follow(2, acquire(2, "printer")).replies()).containsExactly(new Reply.Granted(1));
 
     assertThat(told.news).containsExactly("applied 1", "applied 2");
     assertThat(machine.appliedIndex()).isEqualTo(2);
     assertThat(machine.getLastAppliedTermIndex().getIndex()).isEqualTo(2);
     assertThat(machine.appliedState().leases()).isEqualTo(1);
+  }
+
+  @Test
+  void localProposalGetsItsRepliesDirectlyInsteadOfThroughTheRetryCache() {
+    leadership.ready = true;
+    ProposedMessage proposal =
+        new ProposedMessage(List.of(open()), ByteString.copyFrom(batches.encode(open())));
+    TransactionContext started = machine.startTransaction(request(proposal));
+    LogEntryProto unused = started.initLogEntry(TERM, 1);
+    assertThat(proposal.replies()).isEmpty();
+
+    assertThat(machine.applyTransaction(started).join()).isEqualTo(Message.EMPTY);
+    assertThat(proposal.replies()).hasSize(1).isEqualTo(told.replies);
   }
 
   @Test
@@ -215,8 +227,7 @@ final class LeaseStateMachineTest {
 
     assertThat(apply(1, open())).isEqualTo(Message.EMPTY);
     assertThat(apply(2, acquire(2, "printer"))).isEqualTo(Message.EMPTY);
-    assertThat(reply(apply(3, acquire(3, "scanner"))).replies())
-        .containsExactly(new Reply.Granted(2));
+    assertThat(follow(3, acquire(3, "scanner")).replies()).containsExactly(new Reply.Granted(2));
 
     assertThat(told.news).containsExactly("applied 3");
   }
@@ -233,7 +244,7 @@ final class LeaseStateMachineTest {
 
   @Test
   void batchWithoutEffectIsAnAnswerAndNoFailure() {
-    assertThat(reply(apply(1, acquire(2, "printer"))).status())
+    assertThat(follow(1, acquire(2, "printer")).status())
         .isEqualTo(BatchReply.Status.SESSION_UNKNOWN);
 
     assertThat(machine.fatalErrors().reason()).isEmpty();
@@ -428,8 +439,7 @@ final class LeaseStateMachineTest {
     assertThat(machine.appliedIndex()).isEqualTo(2);
     assertThat(machine.getLastAppliedTermIndex().getIndex()).isEqualTo(2);
     assertThat(machine.appliedState().leases()).isEqualTo(1);
-    assertThat(reply(apply(3, acquire(3, "scanner"))).replies())
-        .containsExactly(new Reply.Granted(2));
+    assertThat(follow(3, acquire(3, "scanner")).replies()).containsExactly(new Reply.Granted(2));
   }
 
   @Test
@@ -873,6 +883,12 @@ final class LeaseStateMachineTest {
     return apply(index, ByteString.copyFrom(header).concat(ByteString.copyFrom(bytes)));
   }
 
+  /** A follower's response is empty, so the reply comes from the listener. */
+  private BatchReply follow(long index, Batch batch) {
+    assertThat(apply(index, batch)).isEqualTo(Message.EMPTY);
+    return told.replies.get(told.replies.size() - 1);
+  }
+
   private Message apply(long index, ByteString logData) {
     LogEntryProto entry =
         LogEntryProto.newBuilder()
@@ -927,6 +943,7 @@ final class LeaseStateMachineTest {
   /** Writes down what is told. */
   private static final class Told implements LeaseStateMachine.Listener {
     final List<String> news = new ArrayList<>();
+    final List<BatchReply> replies = new ArrayList<>();
     Runnable whenApplied = () -> {};
 
     @Override
@@ -942,6 +959,7 @@ final class LeaseStateMachineTest {
     @Override
     public void applied(long index, EntryOutcome outcome) {
       news.add("applied " + index);
+      replies.addAll(outcome.replies());
       whenApplied.run();
     }
 

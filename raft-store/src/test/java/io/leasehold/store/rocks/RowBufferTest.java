@@ -126,11 +126,30 @@ final class RowBufferTest {
   void filterIsDueAfterManyMissesInASmallTable() {
     assertThat(names.isFilterDue(0)).isFalse();
     IntStream.range(0, StoredNames.MISSES_BEFORE_FILTER).forEach(i -> names.read("free-" + i));
-    assertThat(names.isFilterDue(StoredNames.LEASES_SCANNED_MAX + 1)).isFalse();
-    assertThat(names.isFilterDue(0)).isTrue();
+    assertThat(names.isFilterDue(StoredNames.LEASES_SCANNED_MAX)).isTrue();
 
     names.buildFilter();
     assertThat(names.isFilterDue(0)).isFalse();
+  }
+
+  @Test
+  void tableThatWasLargeGetsNoFilter() {
+    IntStream.range(0, StoredNames.MISSES_BEFORE_FILTER).forEach(i -> names.read("free-" + i));
+
+    assertThat(names.isFilterDue(StoredNames.LEASES_SCANNED_MAX + 1)).isFalse();
+    assertThat(names.isFilterDue(0)).isFalse();
+  }
+
+  @Test
+  void waiterThatTakesOverKeepsAllClaimsOfTheQueue() {
+    Waiter second = new Waiter(HOLDER, 1_000, 2);
+    add(new Change.PutLease(lease("printer", 1, List.of(second, new Waiter(HOLDER, 1_000, 3)))));
+    writeOut();
+
+    add(new Change.PutLease(lease("printer", 3, List.of(second))));
+    writeOut();
+
+    assertThat(claims()).extracting(Claim::acquisitionId).containsExactly(2L, 3L);
   }
 
   @Test

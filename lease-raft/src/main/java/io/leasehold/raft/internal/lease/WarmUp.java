@@ -3,6 +3,7 @@ package io.leasehold.raft.internal.lease;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
+import io.leasehold.holder.NameFilter;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.transport.Transport;
@@ -63,6 +64,11 @@ public final class WarmUp {
 
     @Override
     public Subscription watch(LeaseStore.Watcher subscriber) {
+      return () -> {};
+    }
+
+    @Override
+    public Subscription watch(NameFilter leases, LeaseStore.Watcher subscriber) {
       return () -> {};
     }
 

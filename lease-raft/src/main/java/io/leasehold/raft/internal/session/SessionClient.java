@@ -15,7 +15,6 @@ import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Timer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -473,14 +472,10 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
       if (current == null) {
         return;
       }
-      List<Event> own = new ArrayList<>();
       for (Event event : events) {
         if (event.holder().session().equals(current.id())) {
-          own.add(event);
+          runtime.run(() -> onEvent(event, index));
         }
-      }
-      if (!own.isEmpty()) {
-        runtime.run(() -> own.forEach(event -> onEvent(event, index)));
       }
     }
 

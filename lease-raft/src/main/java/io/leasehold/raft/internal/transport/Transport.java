@@ -57,12 +57,9 @@ public interface Transport {
 
   /**
    * Subscribes to the events of the selected leases, whichever session holds them; others may be
-   * included. A gap since this call must be reported as {@link LeaseStore.Watcher#replaced}. The
-   * default suits a transport that delivers all events to every subscriber.
+   * included. A gap since this call must be reported as {@link LeaseStore.Watcher#replaced}.
    */
-  default Subscription watch(NameFilter leases, LeaseStore.Watcher subscriber) {
-    return watch(subscriber);
-  }
+  Subscription watch(NameFilter leases, LeaseStore.Watcher subscriber);
 
   /**
    * Returns a view of the table once the log is applied up to an index; fails on a timeout.
