@@ -55,8 +55,21 @@ enum ConfigKey {
   /** Finds a key by its name without the prefix, ignoring case and separators as Spring does. */
   static Optional<ConfigKey> find(String name) {
     return Stream.of(values())
-        .filter(key -> letters(key.name()).equalsIgnoreCase(letters(name)))
+        .filter(
+            key ->
+                letters(key.name()).equalsIgnoreCase(letters(name))
+                    || letters(key.flag()).equalsIgnoreCase(letters(name)))
         .findFirst();
+  }
+
+  /** Returns the spelling of the server's flag, which is accepted too. */
+  private String flag() {
+    return switch (this) {
+      case INSECURE_NETWORK -> "insecure";
+      case TLS_CERTIFICATES -> "tls-certificate";
+      case TLS_CLIENT_CERTIFICATES -> "tls-client-certificate";
+      default -> name();
+    };
   }
 
   private static String letters(String name) {

@@ -225,7 +225,9 @@ final class ConfigReader {
     Duration min =
         values.get(ELECTION_TIMEOUT_MIN, DurationText::parse).orElse(defaults.electionTimeoutMin());
     Duration max =
-        values.get(ELECTION_TIMEOUT_MAX, DurationText::parse).orElse(defaults.electionTimeoutMax());
+        values
+            .get(ELECTION_TIMEOUT_MAX, DurationText::parse)
+            .orElse(ElectionTimeouts.defaultMax(min));
     MemberConfig config =
         values.naming(
             List.of(ELECTION_TIMEOUT_MIN, ELECTION_TIMEOUT_MAX),

@@ -159,7 +159,7 @@ final class ConfigReaderTest {
         "dir=\"/data\" | leasehold.dir: the value includes quotes",
         "margin=0,2 | leasehold.margin: must be a number",
         "listener=ture | leasehold.listener: must be true or false",
-        "election-timeout-min=2s | leasehold.election-timeout-max",
+        "election-timeout-max=100ms | leasehold.election-timeout-max",
         "members.n3=c:3 | leasehold.members is set in two spellings",
         "tls.password=x | missing required settings: leasehold.tls.key, leasehold.tls.trusted",
         "tls.key=k tls.trusted=t tls.password=x tls.password-file=f | both leasehold.tls.password"

@@ -29,7 +29,7 @@ record ClientKeyProperties(
     LeaseholdProperties.Tls.requireOnePassword(
         "tls.client-password", clientPassword, clientPasswordFile);
     return new LeaseholdProperties.Tls(
-        LeaseholdProperties.required(
+        LeaseholdProperties.requiredVerbatim(
             "tls.client-key", clientKey, "the file with the client's private key"),
         clientCertificates,
         shared.trusted(),

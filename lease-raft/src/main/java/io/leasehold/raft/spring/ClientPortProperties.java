@@ -1,10 +1,12 @@
 package io.leasehold.raft.spring;
 
 import static io.leasehold.raft.spring.LeaseholdProperties.checked;
+import static io.leasehold.raft.spring.LeaseholdProperties.set;
 import static io.leasehold.raft.spring.LeaseholdProperties.text;
 
 import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.store.ClientPortConfig;
+import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsIdentity;
 import java.util.List;
 import java.util.Optional;
@@ -55,23 +57,47 @@ record ClientPortProperties(
   }
 
   RaftLeasesConfig applyTo(RaftLeasesConfig node, Environment environment) {
-    return checked(
-        "leasehold.client-*",
-        () ->
-            port(environment)
-                .map(this::config)
-                .map(node.store()::withClientPort)
-                .map(node::withStore)
-                .orElse(node));
+    return port(environment)
+        .map(this::config)
+        .map(port -> set(node.store(), "client-port", port, StoreConfig::withClientPort))
+        .map(node::withStore)
+        .orElse(node);
   }
 
   private ClientPortConfig config(int number) {
-    ClientPortConfig port = ClientPortConfig.of(number).withRevokers(clientRevokers);
-    port = text(clientBindHost).map(port::withBindHost).orElse(port);
-    port = text(clientAdvertisedAddress).map(port::withAdvertisedAddress).orElse(port);
-    port = text(clientIdentity).map(TlsIdentity::parse).map(port::withIdentity).orElse(port);
-    port = clientMaxConnections == null ? port : port.withMaxConnections(clientMaxConnections);
-    port = clientMaxSessions == null ? port : port.withMaxSessionsPerClient(clientMaxSessions);
-    return clientMaxLeases == null ? port : port.withMaxLeasesPerClient(clientMaxLeases);
+    ClientPortConfig port = checked(PORT, () -> ClientPortConfig.of(number));
+    port = set(port, "client-revokers", clientRevokers, ClientPortConfig::withRevokers);
+    port =
+        set(
+            port,
+            "client-bind-host",
+            text(clientBindHost).orElse(null),
+            ClientPortConfig::withBindHost);
+    port =
+        set(
+            port,
+            "client-advertised-address",
+            text(clientAdvertisedAddress).orElse(null),
+            ClientPortConfig::withAdvertisedAddress);
+    port =
+        set(
+            port,
+            "client-identity",
+            text(clientIdentity).orElse(null),
+            (config, rules) -> config.withIdentity(TlsIdentity.parse(rules)));
+    port =
+        set(
+            port,
+            "client-max-connections",
+            clientMaxConnections,
+            ClientPortConfig::withMaxConnections);
+    port =
+        set(
+            port,
+            "client-max-sessions",
+            clientMaxSessions,
+            ClientPortConfig::withMaxSessionsPerClient);
+    return set(
+        port, "client-max-leases", clientMaxLeases, ClientPortConfig::withMaxLeasesPerClient);
   }
 }

@@ -9,6 +9,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
@@ -30,8 +32,13 @@ public final class LeaseholdAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean({RaftLeasesConfig.class, MemberConfig.class})
   RaftLeasesConfig raftLeasesConfig(
-      LeaseholdProperties properties, ClientPortProperties clientPort, Environment environment) {
-    return clientPort.applyTo(properties.config(MembersProperty.read(environment)), environment);
+      LeaseholdProperties properties,
+      ClientPortProperties clientPort,
+      Environment environment,
+      ObjectProvider<SslBundles> bundles) {
+    LenientSecurity security = new LenientSecurity(Binder.get(environment), bundles::getIfUnique);
+    return clientPort.applyTo(
+        properties.config(MembersProperty.read(environment), security), environment);
   }
 
   @Bean
@@ -52,6 +59,7 @@ public final class LeaseholdAutoConfiguration {
       ObjectProvider<MeterRegistry> meters,
       Environment environment) {
     RoleProperty.log(environment);
+    TlsLocations.requireExisting(config.tls(), environment);
     RaftLeases.Builder builder = RaftLeases.builder(config);
     meters.ifUnique(builder::meters);
     if (properties.metersByLease()) {

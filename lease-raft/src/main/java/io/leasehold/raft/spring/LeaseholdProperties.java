@@ -1,6 +1,8 @@
 package io.leasehold.raft.spring;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.LeaseSettings;
+import io.leasehold.raft.ElectionTimeouts;
 import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.store.Member;
@@ -8,14 +10,17 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.TlsPassword;
+import io.leasehold.text.Padding;
 import io.leasehold.text.ProcessName;
 import io.leasehold.time.DurationText;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +46,8 @@ import org.springframework.boot.convert.DurationStyle;
  * @param closeTimeout How long closing waits for the store to confirm the releases.
  * @param callsMax Number of pending commands above which acquires are rejected.
  * @param electionTimeoutMin Lower bound of the Raft election timeout.
- * @param electionTimeoutMax Upper bound of the Raft election timeout.
+ * @param electionTimeoutMax Upper bound of the Raft election timeout. Defaults to twice the lower
+ *     bound, and to at least 1s.
  * @param readTimeout How long a read waits for the local replica to catch up.
  * @param storeCloseTimeout How long a closing leader waits to transfer its leadership.
  * @param snapshotLogBytes Growth of the Raft log, in bytes, that triggers a snapshot.
@@ -66,7 +72,7 @@ record LeaseholdProperties(
     @DefaultValue("2s") String closeTimeout,
     @DefaultValue("100000") int callsMax,
     @DefaultValue("500ms") String electionTimeoutMin,
-    @DefaultValue("1s") String electionTimeoutMax,
+    @Nullable String electionTimeoutMax,
     @DefaultValue("5s") String readTimeout,
     @DefaultValue("1s") String storeCloseTimeout,
     @DefaultValue("16777216") long snapshotLogBytes,
@@ -99,7 +105,7 @@ record LeaseholdProperties(
       @Nullable String trustedPasswordFile,
       @Nullable String identity) {
 
-    private boolean isSet() {
+    boolean isSet() {
       return Stream.of(
               key,
               certificates,
@@ -112,30 +118,42 @@ record LeaseholdProperties(
           .anyMatch(Objects::nonNull);
     }
 
-    private TlsFiles files() {
-      Path keyFile = Path.of(required("tls.key", key, "the file with the node's private key"));
+    /**
+     * @param otherCertificates the chain to use if {@code certificates} is unset
+     */
+    TlsFiles files(Optional<Path> otherCertificates) {
+      Path keyFile = file("tls.key", key, "the file with the node's private key");
       TlsFiles files =
           new TlsFiles(
               keyFile,
-              text(certificates).map(Path::of).orElse(keyFile),
-              Path.of(
-                  required("tls.trusted", trusted, "the file with the trusted CA certificates")));
+              file("tls.certificates", certificates).or(() -> otherCertificates).orElse(keyFile),
+              file("tls.trusted", trusted, "the file with the trusted CA certificates"));
       files = secret("tls.password", password, passwordFile).map(files::withPassword).orElse(files);
       files =
           secret("tls.trusted-password", trustedPassword, trustedPasswordFile)
               .map(files::withTrustedPassword)
               .orElse(files);
-      return checked("leasehold.tls.identity", () -> text(identity).map(TlsIdentity::parse))
-          .map(files::withIdentity)
-          .orElse(files);
+      return parsedIdentity().map(files::withIdentity).orElse(files);
+    }
+
+    Optional<TlsIdentity> parsedIdentity() {
+      return checked("leasehold.tls.identity", () -> text(identity).map(TlsIdentity::parse));
+    }
+
+    private static Path file(String name, @Nullable String location, String meaning) {
+      return TlsLocations.resolve(name, requiredVerbatim(name, location, meaning));
+    }
+
+    private static Optional<Path> file(String name, @Nullable String location) {
+      return verbatim(location).map(set -> TlsLocations.resolve(name, set));
     }
 
     private static Optional<TlsPassword> secret(
         String name, @Nullable String value, @Nullable String file) {
       requireOnePassword(name, value, file);
-      return text(value)
+      return verbatim(value)
           .map(TlsPassword::of)
-          .or(() -> text(file).map(Path::of).map(TlsPassword::fromFile));
+          .or(() -> file(name + "-file", file).map(TlsPassword::fromFile));
     }
 
     static void requireOnePassword(String name, @Nullable String value, @Nullable String file) {
@@ -168,87 +186,113 @@ record LeaseholdProperties(
   /**
    * @throws LeaseholdPropertyException if a property is missing or invalid
    */
-  RaftLeasesConfig config(String members) {
+  RaftLeasesConfig config(String members, LenientSecurity security) {
     String name = required("cluster", cluster, "the cluster's name, the same on all its members");
     String self = required("id", id, "which of leasehold.members this node is");
     String list =
         required("members", members, "all members, as n1=host:port,n2=host:port,n3=host:port");
-    String directory = required("dir", dir, "this node's data directory, on a persistent disk");
+    Path directory = checked("leasehold.dir", this::directory);
     List<Member> all = checked("leasehold.members", () -> Member.parseAll(list));
-    return checked(
-        "leasehold.*", () -> applyTo(RaftLeasesConfig.of(name, self, all, Path.of(directory))));
+    // Each step adds one property, so that an error names that one.
+    String first = all.get(0).id();
+    checked("leasehold.members", () -> StoreConfig.of("any", first, all, directory));
+    checked("leasehold.cluster", () -> StoreConfig.of(name, first, all, directory));
+    RaftLeasesConfig node =
+        checked("leasehold.id", () -> RaftLeasesConfig.of(name, self, all, directory));
+    node = node.withStore(applyTo(node.store(), security));
+    node = set(node, "margin", margin, RaftLeasesConfig::withMargin);
+    node = setTime(node, "request-timeout", requestTimeout, RaftLeasesConfig::withRequestTimeout);
+    node = setTime(node, "session-ttl", sessionTtl, RaftLeasesConfig::withSessionTtl);
+    node = setTime(node, "close-timeout", closeTimeout, RaftLeasesConfig::withCloseTimeout);
+    return set(node, "calls-max", callsMax, RaftLeasesConfig::withCallsMax);
+  }
+
+  /** Earlier releases did not trim the path, and an existing directory must stay in use. */
+  private Path directory() {
+    String path = requiredVerbatim("dir", dir, "this node's data directory, on a persistent disk");
+    String trimmed = Padding.strip(path);
+    return Path.of(path.equals(trimmed) || Files.exists(Path.of(path)) ? path : trimmed);
   }
 
   /**
+   * @param files the client's TLS files; empty for plaintext
    * @throws LeaseholdPropertyException if a property is missing or invalid
    */
-  RemoteLeasesConfig remoteConfig(String seeds, Tls clientTls) {
+  RemoteLeasesConfig remoteConfig(String seeds, Optional<TlsFiles> files, boolean insecure) {
     String name = required("cluster", cluster, "the name of the cluster at leasehold.connect");
-    RemoteLeasesConfig defaults =
-        checked("leasehold.cluster or leasehold.connect", () -> RemoteLeasesConfig.of(name, seeds));
-    return checked("leasehold.*", () -> applyTo(defaults, clientTls));
-  }
-
-  private RemoteLeasesConfig applyTo(RemoteLeasesConfig defaults, Tls clientTls) {
+    checked("leasehold.connect", () -> RemoteLeasesConfig.of("any", seeds));
     RemoteLeasesConfig client =
-        defaults
-            .withMargin(margin)
-            .withRequestTimeout(
-                duration("request-timeout", requestTimeout, defaults.requestTimeout()))
-            .withSessionTtl(duration("session-ttl", sessionTtl, defaults.sessionTtl()))
-            .withCloseTimeout(duration("close-timeout", closeTimeout, defaults.closeTimeout()))
-            .withCallsMax(callsMax);
-    client = text(id).map(client::withName).orElse(client);
+        checked("leasehold.cluster", () -> RemoteLeasesConfig.of(name, seeds));
+    client = set(client, "id", text(id).orElse(null), RemoteLeasesConfig::withName);
+    client = set(client, "margin", margin, RemoteLeasesConfig::withMargin);
+    client =
+        setTime(client, "request-timeout", requestTimeout, RemoteLeasesConfig::withRequestTimeout);
+    client = setTime(client, "session-ttl", sessionTtl, RemoteLeasesConfig::withSessionTtl);
+    client = setTime(client, "close-timeout", closeTimeout, RemoteLeasesConfig::withCloseTimeout);
+    client = set(client, "calls-max", callsMax, RemoteLeasesConfig::withCallsMax);
     client = discovery ? client : client.withoutDiscovery();
-    client = insecureNetwork ? client.withInsecureNetwork() : client;
-    return clientTls.isSet() ? client.withTls(clientTls.files()) : client;
+    client = insecureNetwork || insecure ? client.withInsecureNetwork() : client;
+    return files.map(client::withTls).orElse(client);
   }
 
-  private RaftLeasesConfig applyTo(RaftLeasesConfig defaults) {
-    return defaults
-        .withStore(applyTo(defaults.store()))
-        .withMargin(margin)
-        .withRequestTimeout(duration("request-timeout", requestTimeout, defaults.requestTimeout()))
-        .withSessionTtl(duration("session-ttl", sessionTtl, defaults.sessionTtl()))
-        .withCloseTimeout(duration("close-timeout", closeTimeout, defaults.closeTimeout()))
-        .withCallsMax(callsMax);
-  }
-
-  private StoreConfig applyTo(StoreConfig defaults) {
-    StoreConfig store =
-        defaults
-            .withElectionTimeout(
-                duration("election-timeout-min", electionTimeoutMin, defaults.electionTimeoutMin()),
-                duration("election-timeout-max", electionTimeoutMax, defaults.electionTimeoutMax()))
-            .withReadTimeout(duration("read-timeout", readTimeout, defaults.readTimeout()))
-            .withCloseTimeout(
-                duration("store-close-timeout", storeCloseTimeout, defaults.closeTimeout()))
-            .withSnapshotLogBytes(snapshotLogBytes)
-            .withAllowUnsupportedRatis(allowUnsupportedRatis);
-    store = text(bindHost).map(store::withBindHost).orElse(store);
-    store = bindPort == null ? store : store.withBindPort(bindPort);
-    store = insecureNetwork ? store.withInsecureNetwork() : store;
-    store = tls.isSet() ? store.withTls(tls.files()) : store;
+  private StoreConfig applyTo(StoreConfig defaults, LenientSecurity security) {
+    StoreConfig store = defaults.withAllowUnsupportedRatis(allowUnsupportedRatis);
+    store =
+        setTime(
+            store,
+            "election-timeout-min",
+            electionTimeoutMin,
+            (config, min) -> config.withElectionTimeout(min, ElectionTimeouts.defaultMax(min)));
+    store =
+        setTime(
+            store,
+            "election-timeout-max",
+            electionTimeoutMax,
+            (config, max) -> config.withElectionTimeout(config.electionTimeoutMin(), max));
+    store = setTime(store, "read-timeout", readTimeout, StoreConfig::withReadTimeout);
+    store = setTime(store, "store-close-timeout", storeCloseTimeout, StoreConfig::withCloseTimeout);
+    store = set(store, "snapshot-log-bytes", snapshotLogBytes, StoreConfig::withSnapshotLogBytes);
+    store = set(store, "bind-host", text(bindHost).orElse(null), StoreConfig::withBindHost);
+    store = set(store, "bind-port", bindPort, StoreConfig::withBindPort);
+    store = insecureNetwork || security.isInsecure() ? store.withInsecureNetwork() : store;
+    store = security.tls(tls, false).map(store::withTls).orElse(store);
     return listener ? store.asListener() : store;
+  }
+
+  /** Applies a property unless it is unset, and names it if the value is rejected. */
+  static <C, V> C set(C config, String name, @Nullable V value, BiFunction<C, V, C> wither) {
+    return value == null ? config : checked("leasehold." + name, () -> wither.apply(config, value));
+  }
+
+  private static <C> C setTime(
+      C config, String name, @Nullable String value, BiFunction<C, Duration, C> wither) {
+    return set(
+        config,
+        name,
+        text(value).orElse(null),
+        (C before, String time) -> wither.apply(before, parseDuration(time)));
   }
 
   /**
    * @throws LeaseholdPropertyException if a property is invalid
    */
   LeaseSettings lockSettings() {
-    Duration ttl = duration("locks.ttl", locks.ttl(), LOCK_TTL);
-    return checked("leasehold.locks.*", () -> LeaseSettings.of(locks.prefix(), lockOwner(), ttl));
+    checked("leasehold.locks.prefix", () -> LeaseSettings.of(locks.prefix(), "any", LOCK_TTL));
+    LeaseSettings settings =
+        checked(
+            "leasehold.locks.owner", () -> LeaseSettings.of(locks.prefix(), lockOwner(), LOCK_TTL));
+    return setTime(
+        settings,
+        "locks.ttl",
+        locks.ttl(),
+        (base, ttl) -> LeaseSettings.of(base.name(), base.owner(), ttl));
   }
 
   /** Falls back to a unique name that shows the host, because an id is optional for a client. */
   String lockOwner() {
-    return text(locks.owner())
+    return verbatim(locks.owner())
         .or(() -> text(id))
         .orElseGet(() -> ProcessName.generate(new SecureRandom()));
-  }
-
-  private static Duration duration(String name, String value, Duration ifBlank) {
-    return value.isBlank() ? ifBlank : checked("leasehold." + name, () -> parseDuration(value));
   }
 
   /** Accepts Spring Boot's notation, in which a bare number is milliseconds, and Leasehold's. */
@@ -260,18 +304,29 @@ record LeaseholdProperties(
     }
   }
 
+  /** Returns a value without surrounding whitespace; empty if it is blank. */
   static Optional<String> text(@Nullable String value) {
+    return verbatim(value).map(Padding::strip);
+  }
+
+  /** Like {@link #text}, for passwords and existing names, in which whitespace counts. */
+  static Optional<String> verbatim(@Nullable String value) {
     return Optional.ofNullable(value).filter(text -> !text.isBlank());
   }
 
   static String required(String name, @Nullable String value, String meaning) {
-    return text(value)
+    return Padding.strip(requiredVerbatim(name, value, meaning));
+  }
+
+  static String requiredVerbatim(String name, @Nullable String value, String meaning) {
+    return verbatim(value)
         .orElseThrow(
             () ->
                 new LeaseholdPropertyException(
                     "The property leasehold.%s must be set: %s".formatted(name, meaning), null));
   }
 
+  @CanIgnoreReturnValue
   static <T> T checked(String name, Supplier<T> value) {
     try {
       return value.get();

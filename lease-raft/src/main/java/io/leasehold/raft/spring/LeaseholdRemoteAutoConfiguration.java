@@ -11,6 +11,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.Environment;
@@ -28,11 +30,17 @@ public final class LeaseholdRemoteAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   RemoteLeasesConfig remoteLeasesConfig(
-      LeaseholdProperties properties, ClientKeyProperties clientKey, Environment environment) {
+      LeaseholdProperties properties,
+      ClientKeyProperties clientKey,
+      Environment environment,
+      ObjectProvider<SslBundles> bundles) {
+    LenientSecurity security = new LenientSecurity(Binder.get(environment), bundles::getIfUnique);
     String seeds = OnRemoteClientCondition.seeds(environment);
     if (RoleProperty.read(environment).isPresent()) {
       return properties.remoteConfig(
-          seeds.isBlank() ? defaultSeeds(environment) : seeds, clientKey.applyTo(properties.tls()));
+          seeds.isBlank() ? defaultSeeds(environment) : seeds,
+          security.tls(clientKey.applyTo(properties.tls()), true),
+          security.isInsecure());
     }
     if (!MembersProperty.read(environment).isBlank()) {
       // A member that silently became a client would weaken the quorum.
@@ -40,7 +48,8 @@ public final class LeaseholdRemoteAutoConfiguration {
           "Both leasehold.connect and leasehold.members are set; keep connect for a remote client, or members for a node, or set leasehold.role",
           null);
     }
-    return properties.remoteConfig(seeds, properties.tls());
+    return properties.remoteConfig(
+        seeds, security.tls(properties.tls(), false), security.isInsecure());
   }
 
   private static String defaultSeeds(Environment environment) {
@@ -63,6 +72,7 @@ public final class LeaseholdRemoteAutoConfiguration {
       ObjectProvider<MeterRegistry> meters,
       Environment environment) {
     RoleProperty.log(environment);
+    TlsLocations.requireExisting(config.tls(), environment);
     RemoteLeases.Builder builder = RemoteLeases.builder(config);
     meters.ifUnique(builder::meters);
     if (properties.metersByLease()) {

@@ -80,11 +80,15 @@ final class LenientProperties {
   static <T> Optional<T> read(String name, Supplier<Optional<T>> value) {
     try {
       return value.get();
-    } catch (IllegalArgumentException | BindException e) {
+    } catch (IllegalArgumentException | BindException | LeaseholdPropertyException e) {
       Throwable cause =
           e instanceof BindException ? NestedExceptionUtils.getMostSpecificCause(e) : e;
-      LOG.warn("Ignoring leasehold.{}: {}", name, Quoted.line(String.valueOf(cause.getMessage())));
+      ignore(name, String.valueOf(cause.getMessage()));
       return Optional.empty();
     }
+  }
+
+  static void ignore(String name, String reason) {
+    LOG.warn("Ignoring leasehold.{}: {}", name, Quoted.line(reason));
   }
 }

@@ -44,7 +44,7 @@ final class OnLeaseholdCondition extends SpringBootCondition {
             .anyMatch(name -> !binder.bind(name, String.class).orElseGet(() -> "").isBlank());
   }
 
-  private static Stream<String> names(String prefix, Class<? extends Record> properties) {
+  static Stream<String> names(String prefix, Class<? extends Record> properties) {
     return Stream.of(properties.getRecordComponents())
         .map(component -> prefix + DataObjectPropertyName.toDashedForm(component.getName()));
   }

@@ -19,7 +19,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -151,6 +154,16 @@ final class ClientPropertiesTest {
   }
 
   @Test
+  void flagsSpellingsAreAcceptedWithoutSpring() {
+    String tls = NODE + "tls.key=k tls.trusted=t ";
+
+    assertThat(MemberConfig.fromProperties(properties(tls + "tls.certificate=c insecure=true")))
+        .isEqualTo(
+            MemberConfig.fromProperties(
+                properties(tls + "tls.certificates=c insecure-network=true")));
+  }
+
+  @Test
   void injectedVariablesAreIgnored() {
     Map<String, String> variables =
         Map.of(
@@ -187,7 +200,8 @@ final class ClientPropertiesTest {
         .raftLeasesConfig(
             bind(environment, LeaseholdProperties.class),
             bind(environment, ClientPortProperties.class),
-            environment);
+            environment,
+            noBundles());
   }
 
   private static MemberConfig member(StandardEnvironment environment) {
@@ -199,7 +213,12 @@ final class ClientPropertiesTest {
         .remoteLeasesConfig(
             bind(environment, LeaseholdProperties.class),
             Binder.get(environment).bindOrCreate("leasehold.tls", ClientKeyProperties.class),
-            environment);
+            environment,
+            noBundles());
+  }
+
+  private static ObjectProvider<SslBundles> noBundles() {
+    return new DefaultListableBeanFactory().getBeanProvider(SslBundles.class);
   }
 
   private static <T> T bind(StandardEnvironment environment, Class<T> type) {

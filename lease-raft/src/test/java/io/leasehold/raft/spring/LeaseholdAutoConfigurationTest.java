@@ -3,6 +3,7 @@ package io.leasehold.raft.spring;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryLeases;
@@ -20,10 +21,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -219,6 +223,28 @@ final class LeaseholdAutoConfigurationTest {
     application
         .withBean(LeaseProvider.class, InMemoryLeases::create)
         .run(context -> assertThat(context).hasSingleBean(LeaseLockProvider.class));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5s, true", "'', false", "soon, false"})
+  void shedLockTtlShortensTheLeaseOfARunningTask(String ttl, boolean isShort) {
+    Duration atMost = Duration.ofMinutes(30);
+    withLeases
+        .withPropertyValues("leasehold.shedlock.ttl=" + ttl)
+        .run(
+            context -> {
+              SimpleLock lock =
+                  context
+                      .getBean(LockProvider.class)
+                      .lock(new LockConfiguration(Instant.now(), "job", atMost, Duration.ZERO))
+                      .orElseThrow();
+              LeaseInspector inspector = context.getBean(LeaseProvider.class).inspector();
+              Duration leaseTtl =
+                  inspector.find("job").toCompletableFuture().join().orElseThrow().ttl();
+              lock.unlock();
+
+              assertThat(leaseTtl.compareTo(Duration.ofSeconds(5)) <= 0).isEqualTo(isShort);
+            });
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.leasehold.store.TlsFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -29,6 +31,8 @@ final class LeaseholdPropertiesTest {
   private static final String LIST = "n1=10.0.0.1:7101,n2=10.0.0.2:7101";
   private static final List<Member> MEMBERS = Member.parseAll(LIST);
   private static final Path DIR = Path.of("/data/n1");
+  private static final LenientSecurity NO_BUNDLES =
+      new LenientSecurity(new Binder(List.of()), () -> null);
 
   private static LeaseholdProperties with(Map<String, String> more) {
     Map<String, String> all =
@@ -47,7 +51,8 @@ final class LeaseholdPropertiesTest {
   void whatIsNotSetIsAsInTheApi() {
     LeaseholdProperties properties = with(Map.of());
 
-    assertThat(properties.config(LIST)).isEqualTo(RaftLeasesConfig.of("shop", "n1", MEMBERS, DIR));
+    assertThat(properties.config(LIST, NO_BUNDLES))
+        .isEqualTo(RaftLeasesConfig.of("shop", "n1", MEMBERS, DIR));
     assertThat(properties.lockSettings())
         .isEqualTo(LeaseSettings.of("locks/", "n1", Duration.ofSeconds(10)));
   }
@@ -92,7 +97,7 @@ final class LeaseholdPropertiesTest {
                 new TlsFiles(
                     Path.of("/tls/key.pem"), Path.of("/tls/chain.pem"), Path.of("/tls/ca.pem")))
             .asListener();
-    assertThat(properties.config(LIST))
+    assertThat(properties.config(LIST, NO_BUNDLES))
         .isEqualTo(
             RaftLeasesConfig.of("shop", "n1", MEMBERS, DIR)
                 .withStore(store)
@@ -111,14 +116,15 @@ final class LeaseholdPropertiesTest {
     LeaseholdProperties properties =
         with(Map.of("leasehold.request-timeout", text, "leasehold.locks.ttl", text));
 
-    assertThat(properties.config(LIST).requestTimeout()).hasMillis(millis);
+    assertThat(properties.config(LIST, NO_BUNDLES).requestTimeout()).hasMillis(millis);
     assertThat(properties.lockSettings().ttl()).hasMillis(millis);
   }
 
   @Test
   void emptyDurationIsTheDefaultAndMalformedOneIsNamed() {
-    assertThat(with(Map.of("leasehold.session-ttl", "")).config(LIST).sessionTtl()).hasSeconds(30);
-    assertThatThrownBy(() -> with(Map.of("leasehold.session-ttl", "soon")).config(LIST))
+    assertThat(with(Map.of("leasehold.session-ttl", "")).config(LIST, NO_BUNDLES).sessionTtl())
+        .hasSeconds(30);
+    assertThatThrownBy(() -> with(Map.of("leasehold.session-ttl", "soon")).config(LIST, NO_BUNDLES))
         .hasMessageContainingAll("leasehold.session-ttl", "soon");
   }
 
@@ -127,6 +133,7 @@ final class LeaseholdPropertiesTest {
     "bind-port,7200",
     "calls-max,50",
     "read-timeout,7s",
+    "election-timeout-min,2s",
     "store-close-timeout,3s",
     "snapshot-log-bytes,33554432",
     "allow-unsupported-ratis,true",
@@ -154,7 +161,7 @@ final class LeaseholdPropertiesTest {
             "leasehold." + name,
             value);
 
-    assertThat(with(all).config(LIST)).isEqualTo(RaftLeasesConfig.fromProperties(all));
+    assertThat(with(all).config(LIST, NO_BUNDLES)).isEqualTo(RaftLeasesConfig.fromProperties(all));
     assertThat(with(all).toString()).doesNotContain("hunter2");
   }
 
@@ -172,7 +179,7 @@ final class LeaseholdPropertiesTest {
                 "leasehold.tls.password-file",
                 "password"));
 
-    assertThatThrownBy(() -> properties.config(LIST))
+    assertThatThrownBy(() -> properties.config(LIST, NO_BUNDLES))
         .hasMessage(
             "Both leasehold.tls.password and leasehold.tls.password-file are set; remove one");
   }
@@ -182,30 +189,69 @@ final class LeaseholdPropertiesTest {
     assertMissing("cluster", "the cluster's name, the same on all its members");
     assertMissing("id", "which of leasehold.members this node is");
     assertMissing("dir", "this node's data directory, on a persistent disk");
-    assertThatThrownBy(() -> with(Map.of()).config(""))
+    assertThatThrownBy(() -> with(Map.of()).config("", NO_BUNDLES))
         .hasMessageStartingWith("The property leasehold.members must be set");
-    assertThatThrownBy(() -> with(Map.of("leasehold.tls.key", "/tls/key.pem")).config(LIST))
+    assertThatThrownBy(
+            () -> with(Map.of("leasehold.tls.key", "/tls/key.pem")).config(LIST, NO_BUNDLES))
         .hasMessageStartingWith("The property leasehold.tls.trusted must be set");
   }
 
   private static void assertMissing(String name, String meaning) {
-    assertThatThrownBy(() -> with(Map.of("leasehold." + name, "")).config(LIST))
+    assertThatThrownBy(() -> with(Map.of("leasehold." + name, "")).config(LIST, NO_BUNDLES))
         .isInstanceOf(LeaseholdPropertyException.class)
         .hasMessage("The property leasehold.%s must be set: %s", name, meaning);
   }
 
   @Test
   void valueThatIsRefusedIsToldWithTheReason() {
-    assertThatThrownBy(() -> with(Map.of()).config("n1@host"))
+    assertThatThrownBy(() -> with(Map.of()).config("n1@host", NO_BUNDLES))
         .isInstanceOf(LeaseholdPropertyException.class)
         .hasMessageStartingWith("Invalid leasehold.members: ")
         .hasMessageContaining("n1@host");
-    assertThatThrownBy(() -> with(Map.of("leasehold.id", "n9")).config(LIST))
+    assertThatThrownBy(() -> with(Map.of("leasehold.id", "n9")).config(LIST, NO_BUNDLES))
         .hasMessageEndingWith("nodeId must be one of the members [n1, n2]: n9");
-    assertThatThrownBy(() -> with(Map.of("leasehold.margin", "2")).config(LIST))
-        .hasMessage("Invalid leasehold.*: margin must be from 0.01 to 0.9: 2.0");
+    assertThatThrownBy(() -> with(Map.of("leasehold.margin", "2")).config(LIST, NO_BUNDLES))
+        .hasMessage("Invalid leasehold.margin: margin must be from 0.01 to 0.9: 2.0");
     assertThatThrownBy(() -> with(Map.of("leasehold.locks.ttl", "1ms")).lockSettings())
-        .hasMessageStartingWith("Invalid leasehold.locks.*: ttl must be between");
+        .hasMessageStartingWith("Invalid leasehold.locks.ttl: ttl must be between");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cluster, my shop",
+    "id, my pod",
+    "bind-port, 70000",
+    "calls-max, 0",
+    "election-timeout-min, 2m",
+    "election-timeout-max, 100ms",
+    "session-ttl, 1ms",
+    "snapshot-log-bytes, 1"
+  })
+  void errorNamesTheOneProperty(String name, String value) {
+    assertThatThrownBy(() -> with(Map.of("leasehold." + name, value)).config(LIST, NO_BUNDLES))
+        .hasMessageStartingWith("Invalid leasehold." + name + ": ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"300ms, 1000", "2s, 4000", "45s, 60000"})
+  void longestElectionTimeoutFollowsTheShortest(String min, long maxMillis) {
+    RaftLeasesConfig config =
+        with(Map.of("leasehold.election-timeout-min", min)).config(LIST, NO_BUNDLES);
+
+    assertThat(config.store().electionTimeoutMax()).hasMillis(maxMillis);
+  }
+
+  @Test
+  void valuesAreTrimmedExceptAnExistingDirectory(@TempDir Path parent) throws IOException {
+    String padded = parent.resolve("data") + " ";
+    LeaseholdProperties properties =
+        with(Map.of("leasehold.cluster", "shop ", "leasehold.id", " n1", "leasehold.dir", padded));
+    assertThat(properties.config(LIST, NO_BUNDLES))
+        .isEqualTo(RaftLeasesConfig.of("shop", "n1", MEMBERS, parent.resolve("data")));
+
+    Path existing = Files.createDirectory(Path.of(padded));
+
+    assertThat(properties.config(LIST, NO_BUNDLES).store().folder()).isEqualTo(existing);
   }
 
   /** Editors complete and explain them. */

@@ -107,7 +107,7 @@ final class NodeCommand implements Callable<Integer> {
   private RoleOptions role = new RoleOptions();
 
   @Option(
-      names = "--insecure",
+      names = {"--insecure", "--insecure-network"},
       description =
           "Allow plaintext Raft and client traffic on non-loopback addresses. Anyone who can"
               + " reach them can revoke leases and change the membership.")

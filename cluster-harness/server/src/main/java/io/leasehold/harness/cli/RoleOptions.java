@@ -42,7 +42,7 @@ final class RoleOptions {
     private Path key;
 
     @Option(
-        names = "--tls-client-certificate",
+        names = {"--tls-client-certificate", "--tls-client-certificates"},
         paramLabel = "FILE",
         description = "Its certificate chain (default: the key file).")
     private @Nullable Path certificate;

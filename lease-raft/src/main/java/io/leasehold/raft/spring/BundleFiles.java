@@ -1,0 +1,130 @@
+package io.leasehold.raft.spring;
+
+import io.leasehold.store.TlsFiles;
+import io.leasehold.store.TlsPassword;
+import io.leasehold.text.Quoted;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.ssl.NoSuchSslBundleException;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+
+/**
+ * Presents an SSL bundle of any kind as TLS files. They are private temporary key stores whose
+ * password exists only in memory. An update of the bundle replaces them, which reloads them.
+ */
+final class BundleFiles {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BundleFiles.class);
+
+  private final String password = UUID.randomUUID().toString();
+  private final Path key;
+  private final Path trusted;
+
+  private BundleFiles(Path directory) {
+    key = directory.resolve("key.p12");
+    trusted = directory.resolve("trusted.p12");
+    key.toFile().deleteOnExit();
+    trusted.toFile().deleteOnExit();
+  }
+
+  /**
+   * Exports a bundle, now and after each update.
+   *
+   * @throws IllegalArgumentException if the bundle is unknown or unusable
+   */
+  static TlsFiles of(SslBundles bundles, String name) {
+    try {
+      SslBundle bundle = bundles.getBundle(name);
+      BundleFiles files = new BundleFiles(TlsLocations.privateDirectory());
+      files.write(bundle);
+      bundles.addBundleUpdateHandler(name, updated -> files.update(name, updated));
+      return new TlsFiles(files.key, files.key, files.trusted)
+          .withPassword(TlsPassword.of(files.password));
+    } catch (NoSuchSslBundleException e) {
+      throw new IllegalArgumentException(
+          "there is no bundle %s; define it under spring.ssl.bundle".formatted(Quoted.text(name)),
+          e);
+    } catch (IOException | GeneralSecurityException | IllegalStateException e) {
+      throw new IllegalArgumentException(
+          "cannot use the bundle %s: %s".formatted(Quoted.text(name), e.getMessage()), e);
+    }
+  }
+
+  private void update(String name, SslBundle bundle) {
+    try {
+      write(bundle);
+    } catch (IOException | GeneralSecurityException | RuntimeException e) {
+      LOG.warn("Cannot use the update of SSL bundle {}; keeping the previous key", name, e);
+    }
+  }
+
+  private void write(SslBundle bundle) throws IOException, GeneralSecurityException {
+    KeyStore keys = bundle.getStores().getKeyStore();
+    KeyStore trust = bundle.getStores().getTrustStore();
+    if (keys == null || trust == null) {
+      throw new GeneralSecurityException("mutual TLS needs both a keystore and a truststore");
+    }
+    String alias = bundle.getKey().getAlias() == null ? onlyKey(keys) : bundle.getKey().getAlias();
+    String keyPassword =
+        bundle.getKey().getPassword() == null
+            ? bundle.getStores().getKeyStorePassword()
+            : bundle.getKey().getPassword();
+    if (!keys.isKeyEntry(alias)) {
+      throw new GeneralSecurityException("it has no key " + Quoted.text(String.valueOf(alias)));
+    }
+    KeyStore ownKey = emptyStore();
+    ownKey.setKeyEntry(
+        "key",
+        keys.getKey(alias, keyPassword == null ? null : keyPassword.toCharArray()),
+        password.toCharArray(),
+        keys.getCertificateChain(alias));
+    KeyStore authorities = emptyStore();
+    for (String each : Collections.list(trust.aliases())) {
+      if (trust.isCertificateEntry(each)) {
+        authorities.setCertificateEntry(each, trust.getCertificate(each));
+      }
+    }
+    replace(trusted, authorities);
+    replace(key, ownKey);
+  }
+
+  private static String onlyKey(KeyStore keys) throws GeneralSecurityException {
+    List<String> aliases = new ArrayList<>();
+    for (String alias : Collections.list(keys.aliases())) {
+      if (keys.isKeyEntry(alias)) {
+        aliases.add(alias);
+      }
+    }
+    if (aliases.size() != 1) {
+      throw new GeneralSecurityException(
+          "it has %s private keys; give it one, or set its key.alias".formatted(aliases.size()));
+    }
+    return aliases.get(0);
+  }
+
+  private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    return store;
+  }
+
+  private void replace(Path file, KeyStore store) throws IOException, GeneralSecurityException {
+    Path next = file.resolveSibling("next");
+    try (OutputStream out = Files.newOutputStream(next)) {
+      store.store(out, password.toCharArray());
+    }
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+}

@@ -1,0 +1,174 @@
+package io.leasehold.raft.spring;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.raft.MemberConfig;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.store.FreeMembers;
+import io.leasehold.store.TlsFiles;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.ssl.SslBundleRegistry;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+
+/** SSL bundles, resource locations and the flags' spellings. */
+final class SpringTlsTest {
+
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  @TempDir Path directory;
+
+  private final ApplicationContextRunner application =
+      new ApplicationContextRunner()
+          .withConfiguration(
+              AutoConfigurations.of(
+                  SslAutoConfiguration.class,
+                  LeaseholdRemoteAutoConfiguration.class,
+                  LeaseholdAutoConfiguration.class))
+          .withPropertyValues(
+              "leasehold.cluster=test",
+              "leasehold.close-timeout=0",
+              "spring.ssl.bundle.pem.n1.keystore.certificate=classpath:tls/rsa.crt",
+              "spring.ssl.bundle.pem.n1.keystore.private-key=classpath:tls/rsa-pkcs1.key",
+              "spring.ssl.bundle.pem.n1.truststore.certificate=classpath:tls/ca.crt",
+              "spring.ssl.bundle.pem.untrusting.keystore.certificate=classpath:tls/rsa.crt",
+              "spring.ssl.bundle.pem.untrusting.keystore.private-key=classpath:tls/rsa-pkcs1.key",
+              "spring.ssl.bundle.jks.n2.keystore.location=classpath:tls/ec.p12",
+              "spring.ssl.bundle.jks.n2.keystore.password=changeit",
+              "spring.ssl.bundle.jks.n2.truststore.location=classpath:tls/trust.p12",
+              "spring.ssl.bundle.jks.n2.truststore.password=trustme");
+
+  private final ApplicationContextRunner client =
+      application.withPropertyValues(
+          "leasehold.connect=127.0.0.1:" + FreeMembers.named("closed").port());
+
+  private ApplicationContextRunner member(String id) {
+    return application.withPropertyValues(
+        "leasehold.id=" + id,
+        "leasehold.members=" + FreeMembers.named(id).text(),
+        "leasehold.dir=" + directory.resolve(id));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "n1, tls.bundle=n1",
+    "n2, tls.bundle=n2",
+    "n2, tls.key=classpath:tls/ec-key.der tls.certificate=classpath:tls/ec.crt tls.trusted=classpath:tls/ca.crt"
+  })
+  void memberServesWithTls(String id, String properties) {
+    with(member(id), properties)
+        .run(
+            context -> {
+              assertThat(context.getBean(MemberConfig.class).tls()).isPresent();
+              LeaseProvider leases = context.getBean(LeaseProvider.class);
+              assertThat(leases.lease(LeaseSettings.of("printer", id, LIMIT)).acquire(LIMIT))
+                  .succeedsWithin(LIMIT)
+                  .isEqualTo(true);
+            });
+  }
+
+  @Test
+  void updateOfTheBundleReplacesTheKey() {
+    with(client, "tls.bundle=n1")
+        .run(
+            context -> {
+              assertThat(subject(context)).isEqualTo("CN=n1");
+
+              context
+                  .getBean(SslBundleRegistry.class)
+                  .updateBundle("n1", context.getBean(SslBundles.class).getBundle("n2"));
+
+              assertThat(subject(context)).isEqualTo("CN=n2");
+            });
+  }
+
+  @Test
+  void clientRolePrefersItsOwnBundle() {
+    with(client, "role=client tls.bundle=n1 tls.client-bundle=n2")
+        .run(context -> assertThat(subject(context)).isEqualTo("CN=n2"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"tls.bundle=none", "tls.bundle=untrusting", "tls.certificate=a", "insecure=maybe"})
+  void unusableValueThatEarlierReleasesIgnoredStillStarts(String property) {
+    with(client, property)
+        .run(context -> assertThat(context.getBean(RemoteLeasesConfig.class).tls()).isEmpty());
+  }
+
+  @Test
+  void insecureIsTheFlagsSpellingOfInsecureNetwork() {
+    with(client, "insecure=true")
+        .run(
+            context ->
+                assertThat(context.getBean(RemoteLeasesConfig.class).insecureNetwork()).isTrue());
+  }
+
+  @Test
+  void missingFileIsReportedWithItsProperty() {
+    String files = "tls.key=file:/no/such.key tls.trusted=classpath:tls/ca.crt";
+    for (ApplicationContextRunner runner : new ApplicationContextRunner[] {client, member("n1")}) {
+      with(runner, files)
+          .run(
+              context ->
+                  assertThat(
+                          new LeaseholdFailureAnalyzer()
+                              .analyze(requireNonNull(context.getStartupFailure())))
+                      .extracting("description")
+                      .asString()
+                      .startsWith("Invalid leasehold.tls.key: there is no file")
+                      .contains("such.key"));
+    }
+  }
+
+  @Test
+  void resourceInAJarIsCopied() throws IOException {
+    Path jar = directory.resolve("application.jar");
+    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(jar))) {
+      zip.putNextEntry(new ZipEntry("own.pem"));
+      zip.write('x');
+    }
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
+    try (URLClassLoader loader = new URLClassLoader(new URL[] {jar.toUri().toURL()}, before)) {
+      thread.setContextClassLoader(loader);
+      assertThat(TlsLocations.resolve("tls.key", "classpath:own.pem ")).hasContent("x");
+    } finally {
+      thread.setContextClassLoader(before);
+    }
+  }
+
+  private static ApplicationContextRunner with(ApplicationContextRunner runner, String properties) {
+    return runner.withPropertyValues(
+        ("leasehold." + properties.replace(" ", " leasehold.")).split(" ", -1));
+  }
+
+  private static String subject(ApplicationContext context)
+      throws IOException, GeneralSecurityException {
+    TlsFiles files = context.getBean(RemoteLeasesConfig.class).tls().orElseThrow();
+    KeyStore keys =
+        KeyStore.getInstance(files.key().toFile(), files.password().orElseThrow().literal());
+    return ((X509Certificate) keys.getCertificate("key")).getSubjectX500Principal().getName();
+  }
+}

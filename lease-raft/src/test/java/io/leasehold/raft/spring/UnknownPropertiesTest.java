@@ -1,0 +1,87 @@
+package io.leasehold.raft.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.AbstractEnvironment;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+final class UnknownPropertiesTest {
+
+  @ParameterizedTest
+  @CsvSource({
+    "leasehold.request-timeot, leasehold.request-timeout",
+    "leasehold.ssl.key, leasehold.tls.key",
+    "leasehold.tls-key, leasehold.tls.key",
+    "leasehold.member, leasehold.members",
+    "LEASEHOLD_TLS_PASWORD, leasehold.tls.password"
+  })
+  void mistypedKeyIsReportedWithTheNearestOneAndWithoutItsValue(String key, String nearest) {
+    assertThat(warnings(key + "=hunter2"))
+        .singleElement()
+        .asString()
+        .endsWith("did you mean " + nearest + "?")
+        .doesNotContain("hunter2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "leasehold.requestTimeout=1s",
+        "leasehold.members.n1=a:1",
+        "leasehold.connect[0]=a:1",
+        "leasehold.client-admins[1]=ops",
+        "other.leasehold.key=1",
+        "LEASEHOLD_REQUEST_TIMEOUT=1s",
+        "LEASEHOLD_MEMBERS_N2=a:1",
+        "LEASEHOLD_CLIENT_ADMINS_0=ops",
+        "LEASEHOLD_FENCING_TOKEN=7",
+        "LEASEHOLD_LOCKS_SLOT=0",
+        "LEASEHOLD_SERVICE_HOST=10.0.0.1",
+        "LEASEHOLD_PORT=tcp://10.0.0.1:80",
+        "LEASEHOLD_PEERS_PORT_7101_TCP_ADDR=10.0.0.1"
+      })
+  void keyThatIsReadOrInjectedIsNotReported(String entry) {
+    assertThat(warnings(entry)).isEmpty();
+  }
+
+  @Test
+  void everyDescribedPropertyIsKnown() throws IOException {
+    String resource = "/META-INF/spring-configuration-metadata.json";
+    try (InputStream in = LeaseholdProperties.class.getResourceAsStream(resource)) {
+      assertThat(
+              Pattern.compile("\"name\": \"(leasehold\\.(?!tls\"|locks\")[^\"]+)\"")
+                  .matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8))
+                  .results()
+                  .map(found -> found.group(1)))
+          .isNotEmpty()
+          .isSubsetOf(UnknownProperties.KNOWN);
+    }
+  }
+
+  private static Set<String> warnings(String entry) {
+    String[] parts = entry.split("=", 2);
+    Map<String, Object> values = Map.of(parts[0], parts[1]);
+    ConfigurableEnvironment environment = new AbstractEnvironment() {};
+    environment
+        .getPropertySources()
+        .addFirst(
+            entry.startsWith("LEASEHOLD")
+                ? new SystemEnvironmentPropertySource("systemEnvironment", values)
+                : new MapPropertySource("test", values));
+    ConfigurationPropertySources.attach(environment);
+    return UnknownProperties.warnings(environment);
+  }
+}
