@@ -10,6 +10,7 @@ import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.TlsPassword;
+import io.leasehold.store.guard.TlsCheck;
 import io.leasehold.text.Padding;
 import io.leasehold.text.ProcessName;
 import io.leasehold.time.DurationText;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -255,7 +257,11 @@ record LeaseholdProperties(
     store = set(store, "bind-host", text(bindHost).orElse(null), StoreConfig::withBindHost);
     store = set(store, "bind-port", bindPort, StoreConfig::withBindPort);
     store = insecureNetwork || security.isInsecure() ? store.withInsecureNetwork() : store;
-    store = security.tls(tls, false).map(store::withTls).orElse(store);
+    store =
+        security
+            .tls(tls, false, files -> TlsCheck.ofMember(defaults, files, Instant.now()))
+            .map(store::withTls)
+            .orElse(store);
     return listener ? store.asListener() : store;
   }
 

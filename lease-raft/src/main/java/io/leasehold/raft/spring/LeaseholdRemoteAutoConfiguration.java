@@ -5,6 +5,7 @@ import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.raft.RoleChoice;
 import io.leasehold.store.Member;
+import io.leasehold.store.guard.TlsCheck;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
@@ -39,7 +40,7 @@ public final class LeaseholdRemoteAutoConfiguration {
     if (RoleProperty.read(environment).isPresent()) {
       return properties.remoteConfig(
           seeds.isBlank() ? defaultSeeds(environment) : seeds,
-          security.tls(clientKey.applyTo(properties.tls()), true),
+          security.tls(clientKey.applyTo(properties.tls()), true, TlsCheck::ofClient),
           security.isInsecure());
     }
     if (!MembersProperty.read(environment).isBlank()) {
@@ -49,7 +50,7 @@ public final class LeaseholdRemoteAutoConfiguration {
           null);
     }
     return properties.remoteConfig(
-        seeds, security.tls(properties.tls(), false), security.isInsecure());
+        seeds, security.tls(properties.tls(), false, TlsCheck::ofClient), security.isInsecure());
   }
 
   private static String defaultSeeds(Environment environment) {

@@ -58,11 +58,14 @@ final class UnknownProperties implements ApplicationListener<ApplicationPrepared
           .flatMap(names -> names)
           .toList();
 
-  /** Elements of lists and maps, and the settings of other components that share the prefix. */
+  /**
+   * Elements of lists and maps, empty sections, and the settings of other components that share the
+   * prefix.
+   */
   private static final Pattern ELSEWHERE =
       Pattern.compile(
           "leasehold\\.((members|connect|client.?revokers|client.?admins|logging|pekko)[.\\[].*"
-              + "|token\\.file|fencing\\.token|locks\\.slot)");
+              + "|tls|locks|shedlock|token\\.file|fencing\\.token|locks\\.slot)");
 
   /** The variables that Kubernetes injects for a Service whose name starts with leasehold. */
   private static final Pattern SERVICE_LINK =

@@ -54,6 +54,10 @@ final class SpringTlsTest {
               "spring.ssl.bundle.pem.n1.truststore.certificate=classpath:tls/ca.crt",
               "spring.ssl.bundle.pem.untrusting.keystore.certificate=classpath:tls/rsa.crt",
               "spring.ssl.bundle.pem.untrusting.keystore.private-key=classpath:tls/rsa-pkcs1.key",
+              "spring.ssl.bundle.jks.keys-only.keystore.location=classpath:tls/ec.p12",
+              "spring.ssl.bundle.jks.keys-only.keystore.password=changeit",
+              "spring.ssl.bundle.jks.keys-only.truststore.location=classpath:tls/ec.p12",
+              "spring.ssl.bundle.jks.keys-only.truststore.password=changeit",
               "spring.ssl.bundle.jks.n2.keystore.location=classpath:tls/ec.p12",
               "spring.ssl.bundle.jks.n2.keystore.password=changeit",
               "spring.ssl.bundle.jks.n2.truststore.location=classpath:tls/trust.p12",
@@ -111,10 +115,34 @@ final class SpringTlsTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"tls.bundle=none", "tls.bundle=untrusting", "tls.certificate=a", "insecure=maybe"})
+      strings = {
+        "tls.bundle=none",
+        "tls.bundle=untrusting",
+        "tls.bundle=keys-only",
+        "tls.certificate=a",
+        "insecure=maybe"
+      })
   void unusableValueThatEarlierReleasesIgnoredStillStarts(String property) {
     with(client, property)
         .run(context -> assertThat(context.getBean(RemoteLeasesConfig.class).tls()).isEmpty());
+  }
+
+  @Test
+  void bundleOfAnotherMemberThatEarlierReleasesIgnoredStillStarts() {
+    with(member("n1"), "tls.bundle=n2")
+        .run(context -> assertThat(context.getBean(MemberConfig.class).tls()).isEmpty());
+  }
+
+  @Test
+  void certificateOfAnotherKeyThatEarlierReleasesIgnoredStillStarts() {
+    with(
+            client,
+            "tls.key=classpath:tls/ec-combined.pem tls.trusted=classpath:tls/ca.crt"
+                + " tls.certificate=classpath:tls/rsa.crt")
+        .run(
+            context ->
+                assertThat(context.getBean(RemoteLeasesConfig.class).tls().orElseThrow())
+                    .matches(files -> files.certificates().equals(files.key())));
   }
 
   @Test

@@ -43,6 +43,7 @@ final class UnknownPropertiesTest {
         "leasehold.members.n1=a:1",
         "leasehold.connect[0]=a:1",
         "leasehold.client-admins[1]=ops",
+        "leasehold.tls=",
         "other.leasehold.key=1",
         "LEASEHOLD_REQUEST_TIMEOUT=1s",
         "LEASEHOLD_MEMBERS_N2=a:1",

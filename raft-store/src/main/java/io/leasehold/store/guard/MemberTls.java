@@ -15,11 +15,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -76,7 +74,7 @@ public final class MemberTls implements AutoCloseable {
     this.files = files;
     this.watch = new FileWatch("leasehold-" + config.nodeId() + "-tls", watched(files), ticker);
     PemFiles pem = PemFiles.read(files);
-    requireOwn(pem);
+    TlsCheck.requireOwn(pem, config, files, wallClock.instant());
     this.authorities = pem.authorities();
     this.trust = new MemberTrust(config, addresses, refusals, () -> authorities);
     keys.updateIdentityCredentials(pem.chain().toArray(X509Certificate[]::new), pem.key());
@@ -111,24 +109,6 @@ public final class MemberTls implements AutoCloseable {
     }
   }
 
-  private void requireOwn(PemFiles pem) throws IOException {
-    X509Certificate certificate = pem.chain().get(0);
-    Set<String> nodes = NodeNames.in(certificate, config);
-    if (!nodes.contains(config.nodeId())) {
-      throw new IOException(
-          "the certificate in %s %s"
-              .formatted(
-                  files.certificates(), NodeNames.mismatch(certificate, config, config.nodeId())));
-    }
-    Instant now = wallClock.instant();
-    try {
-      certificate.checkValidity(Date.from(now));
-      pem.requireTrusted(files);
-    } catch (CertificateException | IOException e) {
-      throw new IOException(Validity.of(pem, files).problem(now).orElse(e.getMessage()), e);
-    }
-  }
-
   /** Starts watching the files. An unusable update is logged, and retried by {@link #tick}. */
   public void start() {
     watch.start(this::reload);
@@ -139,7 +119,7 @@ public final class MemberTls implements AutoCloseable {
     Optional<String> failure = Optional.empty();
     try {
       PemFiles pem = PemFiles.read(files);
-      requireOwn(pem);
+      TlsCheck.requireOwn(pem, config, files, wallClock.instant());
       authorities = pem.authorities();
       keys.updateIdentityCredentials(pem.chain().toArray(X509Certificate[]::new), pem.key());
       validity = Validity.of(pem, files);

@@ -1,0 +1,54 @@
+package io.leasehold.store.guard;
+
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.TlsFiles;
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Date;
+import java.util.Optional;
+
+/** Decides whether a member or a client can start with a set of TLS files. Reads the files. */
+public final class TlsCheck {
+
+  private TlsCheck() {}
+
+  /** Returns why a member would reject the files. */
+  public static Optional<String> ofMember(StoreConfig config, TlsFiles files, Instant now) {
+    try {
+      requireOwn(PemFiles.read(files), config.withTls(files), files, now);
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Returns why a remote client would reject the files. */
+  public static Optional<String> ofClient(TlsFiles files) {
+    try {
+      PemFiles unused = PemFiles.read(files);
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Checks that the certificate names this member, is valid and is signed by a trusted CA. */
+  static void requireOwn(PemFiles pem, StoreConfig config, TlsFiles files, Instant now)
+      throws IOException {
+    X509Certificate certificate = pem.chain().get(0);
+    if (!NodeNames.in(certificate, config).contains(config.nodeId())) {
+      throw new IOException(
+          "the certificate in %s %s"
+              .formatted(
+                  files.certificates(), NodeNames.mismatch(certificate, config, config.nodeId())));
+    }
+    try {
+      certificate.checkValidity(Date.from(now));
+      pem.requireTrusted(files);
+    } catch (CertificateException | IOException e) {
+      throw new IOException(Validity.of(pem, files).problem(now).orElse(e.getMessage()), e);
+    }
+  }
+}
