@@ -259,7 +259,7 @@ record LeaseholdProperties(
     store = insecureNetwork || security.isInsecure() ? store.withInsecureNetwork() : store;
     store =
         security
-            .tls(tls, false, files -> TlsCheck.ofMember(defaults, files, Instant.now()))
+            .tls(tls, false, files -> TlsCheck.ofMember(defaults, files, Instant::now))
             .map(store::withTls)
             .orElse(store);
     return listener ? store.asListener() : store;

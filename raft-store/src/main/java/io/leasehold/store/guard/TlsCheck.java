@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Date;
 import java.util.Optional;
 
@@ -15,9 +16,10 @@ public final class TlsCheck {
   private TlsCheck() {}
 
   /** Returns why a member would reject the files. */
-  public static Optional<String> ofMember(StoreConfig config, TlsFiles files, Instant now) {
+  public static Optional<String> ofMember(
+      StoreConfig config, TlsFiles files, InstantSource wallClock) {
     try {
-      requireOwn(PemFiles.read(files), config.withTls(files), files, now);
+      requireOwn(PemFiles.read(files), config.withTls(files), files, wallClock.instant());
       return Optional.empty();
     } catch (IOException e) {
       return Optional.of(String.valueOf(e.getMessage()));
