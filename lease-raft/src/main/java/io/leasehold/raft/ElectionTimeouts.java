@@ -16,7 +16,7 @@ public final class ElectionTimeouts {
 
   private ElectionTimeouts() {}
 
-  /** Returns twice the minimum, within the earlier fixed default and the limit. */
+  /** Returns twice the minimum, but at least one second and at most one minute. */
   public static Duration defaultMax(Duration min) {
     if (min.compareTo(MOST.dividedBy(2)) > 0) {
       return MOST;

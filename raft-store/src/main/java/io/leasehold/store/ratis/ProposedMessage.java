@@ -7,8 +7,8 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * A proposal submitted to the local server. Avoids decoding, and records whether it may have been
- * appended and its replies. Thread-safe.
+ * A proposal submitted to the local server. Avoids decoding, records whether it may have been
+ * appended, and receives its replies. Thread-safe.
  */
 final class ProposedMessage implements Message {
 

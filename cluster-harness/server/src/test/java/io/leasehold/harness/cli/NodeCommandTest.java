@@ -99,6 +99,23 @@ final class NodeCommandTest {
   }
 
   @Test
+  void flagsAcceptTheSpellingOfTheirProperties() {
+    NodeCommand node =
+        parse(
+            "--role=auto",
+            "--client-port=7201",
+            "--insecure-network",
+            "--tls-key=n1.key",
+            "--tls-trusted=ca.crt",
+            "--tls-client-key=worker.key",
+            "--tls-client-certificates=worker.crt");
+
+    assertThat(node.config().insecureNetwork()).isTrue();
+    assertThat(node.clientConfig().tls().map(TlsFiles::certificates))
+        .hasValue(Path.of("worker.crt"));
+  }
+
+  @Test
   void connectOverridesTheSeeds() {
     NodeCommand node = parse("--role=client", "--connect=127.0.0.2:1,127.0.0.3:1");
 
