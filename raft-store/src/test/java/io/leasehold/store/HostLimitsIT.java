@@ -63,14 +63,14 @@ final class HostLimitsIT {
     public static void main(String[] args) throws Exception {
       StoreConfig config =
           StoreConfig.of("c", "n1", List.of(FreeMembers.named("n1")), Path.of("n1"));
-      DataDirectory folder = DataDirectory.open(config);
-      folder.close();
+      DataDirectory directory = DataDirectory.open(config);
+      directory.close();
       Deque<FileInputStream> leak = new ArrayDeque<>();
       Throwable failure = exhaust(leak);
       leak.pop().close(); // Classes are loaded from directories here, which takes a descriptor.
       leak.pop().close();
 
-      String whileRunning = folder.explain("cannot write the log", failure);
+      String whileRunning = directory.explain("cannot write the log", failure);
       Throwable atStart = catchThrowable(() -> StoreNode.start(config));
       for (FileInputStream each : leak) {
         each.close();

@@ -98,7 +98,7 @@ enum PlantedFault {
       EnumSet.of(Rule.NO_ORPHAN),
       client(
           "lease/AcquireOperation",
-          "      client.send(new Command.Leave(holder.name(), acquisitionId), answer -> {});\n      return false;",
+          "      client.send(new Command.Leave(holder.name(), acquisitionId), result -> {});\n      return false;",
           "      return false;")),
 
   LOST_HOLD_NOT_GIVEN_BACK(
@@ -165,8 +165,8 @@ enum PlantedFault {
       EnumSet.of(Rule.TOKEN_ORDER),
       core(
           "Grants",
-          "    draft.state(draft.state().withNextToken());\n",
-          "    if (byOwnCommand) {\n      draft.state(draft.state().withNextToken());\n    }\n")),
+          "    transaction.state(transaction.state().withNextToken());\n",
+          "    if (byOwnCommand) {\n      transaction.state(transaction.state().withNextToken());\n    }\n")),
 
   COUNTER_NOT_IN_SNAPSHOTS(
       EnumSet.of(Rule.TOKEN_ORDER, Rule.SAME_REPLICAS),
@@ -208,8 +208,8 @@ enum PlantedFault {
           "boolean isFirst() { return sessions.size() == 1; } long leaseTimeNanos() {"),
       core(
           "LeaseMachine",
-          "session.renewed(draft.leaseTimeNanos(),",
-          "session.renewed(draft.isFirst() ? draft.leaseTimeNanos() : session.renewedNanos(),")),
+          "session.renewed(transaction.leaseTimeNanos(),",
+          "session.renewed(transaction.isFirst() ? transaction.leaseTimeNanos() : session.renewedNanos(),")),
 
   LEASE_TIME_FALLS(
       EnumSet.of(Rule.LEASE_TIME),

@@ -14,14 +14,14 @@ import java.util.OptionalLong;
  */
 final class Grants {
 
-  private final Transaction draft;
+  private final Transaction transaction;
   private final Limits limits;
 
   /** The events to return to each session whose batch this entry executes. */
   private final Map<SessionId, List<Event>> replyNews = new HashMap<>();
 
-  Grants(Transaction draft, Limits limits) {
-    this.draft = draft;
+  Grants(Transaction transaction, Limits limits) {
+    this.transaction = transaction;
     this.limits = limits;
   }
 
@@ -32,7 +32,7 @@ final class Grants {
 
   /** Grants a free lease. The command's reply reports the grant. */
   long grantFree(String name, Waiter requester) {
-    draft.state(draft.state().withLeasesChangedBy(1));
+    transaction.state(transaction.state().withLeasesChangedBy(1));
     return grant(name, requester, List.of(), true);
   }
 
@@ -50,8 +50,8 @@ final class Grants {
       }
       skip(next, lease.name());
     }
-    draft.removeLease(lease.name());
-    draft.state(draft.state().withLeasesChangedBy(-1));
+    transaction.removeLease(lease.name());
+    transaction.state(transaction.state().withLeasesChangedBy(-1));
   }
 
   /** Moves a lease to the same owner's newer session, bypassing the queue. */
@@ -74,15 +74,15 @@ final class Grants {
   /** Fixes a grant's expiry, so that renewals no longer extend it. */
   void revoke(HeldLease lease, Event.Revoked event) {
     long expiryNanos = lease.expiryNanos(renewedNanos(lease));
-    draft.put(lease.revokedUntil(expiryNanos));
-    draft.putRevoked(lease.claim(), expiryNanos);
+    transaction.put(lease.revokedUntil(expiryNanos));
+    transaction.putRevoked(lease.claim(), expiryNanos);
     mixIntoDigest(lease.holder().session(), lease.token());
     emit(event, false);
   }
 
   private long grant(String name, Waiter to, List<Waiter> queue, boolean byOwnCommand) {
-    draft.state(draft.state().withNextToken());
-    long token = draft.state().lastToken();
+    transaction.state(transaction.state().withNextToken());
+    long token = transaction.state().lastToken();
     HeldLease lease =
         new HeldLease(
             name,
@@ -93,8 +93,8 @@ final class Grants {
             OptionalLong.empty(),
             queue,
             to.value());
-    draft.put(lease);
-    draft.putClaim(lease.claim());
+    transaction.put(lease);
+    transaction.putClaim(lease.claim());
     mixIntoDigest(to.holder().session(), token);
     emit(
         new Event.Granted(name, to.holder(), token, to.ttlNanos(), to.acquisitionId(), to.value()),
@@ -103,9 +103,9 @@ final class Grants {
   }
 
   private void forget(HeldLease lease) {
-    draft.removeClaim(lease.claim());
+    transaction.removeClaim(lease.claim());
     if (lease.isRevoked()) {
-      draft.removeRevoked(lease.claim());
+      transaction.removeRevoked(lease.claim());
     } else {
       mixIntoDigest(lease.holder().session(), lease.token());
     }
@@ -114,12 +114,12 @@ final class Grants {
   /** Toggles a token in its session's digest. */
   private void mixIntoDigest(SessionId id, long token) {
     Session session = sessionOfClaim(id);
-    draft.put(session.withDigest(Session.digestWith(session.heldDigest(), token)));
+    transaction.put(session.withDigest(Session.digestWith(session.heldDigest(), token)));
   }
 
   /** Ends the claim of a waiter that leaves a queue. */
   void withdraw(Waiter waiter, String name) {
-    draft.removeClaim(waiter.claimOn(name));
+    transaction.removeClaim(waiter.claimOn(name));
   }
 
   /** Like {@link #withdraw}, and notifies the waiter. */
@@ -131,11 +131,11 @@ final class Grants {
   /** A waiter that was not renewed within its TTL may be dead and must not get a grant. */
   boolean isLiving(Waiter waiter) {
     return sessionOfClaim(waiter.holder().session())
-        .outlives(waiter.ttlNanos(), draft.leaseTimeNanos());
+        .outlives(waiter.ttlNanos(), transaction.leaseTimeNanos());
   }
 
   boolean isDue(HeldLease lease) {
-    return draft.leaseTimeNanos() >= lease.expiryNanos(renewedNanos(lease));
+    return transaction.leaseTimeNanos() >= lease.expiryNanos(renewedNanos(lease));
   }
 
   /** Whether the holder has given the lease up by closing its session. */
@@ -149,12 +149,12 @@ final class Grants {
 
   /** The session always exists, because it is removed only after its last claim. */
   Session sessionOfClaim(SessionId id) {
-    return draft.session(id).orElseThrow();
+    return transaction.session(id).orElseThrow();
   }
 
   /** Notifies watchers, and the affected session unless a command's reply reports the event. */
   private void emit(Event event, boolean byOwnCommand) {
-    draft.add(event);
+    transaction.add(event);
     // The holder knows its value, so replies and pending events do not grow by it.
     Event own = event instanceof Event.Granted granted ? granted.withoutValue() : event;
     SessionId concerned = event.holder().session();
@@ -171,13 +171,13 @@ final class Grants {
     if (session.newsLost()) {
       return;
     }
-    List<Event> pending = new ArrayList<>(draft.news(id));
+    List<Event> pending = new ArrayList<>(transaction.news(id));
     if (pending.size() >= limits.newsPerSession()) {
-      draft.put(session.withNewsLost(true));
-      draft.putNews(id, List.of());
+      transaction.put(session.withNewsLost(true));
+      transaction.putNews(id, List.of());
     } else {
       pending.add(event);
-      draft.putNews(id, pending);
+      transaction.putNews(id, pending);
     }
   }
 }

@@ -43,25 +43,25 @@ public final class LeaseMachine {
    * @throws IllegalArgumentException if a session has more than one batch
    */
   public EntryOutcome applyAll(LeaseView table, List<Batch> batches, Entry entry) {
-    Transaction draft = new Transaction(table, entry);
-    Grants grants = new Grants(draft, limits);
-    LeaseRules rules = new LeaseRules(draft, limits, grants);
+    Transaction transaction = new Transaction(table, entry);
+    Grants grants = new Grants(transaction, limits);
+    LeaseRules rules = new LeaseRules(transaction, limits, grants);
     Set<SessionId> sessions = new HashSet<>();
     List<Step> steps = new ArrayList<>(batches.size());
     for (Batch batch : batches) {
       if (batch.origin().isPresent() && !sessions.add(batch.origin().get().session())) {
         throw new IllegalArgumentException("a session has two batches: " + batch.origin().get());
       }
-      steps.add(admit(draft, grants, batch, entry));
+      steps.add(admit(transaction, grants, batch, entry));
     }
     for (Step step : steps) {
       step.execute(rules);
     }
     List<BatchReply> replies = new ArrayList<>(steps.size());
     for (Step step : steps) {
-      replies.add(step.reply(draft, entry));
+      replies.add(step.reply(transaction, entry));
     }
-    return draft.outcome(replies);
+    return transaction.outcome(replies);
   }
 
   /** The remaining work for an admitted batch. */
@@ -69,28 +69,28 @@ public final class LeaseMachine {
 
     default void execute(LeaseRules rules) {}
 
-    BatchReply reply(Transaction draft, Entry entry);
+    BatchReply reply(Transaction transaction, Entry entry);
   }
 
   private static Step answered(BatchReply reply) {
-    return (draft, entry) -> reply;
+    return (transaction, entry) -> reply;
   }
 
-  private Step admit(Transaction draft, Grants grants, Batch batch, Entry entry) {
+  private Step admit(Transaction transaction, Grants grants, Batch batch, Entry entry) {
     if (batch.commands().size() > limits.commandsPerBatch()) {
       return withoutEffect(BatchReply.Status.REFUSED, entry);
     }
     return batch.origin().isPresent()
-        ? admitSessionBatch(draft, grants, batch, batch.origin().get(), entry)
+        ? admitSessionBatch(transaction, grants, batch, batch.origin().get(), entry)
         : new LeaderStep(batch, new ArrayList<>());
   }
 
   private Step admitSessionBatch(
-      Transaction draft, Grants grants, Batch batch, Batch.Origin origin, Entry entry) {
-    Optional<Session> known = draft.session(origin.session());
+      Transaction transaction, Grants grants, Batch batch, Batch.Origin origin, Entry entry) {
+    Optional<Session> known = transaction.session(origin.session());
     if (known.isEmpty()) {
       return batch.opensSession()
-          ? open(draft, (Command.OpenSession) batch.commands().get(0), origin, entry)
+          ? open(transaction, (Command.OpenSession) batch.commands().get(0), origin, entry)
           : withoutEffect(BatchReply.Status.SESSION_UNKNOWN, entry);
     }
     Session session = known.get();
@@ -99,10 +99,10 @@ public final class LeaseMachine {
     }
     if (origin.sequence() > session.sequence()) {
       return batch.abandonsSession()
-          ? abandon(draft, session, entry)
-          : renew(draft, grants, batch, session, origin.sequence());
+          ? abandon(transaction, session, entry)
+          : renew(transaction, grants, batch, session, origin.sequence());
     }
-    BatchReply last = draft.lastReply(session.id()).orElseThrow();
+    BatchReply last = transaction.lastReply(session.id()).orElseThrow();
     if (last.replies().equals(OPENED)) {
       // Any other batch was sent before a delayed duplicate reopened the session, and must not be
       // applied again.
@@ -116,12 +116,12 @@ public final class LeaseMachine {
   }
 
   private static Step renew(
-      Transaction draft, Grants grants, Batch batch, Session session, long sequence) {
-    List<Event> news = new ArrayList<>(draft.news(session.id()));
+      Transaction transaction, Grants grants, Batch batch, Session session, long sequence) {
+    List<Event> news = new ArrayList<>(transaction.news(session.id()));
     if (!news.isEmpty()) {
-      draft.putNews(session.id(), List.of());
+      transaction.putNews(session.id(), List.of());
     }
-    draft.put(session.renewed(draft.leaseTimeNanos(), sequence).withNewsLost(false));
+    transaction.put(session.renewed(transaction.leaseTimeNanos(), sequence).withNewsLost(false));
 
     grants.reportTo(session.id(), news);
     return new SessionStep(batch, session, news, new ArrayList<>(batch.commands().size()));
@@ -138,8 +138,8 @@ public final class LeaseMachine {
     }
 
     @Override
-    public BatchReply reply(Transaction draft, Entry entry) {
-      Optional<Session> after = draft.session(session.id());
+    public BatchReply reply(Transaction transaction, Entry entry) {
+      Optional<Session> after = transaction.session(session.id());
       BatchReply reply =
           new BatchReply(
               BatchReply.Status.APPLIED,
@@ -148,14 +148,14 @@ public final class LeaseMachine {
               session.newsLost(),
               replies,
               after.map(Session::heldDigest).orElse(0L));
-      after.ifPresent(open -> draft.putLastReply(open.id(), reply));
+      after.ifPresent(open -> transaction.putLastReply(open.id(), reply));
       return reply;
     }
   }
 
-  private static Step abandon(Transaction draft, Session session, Entry entry) {
-    draft.put(session.closed());
-    draft.putNews(session.id(), List.of());
+  private static Step abandon(Transaction transaction, Session session, Entry entry) {
+    transaction.put(session.closed());
+    transaction.putNews(session.id(), List.of());
     List<Reply> closed = List.of(new Reply.SessionClosed());
     return answered(
         new BatchReply(BatchReply.Status.APPLIED, entry.index(), List.of(), false, closed, 0));
@@ -179,14 +179,14 @@ public final class LeaseMachine {
     }
 
     @Override
-    public BatchReply reply(Transaction draft, Entry entry) {
+    public BatchReply reply(Transaction transaction, Entry entry) {
       return new BatchReply(BatchReply.Status.APPLIED, entry.index(), List.of(), false, replies, 0);
     }
   }
 
   private Step open(
-      Transaction draft, Command.OpenSession command, Batch.Origin origin, Entry entry) {
-    StoreState state = draft.state();
+      Transaction transaction, Command.OpenSession command, Batch.Origin origin, Entry entry) {
+    StoreState state = transaction.state();
     if (command.node().isBlank()
         || command.node().length() > Limits.NODE_CHARS_MAX
         || command.ttlNanos() <= 0
@@ -194,21 +194,21 @@ public final class LeaseMachine {
         || state.sessions() >= limits.sessions()) {
       return withoutEffect(BatchReply.Status.REFUSED, entry);
     }
-    draft.state(state.withSessionOpened());
-    draft.put(
+    transaction.state(state.withSessionOpened());
+    transaction.put(
         new Session(
             origin.session(),
             command.node(),
             command.ttlNanos(),
-            draft.state().sessionsOpened(),
-            draft.leaseTimeNanos(),
+            transaction.state().sessionsOpened(),
+            transaction.leaseTimeNanos(),
             entry.index(),
             0,
             false));
-    draft.add(new Event.SessionOpened(new Holder(origin.session(), command.node(), "")));
+    transaction.add(new Event.SessionOpened(new Holder(origin.session(), command.node(), "")));
     BatchReply reply =
         new BatchReply(BatchReply.Status.APPLIED, entry.index(), List.of(), false, OPENED, 0);
-    draft.putLastReply(origin.session(), reply);
+    transaction.putLastReply(origin.session(), reply);
     return answered(reply);
   }
 

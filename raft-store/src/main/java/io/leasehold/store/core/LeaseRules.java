@@ -11,12 +11,12 @@ final class LeaseRules {
 
   static final long TTL_NANOS_MAX = LeaseLimits.TTL_MAX.toNanos();
 
-  private final Transaction draft;
+  private final Transaction transaction;
   private final Limits limits;
   private final Grants grants;
 
-  LeaseRules(Transaction draft, Limits limits, Grants grants) {
-    this.draft = draft;
+  LeaseRules(Transaction transaction, Limits limits, Grants grants) {
+    this.transaction = transaction;
     this.limits = limits;
     this.grants = grants;
   }
@@ -26,7 +26,7 @@ final class LeaseRules {
     if (fault.isPresent()) {
       return new Reply.Refused(fault.get());
     }
-    if (draft.session(session.id()).isEmpty()) {
+    if (transaction.session(session.id()).isEmpty()) {
       return new Reply.Refused("the session was closed by the same batch");
     }
     Holder holder = new Holder(session.id(), session.node(), command.owner());
@@ -38,9 +38,9 @@ final class LeaseRules {
     }
     endReplaceableGrant(command, requester, session);
 
-    Optional<HeldLease> lease = draft.lease(command.name());
+    Optional<HeldLease> lease = transaction.lease(command.name());
     if (lease.isEmpty()) {
-      return draft.state().leases() < limits.leases()
+      return transaction.state().leases() < limits.leases()
           ? new Reply.Granted(grants.grantFree(command.name(), requester))
           : new Reply.Refused("the store holds its limit of " + limits.leases() + " leases");
     }
@@ -58,7 +58,7 @@ final class LeaseRules {
    * later acquire replaces it, and a retry keeps it.
    */
   private Optional<String> conflictOf(Command.Acquire command, Holder requester) {
-    Optional<HeldLease> found = draft.lease(command.name());
+    Optional<HeldLease> found = transaction.lease(command.name());
     if (found.isEmpty()) {
       return Optional.empty();
     }
@@ -97,12 +97,12 @@ final class LeaseRules {
     List<Waiter> queue = new ArrayList<>(lease.queue());
     queue.remove(place);
     grants.withdraw(place, lease.name());
-    draft.put(lease.withQueue(queue));
+    transaction.put(lease.withQueue(queue));
   }
 
   /** Ends the current grant if it is superseded, abandoned, expired or being reclaimed. */
   private void endReplaceableGrant(Command.Acquire command, Waiter requester, Session session) {
-    Optional<HeldLease> found = draft.lease(command.name());
+    Optional<HeldLease> found = transaction.lease(command.name());
     if (found.isEmpty()) {
       return;
     }
@@ -149,13 +149,13 @@ final class LeaseRules {
     }
     List<Waiter> queue = new ArrayList<>(lease.queue());
     queue.add(requester);
-    draft.put(lease.withQueue(queue));
-    draft.putClaim(requester.claimOn(lease.name()));
+    transaction.put(lease.withQueue(queue));
+    transaction.putClaim(requester.claimOn(lease.name()));
     return new Reply.Queued();
   }
 
   Reply confirm(Command.Confirm command, SessionId session) {
-    return draft
+    return transaction
         .lease(command.name())
         .filter(
             lease -> lease.token() == command.token() && lease.isOf(session) && !lease.isRevoked())
@@ -164,7 +164,7 @@ final class LeaseRules {
   }
 
   Reply release(Command.Release command, SessionId session) {
-    return draft
+    return transaction
         .lease(command.name())
         .filter(lease -> lease.token() == command.token() && lease.isOf(session))
         .map(this::release)
@@ -172,7 +172,7 @@ final class LeaseRules {
   }
 
   Reply leave(Command.Leave command, SessionId session) {
-    Optional<HeldLease> found = draft.lease(command.name());
+    Optional<HeldLease> found = transaction.lease(command.name());
     if (found.isEmpty()) {
       return new Reply.NotHeld();
     }
@@ -194,7 +194,7 @@ final class LeaseRules {
   }
 
   Reply reconcile(SessionId session) {
-    return ClaimPage.resolve(draft.claims(session), draft::lease);
+    return ClaimPage.resolve(transaction.claims(session), transaction::lease);
   }
 
   Reply revoke(Command.Revoke command) {
@@ -202,7 +202,7 @@ final class LeaseRules {
       return new Reply.Refused("a reason has at most " + Limits.REASON_CHARS_MAX + " characters");
     }
     Optional<HeldLease> found =
-        draft.lease(command.name()).filter(lease -> lease.token() == command.token());
+        transaction.lease(command.name()).filter(lease -> lease.token() == command.token());
     if (found.isEmpty()) {
       return new Reply.NotHeld();
     }
@@ -219,7 +219,7 @@ final class LeaseRules {
   }
 
   void expire(Command.Expire command) {
-    Optional<HeldLease> found = draft.lease(command.name());
+    Optional<HeldLease> found = transaction.lease(command.name());
     if (found.isEmpty()) {
       return;
     }
@@ -241,42 +241,42 @@ final class LeaseRules {
             place -> {
               List<Waiter> queue = new ArrayList<>(lease.queue());
               queue.remove(place);
-              draft.put(lease.withQueue(queue));
+              transaction.put(lease.withQueue(queue));
               grants.skip(place, lease.name());
             });
   }
 
   void expireSession(SessionId id) {
-    draft
+    transaction
         .session(id)
-        .filter(session -> !session.outlives(session.ttlNanos(), draft.leaseTimeNanos()))
-        .filter(session -> draft.claims(id).isEmpty())
+        .filter(session -> !session.outlives(session.ttlNanos(), transaction.leaseTimeNanos()))
+        .filter(session -> transaction.claims(id).isEmpty())
         .ifPresent(this::endSession);
   }
 
   Reply closeSession(SessionId id) {
     // Leave the queues first, so that no lease is handed over to the closing session.
-    List<Claim> claims = draft.claims(id);
+    List<Claim> claims = transaction.claims(id);
     for (Claim claim : claims) {
-      draft
+      transaction
           .lease(claim.name())
           .flatMap(lease -> lease.placeOf(id, claim.acquisitionId()))
-          .ifPresent(place -> dequeue(place, draft.lease(claim.name()).orElseThrow()));
+          .ifPresent(place -> dequeue(place, transaction.lease(claim.name()).orElseThrow()));
     }
     for (Claim claim : claims) {
-      draft
+      transaction
           .lease(claim.name())
           .filter(lease -> lease.claim().equals(claim))
           .ifPresent(this::release);
     }
-    draft.session(id).ifPresent(this::endSession);
+    transaction.session(id).ifPresent(this::endSession);
     return new Reply.SessionClosed();
   }
 
   private void endSession(Session session) {
-    draft.removeSession(session.id());
-    draft.state(draft.state().withSessionEnded());
-    draft.add(new Event.SessionEnded(new Holder(session.id(), session.node(), "")));
+    transaction.removeSession(session.id());
+    transaction.state(transaction.state().withSessionEnded());
+    transaction.add(new Event.SessionEnded(new Holder(session.id(), session.node(), "")));
   }
 
   private static Event released(HeldLease lease) {

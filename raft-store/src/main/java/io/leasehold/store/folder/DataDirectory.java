@@ -81,38 +81,38 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Opens an empty directory for a restore, which {@link #begin} completes. */
   static DataDirectory openEmpty(StoreConfig config) {
-    return open(config, folder -> folder.requireEmpty("is not empty, as a restore requires"));
+    return open(config, directory -> directory.requireEmpty("is not empty, as a restore requires"));
   }
 
   private static DataDirectory open(
       StoreConfig config, CheckedConsumer<DataDirectory, IOException> opening) {
     Path root = Layout.root(config);
-    DataDirectory folder = new DataDirectory(root, config);
+    DataDirectory directory = new DataDirectory(root, config);
     try {
       if (!Files.isDirectory(root)) { // Older JDKs reject a symbolic link in createDirectories.
         Files.createDirectories(root);
       }
-      folder.lock();
+      directory.lock();
     } catch (IOException e) {
-      throw folder.cannotOpen(
+      throw directory.cannotOpen(
           "data directory %s cannot be written (%s): configure a writable directory for this node"
               .formatted(root, reason(e)),
           e);
     }
     try {
-      opening.accept(folder);
-      return folder;
+      opening.accept(directory);
+      return directory;
     } catch (IOException e) {
-      folder.close();
-      throw folder.cannotOpen(
+      directory.close();
+      throw directory.cannotOpen(
           "data directory %s cannot be read or written (%s): check its disk and permissions"
               .formatted(root, reason(e)),
           e);
     } catch (RuntimeException e) {
-      folder.close();
+      directory.close();
       throw e;
     } catch (LinkageError e) {
-      folder.close();
+      directory.close();
       throw StartFailures.explain(config, e);
     }
   }

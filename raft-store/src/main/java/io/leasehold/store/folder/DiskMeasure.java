@@ -31,15 +31,15 @@ public final class DiskMeasure {
   private static final long BYTES_WANTED = 64 << 20;
 
   private final String node;
-  private final DataDirectory folder;
+  private final DataDirectory directory;
   private final Ticker ticker;
   private final AtomicBoolean looking = new AtomicBoolean();
   private volatile long lookedNanos;
   private volatile DiskUse found = DiskUse.NOT_MEASURED;
 
-  public DiskMeasure(String node, DataDirectory folder, Ticker ticker) {
+  public DiskMeasure(String node, DataDirectory directory, Ticker ticker) {
     this.node = node;
-    this.folder = folder;
+    this.directory = directory;
     this.ticker = ticker;
     this.lookedNanos = ticker.nanos() - PAUSE.toNanos();
   }
@@ -64,21 +64,21 @@ public final class DiskMeasure {
     return free < BYTES_WANTED // false if unmeasured
         ? Optional.of(
             "the disk of %s has %s MiB left, and this node stops when it is full: free some space"
-                .formatted(folder.root(), (long) (free / (1 << 20))))
+                .formatted(directory.root(), (long) (free / (1 << 20))))
         : Optional.empty();
   }
 
   private void look() {
     try {
-      Sizes raft = Sizes.of(folder.raft());
-      Sizes table = Sizes.of(folder.table());
+      Sizes raft = Sizes.of(directory.raft());
+      Sizes table = Sizes.of(directory.table());
       boolean told = warning().isPresent();
       found =
           new DiskUse(
               raft.other,
               table.other,
               raft.snapshots,
-              Files.getFileStore(folder.root()).getUsableSpace());
+              Files.getFileStore(directory.root()).getUsableSpace());
       if (!told) {
         warning().ifPresent(warning -> LOG.warn("node {}: {}", node, warning));
       }
@@ -101,9 +101,9 @@ public final class DiskMeasure {
       this.root = root;
     }
 
-    static Sizes of(Path folder) throws IOException {
-      Sizes sizes = new Sizes(folder);
-      Files.walkFileTree(folder, sizes);
+    static Sizes of(Path directory) throws IOException {
+      Sizes sizes = new Sizes(directory);
+      Files.walkFileTree(directory, sizes);
       return sizes;
     }
 

@@ -10,15 +10,15 @@ import java.time.Duration;
 /** The empty data directory that a restore or recovery fills. Rolls back unless committed. */
 final class RestoreTarget implements AutoCloseable {
 
-  private final DataDirectory folder;
+  private final DataDirectory directory;
   private boolean committed;
 
   RestoreTarget(StoreConfig config) {
-    folder = DataDirectory.openEmpty(config);
+    directory = DataDirectory.openEmpty(config);
   }
 
   Path table() {
-    return folder.table();
+    return directory.table();
   }
 
   /**
@@ -30,17 +30,17 @@ final class RestoreTarget implements AutoCloseable {
     if (tokenFloor < 0 || tokenFloor > NodeIdentity.TOKEN_FLOOR_MAX) {
       throw new IOException("fencing token " + tokenFloor + " is out of range");
     }
-    folder.begin(
+    directory.begin(
         new NodeIdentity.Origin(originName, tokenFloor, wallClock.instant().getEpochSecond()));
     committed = true;
   }
 
   @Override
   public void close() throws IOException {
-    try (folder) {
+    try (directory) {
       if (!committed) {
-        folder.clear();
-        Files.deleteIfExists(folder.root().resolve(FolderLock.FILE));
+        directory.clear();
+        Files.deleteIfExists(directory.root().resolve(FolderLock.FILE));
       }
     }
   }

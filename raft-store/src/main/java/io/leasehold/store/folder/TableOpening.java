@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Opens the table at startup or after a snapshot installation, restoring it from the newest
  * snapshot if it is missing or older.
  */
-public record TableOpening(DataDirectory folder, SnapshotFiles snapshots) {
+public record TableOpening(DataDirectory directory, SnapshotFiles snapshots) {
 
   private static final Logger LOG = LoggerFactory.getLogger(TableOpening.class);
 
@@ -27,20 +27,20 @@ public record TableOpening(DataDirectory folder, SnapshotFiles snapshots) {
   public RocksLeaseTable open() throws IOException {
     Optional<TermIndex> snapshot = snapshots.latest();
     if (snapshot.isEmpty()) {
-      folder.requireWholeLog();
+      directory.requireWholeLog();
     }
-    boolean missing = !Files.exists(folder.table());
+    boolean missing = !Files.exists(directory.table());
     RocksLeaseTable opened = null;
     if (!missing || snapshot.isEmpty()) {
-      opened = RocksLeaseTable.open(folder.table());
+      opened = RocksLeaseTable.open(directory.table());
       if (snapshot.isPresent() && opened.appliedIndex() < snapshot.get().getIndex()) {
         opened.close();
         opened = null;
       }
     }
     if (opened == null) {
-      snapshots.install(folder.table());
-      opened = RocksLeaseTable.open(folder.table());
+      snapshots.install(directory.table());
+      opened = RocksLeaseTable.open(directory.table());
       LOG.info("table restored from the snapshot at index {}", opened.appliedIndex());
     }
     try {
@@ -66,9 +66,9 @@ public record TableOpening(DataDirectory folder, SnapshotFiles snapshots) {
     if (opened.appliedIndex() < snapshotIndex) {
       throw new StoreStartException(
           "the snapshot of entry %s in %s is damaged (it ends at entry %s): %s"
-              .formatted(snapshotIndex, folder.raft(), opened.appliedIndex(), Remedies.LOST_STATE),
+              .formatted(snapshotIndex, directory.raft(), opened.appliedIndex(), Remedies.LOST_STATE),
           null);
     }
-    folder.requireLogUpTo(opened.appliedIndex(), snapshotIndex);
+    directory.requireLogUpTo(opened.appliedIndex(), snapshotIndex);
   }
 }

@@ -43,7 +43,7 @@ public final class Membership implements AutoCloseable {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
 
   private final StoreConfig config;
-  private final DataDirectory folder;
+  private final DataDirectory directory;
   private final Server local;
   private final Roster roster;
   private final Listener listener;
@@ -92,7 +92,7 @@ public final class Membership implements AutoCloseable {
   public Membership(
       StoreConfig config,
       StoreOptions options,
-      DataDirectory folder,
+      DataDirectory directory,
       Server local,
       Roster roster,
       PauseDetector pauses,
@@ -100,13 +100,13 @@ public final class Membership implements AutoCloseable {
       Timer timer,
       Listener listener) {
     this.config = config;
-    this.folder = folder;
+    this.directory = directory;
     this.local = local;
     this.roster = roster;
     this.listener = listener;
     this.ticker = ticker;
     this.askedNanos = ticker.nanos();
-    this.formatsFile = new FormatsFile(folder.root(), config.nodeId());
+    this.formatsFile = new FormatsFile(directory.root(), config.nodeId());
     this.formats =
         new EntryFormats(
             () -> roster.others().stream().map(roster::peer).toList(), formatsFile.saved());
@@ -115,8 +115,8 @@ public final class Membership implements AutoCloseable {
     this.advice = new ReplacementAdvice(options.autoReplaceAfter(), replacementLimit);
     this.watch = new MemberWatch(pauses, ticker, roster::peer, this::otherDirectory);
     // A restore or recovery is an explicit request for a new cluster.
-    this.mayBootstrap = options.bootstrap() || !folder.identity().origin().backup().isEmpty();
-    this.search = new PeerDiscovery(config, folder.identity().peer(), mayBootstrap, roster, timer);
+    this.mayBootstrap = options.bootstrap() || !directory.identity().origin().backup().isEmpty();
+    this.search = new PeerDiscovery(config, directory.identity().peer(), mayBootstrap, roster, timer);
   }
 
   PeerInfo peerInfo() {
@@ -134,7 +134,7 @@ public final class Membership implements AutoCloseable {
   }
 
   RaftGroupId groupId() {
-    return folder.identity().groupId();
+    return directory.identity().groupId();
   }
 
   ReplacementLimit replacementLimit() {
@@ -143,7 +143,7 @@ public final class Membership implements AutoCloseable {
 
   private PeerInfo peerInfo(long changedAt, Optional<RaftGroup> group) {
     return new PeerInfo(
-        folder.identity().peer(),
+        directory.identity().peer(),
         EntryCodec.FORMAT,
         config.listener(),
         changedAt,
@@ -164,16 +164,16 @@ public final class Membership implements AutoCloseable {
    * it saved on entering the group then applies.
    */
   private Optional<ConfiguredMember> predecessor() {
-    RaftPeerId self = folder.identity().peer();
+    RaftPeerId self = directory.identity().peer();
     RaftConfiguration known = members();
     boolean isLogged =
         known.getLogEntryIndex() >= 0
             && known.getPeer(self, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;
-    return isLogged || folder.identity().isNamed()
+    return isLogged || directory.identity().isNamed()
         ? Optional.empty()
         : roster
             .configured(config.nodeId())
-            .or(() -> roster.configuredIn(folder.identity().members(), config.nodeId()))
+            .or(() -> roster.configuredIn(directory.identity().members(), config.nodeId()))
             .filter(member -> !member.peer().equals(self));
   }
 
@@ -206,15 +206,15 @@ public final class Membership implements AutoCloseable {
         Peers.all(
             known.getAllPeers(RaftPeerRole.FOLLOWER), known.getAllPeers(RaftPeerRole.LISTENER));
     if (!roster.isMember()) {
-      peers.removeIf(each -> each.getId().equals(folder.identity().peer()));
+      peers.removeIf(each -> each.getId().equals(directory.identity().peer()));
     }
-    return RaftGroup.valueOf(folder.identity().groupId(), peers);
+    return RaftGroup.valueOf(directory.identity().groupId(), peers);
   }
 
   /** Returns Ratis' configuration, or the saved one if that is empty. */
   private RaftConfiguration members() {
     RaftConfiguration inLog = local.division().getRaftConf();
-    return inLog.getAllPeers(RaftPeerRole.FOLLOWER).isEmpty() ? folder.identity().members() : inLog;
+    return inLog.getAllPeers(RaftPeerRole.FOLLOWER).isEmpty() ? directory.identity().members() : inLog;
   }
 
   /**
@@ -223,7 +223,7 @@ public final class Membership implements AutoCloseable {
    * @param server a started server
    */
   public void start(RaftServer server) throws IOException {
-    if (!folder.identity().hasGroup()) {
+    if (!directory.identity().hasGroup()) {
       search.start(new GroupEntry(server));
     }
   }
@@ -238,10 +238,10 @@ public final class Membership implements AutoCloseable {
 
     @Override
     public void enter(RaftGroup group, boolean founds) throws IOException {
-      folder.enter(group, founds);
+      directory.enter(group, founds);
       // Delay the first poll, which would report peers that are about to enter as missing.
       askedNanos = ticker.nanos();
-      RaftGroup entered = folder.identity().group();
+      RaftGroup entered = directory.identity().group();
       RaftClientReply reply =
           server.groupManagement(
               GroupManagementRequest.newAdd(
@@ -274,7 +274,7 @@ public final class Membership implements AutoCloseable {
     listener.membersChanged();
     // A node that has yet to be added keeps the membership that it discovered, which is newer.
     if (members.getLogEntryIndex() >= 0
-        && (before || roster.isMember() || folder.identity().isNamed())) {
+        && (before || roster.isMember() || directory.identity().isNamed())) {
       Threads.named("leasehold-" + config.nodeId() + "-members", this::note).start();
     }
     if (roster.isMember()) {
@@ -402,11 +402,11 @@ public final class Membership implements AutoCloseable {
   private void hear(String member, PeerInfo answer) {
     remember(answer);
     clientAddresses.put(member, answer.clientAddress());
-    watch.answered(member, answer, folder.identity().groupId());
-    boolean isOurs = answer.groupId().equals(Optional.of(folder.identity().groupId()));
+    watch.answered(member, answer, directory.identity().groupId());
+    boolean isOurs = answer.groupId().equals(Optional.of(directory.identity().groupId()));
     if (isOurs
         && roster.isMember()
-        && answer.knowsWithout(folder.identity().peer(), members().getLogEntryIndex())) {
+        && answer.knowsWithout(directory.identity().peer(), members().getLogEntryIndex())) {
       listener.dismissed();
     }
   }
@@ -414,7 +414,7 @@ public final class Membership implements AutoCloseable {
   /** Runs on its own thread, because the disk may stall. */
   private void note() {
     try {
-      folder.identity().know(local.division()::getRaftConf);
+      directory.identity().know(local.division()::getRaftConf);
     } catch (IOException e) {
       LOG.warn("node {} cannot save the member list", config.nodeId(), e);
     }
@@ -422,7 +422,7 @@ public final class Membership implements AutoCloseable {
 
   /** Whether neither the log nor the saved membership includes this node. */
   private boolean isOutside(RaftConfiguration members) {
-    return members.getLogEntryIndex() < 0 && !folder.identity().isNamed();
+    return members.getLogEntryIndex() < 0 && !directory.identity().isNamed();
   }
 
   private String notAMember() {

@@ -47,7 +47,7 @@ record ClientBackend(LeaseStore store, ReplicaParts parts) implements Backend {
 
   @Override
   public Optional<String> clusterId() {
-    NodeIdentity identity = parts.folder.identity();
+    NodeIdentity identity = parts.directory.identity();
     return identity.hasGroup()
         ? Optional.of(identity.groupId().getUuid().toString())
         : Optional.empty();

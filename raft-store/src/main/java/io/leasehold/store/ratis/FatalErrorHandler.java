@@ -15,7 +15,7 @@ final class FatalErrorHandler {
 
   private static final Logger LOG = LoggerFactory.getLogger(FatalErrorHandler.class);
 
-  private final DataDirectory folder;
+  private final DataDirectory directory;
   private final Consumer<String> listener;
   private final Object lock = new Object();
   private volatile Optional<String> reason = Optional.empty();
@@ -24,8 +24,8 @@ final class FatalErrorHandler {
   /**
    * @param listener receives the reason at most once, on the reporting thread
    */
-  FatalErrorHandler(DataDirectory folder, Consumer<String> listener) {
-    this.folder = folder;
+  FatalErrorHandler(DataDirectory directory, Consumer<String> listener) {
+    this.directory = directory;
     this.listener = listener;
   }
 
@@ -40,7 +40,7 @@ final class FatalErrorHandler {
   }
 
   void fail(String what, Throwable cause) {
-    abort(folder.explain(what, cause), cause);
+    abort(directory.explain(what, cause), cause);
   }
 
   /** Like {@link #fail}, with a complete explanation. */
@@ -65,7 +65,7 @@ final class FatalErrorHandler {
   void stopped() {
     because(
         () ->
-            folder.explain(
+            directory.explain(
                 "the Raft server has stopped",
                 new IllegalStateException(
                     "see this node's log for the cause, and start it again")));

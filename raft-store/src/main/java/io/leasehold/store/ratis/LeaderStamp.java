@@ -27,7 +27,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  * @param lastToken the last token granted by an applied entry, or 0
  */
 record LeaderStamp(
-    DataDirectory folder,
+    DataDirectory directory,
     BatchCodec batches,
     EntryCodec entries,
     LeaderClock clock,
@@ -91,7 +91,7 @@ record LeaderStamp(
    */
   private long tokenFloor() {
     long last = lastToken.getAsLong();
-    long floor = folder.identity().origin().tokenFloor();
+    long floor = directory.identity().origin().tokenFloor();
     if (last == 0) {
       floor = Math.max(floor, TokenBase.at(wallClock));
     }

@@ -52,7 +52,7 @@ final class LeaseStateMachine extends BaseStateMachine {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaseStateMachine.class);
 
-  private final DataDirectory folder;
+  private final DataDirectory directory;
   private final LeaseMachine machine;
   private final EntryCodec entries;
   private final LeaderClock clock;
@@ -66,7 +66,7 @@ final class LeaseStateMachine extends BaseStateMachine {
 
   /** See {@link LeaderStamp} for {@code wallClock} and {@code sharedFormat}. */
   LeaseStateMachine(
-      DataDirectory folder,
+      DataDirectory directory,
       LeaseMachine machine,
       BatchCodec batches,
       LeaderClock.Leadership leadership,
@@ -74,15 +74,15 @@ final class LeaseStateMachine extends BaseStateMachine {
       Clock wallClock,
       IntSupplier sharedFormat,
       Listener listener) {
-    this.folder = folder;
-    this.snapshots = folder.snapshots(ticker);
+    this.directory = directory;
+    this.snapshots = directory.snapshots(ticker);
     this.machine = machine;
     this.entries = new EntryCodec(batches);
     this.clock = new LeaderClock(leadership, () -> applied.leaseTimeNanos(), ticker);
     this.stamp =
         new LeaderStamp(
-            folder, batches, entries, clock, wallClock, sharedFormat, () -> applied.lastToken());
-    this.fatalErrors = new FatalErrorHandler(folder, listener::failed);
+            directory, batches, entries, clock, wallClock, sharedFormat, () -> applied.lastToken());
+    this.fatalErrors = new FatalErrorHandler(directory, listener::failed);
     this.listener = listener;
   }
 
@@ -172,7 +172,7 @@ final class LeaseStateMachine extends BaseStateMachine {
             () -> {
               listener.begins(server, group);
               // Ratis has created or loaded its state, but has not voted yet.
-              folder.identity().joined();
+              directory.identity().joined();
               snapshots.init(storage);
               openTable();
             },
@@ -180,7 +180,7 @@ final class LeaseStateMachine extends BaseStateMachine {
   }
 
   private void openTable() throws IOException {
-    RocksLeaseTable opened = new TableOpening(folder, snapshots).open();
+    RocksLeaseTable opened = new TableOpening(directory, snapshots).open();
     table = opened;
     applied = opened.state();
     // Ratis replays from the snapshot; entries already in the table are skipped.
@@ -208,7 +208,7 @@ final class LeaseStateMachine extends BaseStateMachine {
                 if (replaced != null) {
                   replaced.close();
                 }
-                snapshots.install(folder.table());
+                snapshots.install(directory.table());
                 openTable();
                 snapshots.installed();
               },
@@ -237,7 +237,7 @@ final class LeaseStateMachine extends BaseStateMachine {
 
   @Override
   public DataApi data() {
-    return folder.logEvents();
+    return directory.logEvents();
   }
 
   // On the leader

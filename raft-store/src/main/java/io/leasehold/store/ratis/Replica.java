@@ -74,7 +74,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private Replica(
       StoreConfig config,
       StoreOptions options,
-      DataDirectory folder,
+      DataDirectory directory,
       Ticker ticker,
       Clock wallClock,
       Subscription ratisGlobals,
@@ -86,7 +86,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
         new ReplicaParts(
             config,
             options,
-            folder,
+            directory,
             ticker,
             wallClock,
             supervisor,
@@ -147,12 +147,12 @@ public final class Replica implements LeaseStore, AutoCloseable {
               why -> {
                 throw new StoreStartException(why, null);
               });
-      DataDirectory folder = DataDirectory.open(config);
-      opened.push(folder::close);
+      DataDirectory directory = DataDirectory.open(config);
+      opened.push(directory::close);
       StartFailures.requireRoom(config);
       StartFailures.requireFreePort(config);
       Replica replica =
-          new Replica(config, options, folder, ticker, wallClock, ratisGlobals, opened);
+          new Replica(config, options, directory, ticker, wallClock, ratisGlobals, opened);
       opened.clear();
       opened.push(replica::close);
       return ServerStart.asDaemon(config.nodeId(), () -> replica.start(ticker));
@@ -191,7 +191,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
     ServerServiceDefinition admin =
         new AdminService(node(), administration)
             .forClients(
-                parts.config, admins, new BackupSender(node(), parts.folder::unfinishedBackup));
+                parts.config, admins, new BackupSender(node(), parts.directory::unfinishedBackup));
     ClientPortConfig port = parts.config.clientPort().orElseThrow();
     Set<String> revokers = new HashSet<>(port.revokers());
     revokers.addAll(admins);

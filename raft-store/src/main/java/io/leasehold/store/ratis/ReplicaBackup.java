@@ -25,10 +25,10 @@ record ReplicaBackup(ReplicaParts parts, Clock wallClock) {
       BackupFile.Source source =
           new BackupFile.Source(
               parts.config.cluster(),
-              parts.folder.identity().origin().tokenFloor(),
+              parts.directory.identity().origin().tokenFloor(),
               parts.stateMachine.table(),
               confirmed ? Optional.empty() : Optional.of(parts.local.division().getRaftLog()));
-      return new BackupFile(file).write(source, parts.folder.unfinishedBackup(), wallClock);
+      return new BackupFile(file).write(source, parts.directory.unfinishedBackup(), wallClock);
     } catch (IOException | TableException | IllegalStateException e) {
       throw new ProposeException(
           "no backup was written to %s: %s".formatted(file, e.getMessage()), true, e);

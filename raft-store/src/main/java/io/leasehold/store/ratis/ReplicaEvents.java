@@ -134,7 +134,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener, Membership.List
 
   /** Only restored members know the token floor, so it must be in the log before others join. */
   private void commitTokenFloor() {
-    if (parts().folder.identity().origin().tokenFloor()
+    if (parts().directory.identity().origin().tokenFloor()
         > parts().stateMachine.appliedState().lastToken()) {
       var unused =
           parts().proposer.proposeHere(Batch.ofStore(List.of())); // The next leader retries.

@@ -81,17 +81,17 @@ final class ReplicaMonitor {
 
   private void checkDataDirectory() {
     // A leader may apply entries that only its followers have flushed.
-    parts.folder.noteApplied(
+    parts.directory.noteApplied(
         Math.min(parts.stateMachine.appliedIndex(), parts.local.flushedIndex()));
     try {
-      if (parts.folder.isVoteLost(parts.local::term)) {
+      if (parts.directory.isVoteLost(parts.local::term)) {
         throw new IOException("the vote file is empty, possibly because the disk is full");
       }
     } catch (IOException e) {
       parts.stateMachine.fatalErrors().fail("this member cannot write its vote", e);
     }
     try {
-      if (!parts.folder.isStillOwn()) {
+      if (!parts.directory.isStillOwn()) {
         throw new IOException("node.lock was deleted, and another process has locked a new one");
       }
     } catch (IOException e) {

@@ -66,7 +66,7 @@ final class ReplicaParts {
 
   final StoreConfig config;
   final StoreOptions options;
-  final DataDirectory folder;
+  final DataDirectory directory;
   final Supervisor supervisor;
   final EventLoops eventLoops = new EventLoops();
   final RatisThreads ratisThreads;
@@ -104,7 +104,7 @@ final class ReplicaParts {
   ReplicaParts(
       StoreConfig config,
       StoreOptions options,
-      DataDirectory folder,
+      DataDirectory directory,
       Ticker ticker,
       Clock wallClock,
       Supervisor supervisor,
@@ -114,13 +114,13 @@ final class ReplicaParts {
       Deque<Runnable> opened) {
     this.config = config;
     this.options = options;
-    this.folder = folder;
+    this.directory = directory;
     this.supervisor = supervisor;
     this.timer = new NodeTimer("leasehold-" + config.nodeId(), supervisor::abort);
     opened.push(timer::close);
     this.snapshotSchedule =
         new SnapshotSchedule(config.snapshotLogBytes(), SNAPSHOT_INTERVAL, ticker);
-    RaftPeerId self = folder.identity().peer();
+    RaftPeerId self = directory.identity().peer();
     this.ratisMeters = MicrometerRegistries.retainGlobally(self.toString());
     opened.push(ratisMeters::close);
     this.refusals = new RefusalLog(config.nodeId(), ticker);
@@ -136,19 +136,19 @@ final class ReplicaParts {
           addresses.add(member);
           return new MemberLink(member, channels, ticker, timer);
         };
-    this.roster = new Roster(config, self, folder.identity()::addressOf, connect);
+    this.roster = new Roster(config, self, directory.identity()::addressOf, connect);
     opened.push(roster::close);
     this.local = new LocalServer(roster::peer);
-    folder.logEvents().useTerm(local::term);
+    directory.logEvents().useTerm(local::term);
     this.ratisThreads = new RatisThreads(local);
     this.pauses = new PauseDetector(config.nodeId(), ticker);
     this.membership =
-        new Membership(config, options, folder, local, roster, pauses, ticker, timer, memberEvents);
+        new Membership(config, options, directory, local, roster, pauses, ticker, timer, memberEvents);
     Limits limits = Limits.DEFAULT;
     BatchCodec batches = new BatchCodec(limits);
     this.stateMachine =
         new LeaseStateMachine(
-            folder,
+            directory,
             new LeaseMachine(limits),
             batches,
             local,
@@ -158,7 +158,7 @@ final class ReplicaParts {
             logEvents);
     this.proposer =
         new Proposer(
-            config.nodeId(), folder.identity()::groupId, local, local::leader, roster, batches);
+            config.nodeId(), directory.identity()::groupId, local, local::leader, roster, batches);
     this.operations = new Operations(config, local, roster, proposer, ticker, timer);
     this.membershipChange =
         new MembershipChange(
@@ -224,7 +224,7 @@ final class ReplicaParts {
             tls,
             snapshotSchedule,
             snapshots,
-            new DiskMeasure(config.nodeId(), folder, ticker),
+            new DiskMeasure(config.nodeId(), directory, ticker),
             supervisor,
             closed);
     this.watchdog = new Watchdog(config, local, roster, pauses, ticker, timer);
@@ -248,11 +248,11 @@ final class ReplicaParts {
 
   /** Builds the Raft server, which the caller must start and close. */
   RaftServer newServer(Ticker ticker, ServerServiceDefinition admin) throws IOException {
-    NodeIdentity identity = folder.identity();
+    NodeIdentity identity = directory.identity();
     CallerGuard callers =
         new CallerGuard(
             config, identity.peer(), new KnownGroup(identity, local, roster, addresses), refusals);
-    RaftProperties properties = RatisSettings.properties(config, folder.raft());
+    RaftProperties properties = RatisSettings.properties(config, directory.raft());
     Parameters parameters =
         RatisSettings.parameters(
             local,
@@ -278,7 +278,7 @@ final class ReplicaParts {
 
   /** Ratis lets callers add further groups to a server; reject them. */
   private StateMachine stateMachine(RaftGroupId group) {
-    NodeIdentity identity = folder.identity();
+    NodeIdentity identity = directory.identity();
     if (!identity.hasGroup() || !identity.groupId().equals(group)) {
       throw new IllegalArgumentException(
           "this node hosts a single Raft group and cannot join " + group);

@@ -112,15 +112,15 @@ final class ReplicaShutdown {
       try {
         server.close(); // first, so that it stops leading
         if (parts.local.isBound()) {
-          parts.folder.keepTerm(parts.local.term());
+          parts.directory.keepTerm(parts.local.term());
         }
       } catch (IOException | RuntimeException | Error e) {
         LOG.warn("the Raft server of node {} did not close cleanly", parts.config.nodeId(), e);
       }
       parts.local.endStrays();
-      if (!parts.local.isBound() && parts.folder.identity().hasGroup()) {
+      if (!parts.local.isBound() && parts.directory.identity().hasGroup()) {
         ServerStart.releaseRemains(
-            RaftGroupMemberId.valueOf(server.getId(), parts.folder.identity().groupId()));
+            RaftGroupMemberId.valueOf(server.getId(), parts.directory.identity().groupId()));
       }
       parts.snapshots.close();
     }
@@ -142,7 +142,7 @@ final class ReplicaShutdown {
     parts.roster.close();
     parts.timer.close();
     parts.tls.ifPresent(MemberTls::close);
-    parts.folder.close();
+    parts.directory.close();
     LOG.info("node {} closed", parts.config.nodeId());
   }
 }

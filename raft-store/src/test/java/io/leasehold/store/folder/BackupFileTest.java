@@ -72,8 +72,8 @@ final class BackupFileTest {
   }
 
   private long floorOf(String id) {
-    try (DataDirectory folder = DataDirectory.open(config(id))) {
-      return folder.identity().origin().tokenFloor();
+    try (DataDirectory directory = DataDirectory.open(config(id))) {
+      return directory.identity().origin().tokenFloor();
     }
   }
 

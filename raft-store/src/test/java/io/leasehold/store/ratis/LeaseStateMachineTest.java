@@ -88,7 +88,7 @@ final class LeaseStateMachineTest {
   private final Leadership leadership = new Leadership();
   private final Told told = new Told();
   private final Log log = new Log();
-  private DataDirectory folder;
+  private DataDirectory directory;
   private LeaseStateMachine machine;
   private SnapshotTaker taker;
   private int sharedFormat = 1;
@@ -98,15 +98,15 @@ final class LeaseStateMachineTest {
   void start() throws IOException {
     StoreConfig config =
         StoreConfig.of("c", "n1", List.of(new Member("n1", "127.0.0.1", 1)), root.resolve("n1"));
-    folder = DataDirectory.open(config);
-    if (!folder.identity().hasGroup()) {
-      RaftPeer self = RaftPeer.newBuilder().setId(folder.identity().peer()).build();
-      folder.enter(RaftGroup.valueOf(RaftGroupId.randomId(), self), true);
+    directory = DataDirectory.open(config);
+    if (!directory.identity().hasGroup()) {
+      RaftPeer self = RaftPeer.newBuilder().setId(directory.identity().peer()).build();
+      directory.enter(RaftGroup.valueOf(RaftGroupId.randomId(), self), true);
     }
-    group = folder.identity().groupId();
+    group = directory.identity().groupId();
     machine =
         new LeaseStateMachine(
-            folder,
+            directory,
             new LeaseMachine(Limits.DEFAULT),
             batches,
             leadership,
@@ -114,7 +114,7 @@ final class LeaseStateMachineTest {
             Clock.fixed(CREATION, ZoneOffset.UTC),
             () -> sharedFormat,
             told);
-    Storage storage = new Storage(folder.raft().resolve(group.getUuid().toString()));
+    Storage storage = new Storage(directory.raft().resolve(group.getUuid().toString()));
     storage.format();
     machine.initialize(server(), group, storage);
     taker =
@@ -158,7 +158,7 @@ final class LeaseStateMachineTest {
   void stop() throws IOException {
     taker.close();
     machine.close();
-    folder.close();
+    directory.close();
   }
 
   private void restart() throws IOException {
@@ -173,7 +173,7 @@ final class LeaseStateMachineTest {
   }
 
   private Path log() {
-    return folder.raft().resolve(group.getUuid() + "/current");
+    return directory.raft().resolve(group.getUuid() + "/current");
   }
 
   // Applying
@@ -520,7 +520,7 @@ final class LeaseStateMachineTest {
 
   /** As Ratis does, here by one that says to be of another entry. */
   private void replaceSnapshots() throws IOException {
-    Path snapshots = folder.raft().resolve(group.getUuid() + "/sm");
+    Path snapshots = directory.raft().resolve(group.getUuid() + "/sm");
     Files.move(snapshots.resolve("snapshot.3_1"), snapshots.resolve("snapshot.3_9"));
   }
 
@@ -530,8 +530,8 @@ final class LeaseStateMachineTest {
     apply(2, acquire(2, "printer"));
     snapshot();
     stop();
-    FileUtils.deleteFully(folder.table());
-    Path snapshots = folder.raft().resolve(group.getUuid() + "/sm");
+    FileUtils.deleteFully(directory.table());
+    Path snapshots = directory.raft().resolve(group.getUuid() + "/sm");
     Files.createDirectories(snapshots.resolveSibling("sm.tmp20200101-000000"));
     Files.move(snapshots, snapshots.resolveSibling("sm.tmp20200102-000000"));
     Path incoming = Files.createDirectories(snapshots.resolveSibling("tmp").resolve("snapshot-7"));
@@ -630,7 +630,7 @@ final class LeaseStateMachineTest {
     apply(2, acquire(2, "printer"));
     snapshot();
     stop();
-    FileUtils.deleteFully(folder.table());
+    FileUtils.deleteFully(directory.table());
 
     start();
 
@@ -645,22 +645,22 @@ final class LeaseStateMachineTest {
     apply(2, acquire(2, "printer"));
     snapshot();
     stop();
-    Path gone = only(folder.table(), lost);
+    Path gone = only(directory.table(), lost);
     Files.delete(gone);
 
     assertThatThrownBy(this::start)
         .isInstanceOf(TableException.class)
         .hasMessage(
-            "the table in %s is missing the file %s".formatted(folder.table(), gone.getFileName()));
+            "the table in %s is missing the file %s".formatted(directory.table(), gone.getFileName()));
 
-    folder.close();
-    FileUtils.deleteFully(folder.table());
+    directory.close();
+    FileUtils.deleteFully(directory.table());
     start();
     assertThat(machine.appliedState().leases()).isEqualTo(1);
   }
 
-  private static Path only(Path folder, String name) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
+  private static Path only(Path parent, String name) throws IOException {
+    try (Stream<Path> files = Files.list(parent)) {
       List<Path> found =
           files.filter(file -> String.valueOf(file.getFileName()).matches(name)).toList();
       assertThat(found).hasSize(1);
@@ -679,7 +679,7 @@ final class LeaseStateMachineTest {
         .isInstanceOf(StoreStartException.class)
         .hasMessageContaining("has lost its snapshots, and its log only begins at entry 54");
 
-    folder.close();
+    directory.close();
     logUpTo(53);
     start();
   }
@@ -691,14 +691,14 @@ final class LeaseStateMachineTest {
     Path asOnDisk = root.resolve("crashed");
     copyTable(asOnDisk);
     stop();
-    FileUtils.deleteFully(folder.table());
-    Files.move(asOnDisk, folder.table());
+    FileUtils.deleteFully(directory.table());
+    Files.move(asOnDisk, directory.table());
 
     assertThatThrownBy(this::start)
         .isInstanceOf(StoreStartException.class)
         .hasMessageContaining("has lost the end of its log, which had entry 1 and is missing");
 
-    folder.close();
+    directory.close();
     logUpTo(2);
     start();
   }
@@ -706,7 +706,7 @@ final class LeaseStateMachineTest {
   /** What a kill leaves: files that were flushed, and nothing of what was only written. */
   private void copyTable(Path target) throws IOException {
     Files.createDirectory(target);
-    try (Stream<Path> files = Files.list(folder.table())) {
+    try (Stream<Path> files = Files.list(directory.table())) {
       for (Path file : files.toList()) {
         Files.copy(file, target.resolve(file.getFileName()));
       }
@@ -725,7 +725,7 @@ final class LeaseStateMachineTest {
         .isInstanceOf(StoreStartException.class)
         .hasMessageContaining("has lost the end of its log, which had entry 10 and ends at 9");
 
-    folder.close();
+    directory.close();
     logUpTo(10);
     start();
   }
@@ -736,8 +736,8 @@ final class LeaseStateMachineTest {
     apply(2, acquire(2, "printer"));
     snapshot();
     stop();
-    FileUtils.deleteFully(folder.table());
-    Path snapshot = only(folder.raft().resolve(group.getUuid() + "/sm"), "snapshot.*");
+    FileUtils.deleteFully(directory.table());
+    Path snapshot = only(directory.raft().resolve(group.getUuid() + "/sm"), "snapshot.*");
     FileUtils.deleteFully(snapshot);
     Files.createDirectory(snapshot);
 
@@ -746,7 +746,7 @@ final class LeaseStateMachineTest {
         .hasMessageContainingAll("the snapshot of entry 2", "is damaged");
 
     // Nor does the next start take what the first one made of it.
-    folder.close();
+    directory.close();
     assertThatThrownBy(this::start).isInstanceOf(StoreStartException.class);
   }
 
@@ -765,13 +765,13 @@ final class LeaseStateMachineTest {
 
     assertThat(told.news).last().asString().startsWith("failed: this member cannot install");
     stop();
-    RocksLeaseTable left = RocksLeaseTable.open(folder.table());
+    RocksLeaseTable left = RocksLeaseTable.open(directory.table());
     assertThat(left.appliedIndex()).isEqualTo(3);
     left.close();
   }
 
   private Path tableFileOfTheSnapshot() throws IOException {
-    Path snapshot = only(folder.raft().resolve(group.getUuid() + "/sm"), "snapshot.*");
+    Path snapshot = only(directory.raft().resolve(group.getUuid() + "/sm"), "snapshot.*");
     try (Stream<Path> files = Files.list(snapshot)) {
       return files.filter(file -> file.toString().endsWith(".sst")).findAny().orElseThrow();
     }
@@ -841,7 +841,7 @@ final class LeaseStateMachineTest {
   @Test
   void snapshotThatCannotBeTakenStopsTheMember() throws IOException {
     apply(1, open());
-    Path snapshots = folder.raft().resolve(group.getUuid() + "/sm");
+    Path snapshots = directory.raft().resolve(group.getUuid() + "/sm");
     FileUtils.deleteFully(snapshots);
     Files.writeString(snapshots, "not a folder");
 
@@ -1009,7 +1009,7 @@ final class LeaseStateMachineTest {
   }
 
   /** A folder, as Ratis would have made it. */
-  private record Storage(Path folder) implements RaftStorage, RaftStorageDirectory {
+  private record Storage(Path path) implements RaftStorage, RaftStorageDirectory {
 
     void format() throws IOException {
       Path votes = getCurrentDir().toPath().resolve("raft-meta");
@@ -1024,7 +1024,7 @@ final class LeaseStateMachineTest {
 
     @Override
     public File getRoot() {
-      return folder.toFile();
+      return path.toFile();
     }
 
     @Override

@@ -147,17 +147,17 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     request =
         client.send(
             new Command.Confirm(holder.name(), held.token()),
-            answer -> {
+            result -> {
               if (state == State.CONFIRMING) {
-                confirmed(held, answer);
+                confirmed(held, result);
               }
             });
   }
 
-  private void confirmed(Grant held, CommandResult answer) {
-    if (answer instanceof CommandResult.Stopped stopped) {
+  private void confirmed(Grant held, CommandResult result) {
+    if (result instanceof CommandResult.Stopped stopped) {
       fail(failures.stopped(stopped.why(), false));
-    } else if (isConfirmed(answer) && (held.isAliveAt(client.nowNanos()) || !releases.isEmpty())) {
+    } else if (isConfirmed(result) && (held.isAliveAt(client.nowNanos()) || !releases.isEmpty())) {
       callers.deliver(held); // a release may have started since
       end(Optional.empty());
     } else {
@@ -169,8 +169,8 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     }
   }
 
-  private static boolean isConfirmed(CommandResult answer) {
-    return answer instanceof CommandResult.Applied applied
+  private static boolean isConfirmed(CommandResult result) {
+    return result instanceof CommandResult.Applied applied
         && applied.reply() instanceof Reply.Confirmed;
   }
 
@@ -200,19 +200,19 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
                 settings.reclaim(),
                 settings.value(),
                 ""),
-            answer -> {
+            result -> {
               if (state == State.REQUESTING && acquisitionId == id) {
-                answered(answer);
+                answered(result);
               }
             });
   }
 
-  private void answered(CommandResult answer) {
-    if (answer instanceof CommandResult.SessionGone) {
+  private void answered(CommandResult result) {
+    if (result instanceof CommandResult.SessionGone) {
       sendRequest();
-    } else if (answer instanceof CommandResult.Stopped stopped) {
+    } else if (result instanceof CommandResult.Stopped stopped) {
       fail(failures.stopped(stopped.why(), stopped.mayHaveBeenApplied()));
-    } else if (answer instanceof CommandResult.Applied applied) {
+    } else if (result instanceof CommandResult.Applied applied) {
       answered(applied.reply(), applied.index());
     }
   }
@@ -427,7 +427,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
       return true;
     }
     if (state == State.REQUESTING || state == State.QUEUED) {
-      client.send(new Command.Leave(holder.name(), acquisitionId), answer -> {});
+      client.send(new Command.Leave(holder.name(), acquisitionId), result -> {});
       return false;
     }
     return true;

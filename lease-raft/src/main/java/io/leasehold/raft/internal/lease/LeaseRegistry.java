@@ -42,9 +42,9 @@ final class LeaseRegistry {
 
   void forEach(Consumer<LeaseState> action) {
     for (Entry entry : entries.values()) {
-      LeaseState holder = entry.get();
-      if (holder != null) {
-        action.accept(holder);
+      LeaseState state = entry.get();
+      if (state != null) {
+        action.accept(state);
       }
     }
   }

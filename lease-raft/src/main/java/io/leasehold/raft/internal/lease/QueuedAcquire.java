@@ -99,8 +99,8 @@ final class QueuedAcquire {
   private void answerOnceStillQueued(AcquireCaller caller) {
     client.send(
         Placeholders.BARRIER,
-        answer -> {
-          if (answer instanceof CommandResult.Applied
+        result -> {
+          if (result instanceof CommandResult.Applied
               && state == State.WAITING
               && callers.refuse(caller)) {
             leaveIfNoWaiters();
@@ -152,34 +152,34 @@ final class QueuedAcquire {
     wakeUp = client.afterRequestTimeout(() -> outcome.fail(failures.leavingUnanswered()));
     client.send(
         new Command.Leave(name, acquisitionId),
-        answer -> {
+        result -> {
           if (state == State.LEAVING) {
-            left(answer, released);
+            left(result, released);
           }
         });
   }
 
-  private void left(CommandResult answer, boolean released) {
-    if (answer instanceof CommandResult.Stopped stopped) {
+  private void left(CommandResult result, boolean released) {
+    if (result instanceof CommandResult.Stopped stopped) {
       outcome.fail(failures.stopped(stopped.why(), true));
     } else if (closing) {
       // Unless it left the queue, the lease may have been handed over first.
-      outcome.fail(failures.stopped(ClientRuntime.CLOSED, !hasLeft(answer)));
-    } else if (hasLeft(answer)) {
+      outcome.fail(failures.stopped(ClientRuntime.CLOSED, !hasLeft(result)));
+    } else if (hasLeft(result)) {
       outcome.refuse(); // another owner held the lease throughout
-    } else if (hasReleased(answer) && released) {
+    } else if (hasReleased(result) && released) {
       outcome.succeed(); // handed over, then released
     } else {
       outcome.refuseRequesters();
     }
   }
 
-  private static boolean hasLeft(CommandResult answer) {
-    return answer instanceof CommandResult.Applied applied && applied.reply() instanceof Reply.Left;
+  private static boolean hasLeft(CommandResult result) {
+    return result instanceof CommandResult.Applied applied && applied.reply() instanceof Reply.Left;
   }
 
-  private static boolean hasReleased(CommandResult answer) {
-    return answer instanceof CommandResult.Applied applied
+  private static boolean hasReleased(CommandResult result) {
+    return result instanceof CommandResult.Applied applied
         && applied.reply() instanceof Reply.Released;
   }
 

@@ -22,12 +22,12 @@ final class RaftLease implements Lease {
   private static final Duration WAIT_MAX = Duration.ofDays(3650);
 
   private final ClientContext client;
-  private final LeaseState holder;
+  private final LeaseState state;
   private final LeaseSettings settings;
 
-  RaftLease(ClientContext client, LeaseState holder, LeaseSettings settings) {
+  RaftLease(ClientContext client, LeaseState state, LeaseSettings settings) {
     this.client = client;
-    this.holder = holder;
+    this.state = state;
     this.settings = settings;
   }
 
@@ -55,43 +55,43 @@ final class RaftLease implements Lease {
               "The provider is closed; lease '%s' was not requested".formatted(settings.name())));
     }
     Completion<Boolean> future =
-        completion(() -> client.runtime().run(holder::callerGone), measure);
+        completion(() -> client.runtime().run(state::callerGone), measure);
     long waitNanos = (maxWait.compareTo(WAIT_MAX) < 0 ? maxWait : WAIT_MAX).toNanos();
     AcquireCaller caller = new AcquireCaller(future, waits, calledNanos + waitNanos);
-    client.runtime().run(() -> holder.acquire(settings, caller));
+    client.runtime().run(() -> state.acquire(settings, caller));
     return future;
   }
 
   @Override
   public CompletionStage<Void> release() {
-    Grant grant = holder.grant();
+    Grant grant = state.grant();
     Completion<Void> future =
         completion(
             () -> {},
             new CallMetrics.OfRelease(client, settings.name(), grant != null, client.nowNanos()));
     Grant ended = grant != null && grant.isAliveAt(client.nowNanos()) && grant.end() ? grant : null;
-    client.runtime().run(() -> holder.release(ended, future));
+    client.runtime().run(() -> state.release(ended, future));
     return future;
   }
 
   @Override
   public void expireOnClose() {
-    holder.expireOnClose();
+    state.expireOnClose();
   }
 
   void keepLostGrants() {
-    holder.keepLostGrants();
+    state.keepLostGrants();
   }
 
   @Override
   public boolean checkAlive() {
-    Grant grant = holder.grant();
+    Grant grant = state.grant();
     return grant != null && grant.isAliveAt(client.nowNanos());
   }
 
   @Override
   public Duration remaining() {
-    Grant grant = holder.grant();
+    Grant grant = state.grant();
     if (grant == null || !grant.isAliveAt(client.nowNanos())) {
       return Duration.ZERO;
     }
@@ -100,7 +100,7 @@ final class RaftLease implements Lease {
 
   @Override
   public OptionalLong fencingToken() {
-    Grant grant = holder.grant();
+    Grant grant = state.grant();
     return grant != null && grant.isAliveAt(client.nowNanos())
         ? OptionalLong.of(grant.token())
         : OptionalLong.empty();
@@ -109,7 +109,7 @@ final class RaftLease implements Lease {
   @Override
   public Subscription onLost(Consumer<LeaseLost> handler) {
     Arguments.checkNotNull("handler", handler);
-    return holder.onLost(handler);
+    return state.onLost(handler);
   }
 
   @Override

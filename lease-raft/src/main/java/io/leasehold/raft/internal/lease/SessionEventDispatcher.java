@@ -29,8 +29,8 @@ final class SessionEventDispatcher implements SessionListener {
   }
 
   private void handedOver(String name, String owner, long token, long acquisitionId, long index) {
-    LeaseState holder = registry.find(name, owner);
-    if (holder == null || !holder.handedOver(token, acquisitionId, index)) {
+    LeaseState state = registry.find(name, owner);
+    if (state == null || !state.handedOver(token, acquisitionId, index)) {
       client.releaser().releaseInBackground(name, token);
     }
   }
@@ -70,7 +70,7 @@ final class SessionEventDispatcher implements SessionListener {
                 handedOver(
                     grant.name(), grant.owner(), grant.token(), grant.acquisitionId(), index));
     Set<Long> waiting = Set.copyOf(held.waiting());
-    registry.forEach(holder -> holder.queuedOnlyIf(waiting, index));
+    registry.forEach(state -> state.queuedOnlyIf(waiting, index));
   }
 
   @Override
@@ -95,14 +95,14 @@ final class SessionEventDispatcher implements SessionListener {
 
   @Override
   public void storeStopped(String why) {
-    registry.forEach(holder -> holder.storeStopped(why));
+    registry.forEach(state -> state.storeStopped(why));
   }
 
   @Override
   public void handedOverEarly(Event.Granted granted, long index) {
-    LeaseState holder = registry.find(granted.name(), granted.holder().owner());
-    if (holder != null) {
-      boolean unused = holder.handedOver(granted.token(), granted.acquisitionId(), index);
+    LeaseState state = registry.find(granted.name(), granted.holder().owner());
+    if (state != null) {
+      boolean unused = state.handedOver(granted.token(), granted.acquisitionId(), index);
     }
   }
 
@@ -134,9 +134,9 @@ final class SessionEventDispatcher implements SessionListener {
         client.releaser().releaseInBackground(revoked.name(), revoked.token());
       }
     } else if (event instanceof Event.Skipped skipped) {
-      LeaseState holder = registry.find(skipped.name(), skipped.holder().owner());
-      if (holder != null) {
-        holder.skipped(skipped.acquisitionId());
+      LeaseState state = registry.find(skipped.name(), skipped.holder().owner());
+      if (state != null) {
+        state.skipped(skipped.acquisitionId());
       }
     } else if (event instanceof Event.Released released) {
       // A no-op if this client requested the release, because the grant has already ended.
@@ -151,9 +151,9 @@ final class SessionEventDispatcher implements SessionListener {
 
   private void lose(
       String name, String owner, long token, LeaseLost.Reason reason, String message) {
-    LeaseState holder = registry.find(name, owner);
-    if (holder != null) {
-      holder.lose(token, reason, message);
+    LeaseState state = registry.find(name, owner);
+    if (state != null) {
+      state.lose(token, reason, message);
     }
   }
 }

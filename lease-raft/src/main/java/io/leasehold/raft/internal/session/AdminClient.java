@@ -39,7 +39,7 @@ public final class AdminClient {
       Command command, String what, boolean hasEffect) {
     Request request = new Request(command, what, hasEffect);
     runtime.run(request::sendRequest);
-    return request.result;
+    return request.completion;
   }
 
   /**
@@ -60,7 +60,7 @@ public final class AdminClient {
     private final Command command;
     private final String what;
     private final boolean hasEffect;
-    private final CompletableFuture<CommandResult.Applied> result = new CompletableFuture<>();
+    private final CompletableFuture<CommandResult.Applied> completion = new CompletableFuture<>();
     private @Nullable PendingCommand call;
     private Timer.Cancellable timeout = () -> {};
 
@@ -86,14 +86,14 @@ public final class AdminClient {
       }
     }
 
-    private void answered(CommandResult answer) {
-      if (result.isDone()) {
+    private void answered(CommandResult result) {
+      if (completion.isDone()) {
         return;
       }
-      if (answer instanceof CommandResult.Applied applied) {
+      if (result instanceof CommandResult.Applied applied) {
         timeout.cancel();
-        result.complete(applied);
-      } else if (answer instanceof CommandResult.Stopped stopped) {
+        completion.complete(applied);
+      } else if (result instanceof CommandResult.Stopped stopped) {
         unanswered(stopped.why(), stopped.mayHaveBeenApplied());
       } else if (runtime.isClosing()) {
         unanswered(ClientRuntime.CLOSED, false); // no other session is opened
@@ -121,7 +121,7 @@ public final class AdminClient {
 
     private void fail(String message, boolean mayHaveBeenApplied) {
       timeout.cancel();
-      result.completeExceptionally(
+      completion.completeExceptionally(
           mayHaveBeenApplied && hasEffect
               ? new LeaseIndeterminateException(message)
               : new LeaseUnavailableException(message));

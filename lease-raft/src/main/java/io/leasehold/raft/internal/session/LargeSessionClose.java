@@ -40,8 +40,8 @@ final class LargeSessionClose {
     return outbox.next(size);
   }
 
-  private void answered(CommandResult answer) {
-    if (answer instanceof CommandResult.Applied applied
+  private void answered(CommandResult result) {
+    if (result instanceof CommandResult.Applied applied
         && applied.reply() instanceof Reply.SessionClosed) {
       outbox.drain(call -> call.answer(new CommandResult.SessionGone()));
     }

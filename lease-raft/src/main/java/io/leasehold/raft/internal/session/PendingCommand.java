@@ -44,9 +44,9 @@ public final class PendingCommand {
     state = State.WAITING;
   }
 
-  void answer(CommandResult answer) {
+  void answer(CommandResult result) {
     state = State.ANSWERED;
-    onResult.accept(answer);
+    onResult.accept(result);
   }
 
   private enum State {

@@ -217,7 +217,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     send(
         new PendingCommand(
             new Command.CloseSession(),
-            answer -> onClosed.accept(!(answer instanceof CommandResult.Stopped))));
+            result -> onClosed.accept(!(result instanceof CommandResult.Stopped))));
   }
 
   /**
@@ -237,8 +237,8 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
     answerWaiting(new CommandResult.Stopped(why, false));
   }
 
-  private void answerWaiting(CommandResult answer) {
-    outbox.drain(call -> call.answer(answer));
+  private void answerWaiting(CommandResult result) {
+    outbox.drain(call -> call.answer(result));
   }
 
   private void sendWhenReady() {
@@ -508,7 +508,7 @@ public final class SessionClient implements BatchSender.Owner, Reconciliation.Se
       runtime.run(
           () -> {
             reconciliation.journal().snapshotInstalled(index);
-            send(Placeholders.BARRIER, answer -> {}); // its response has the skipped events
+            send(Placeholders.BARRIER, result -> {}); // its response has the skipped events
           });
     }
 

@@ -22,9 +22,9 @@ final class GrantTest {
   private static final long LIFE = 1_000;
 
   private final Stage stage = new Stage();
-  private final LeaseState holder = stage.holder.node().registry().get("printer", "a");
+  private final LeaseState state = stage.holder.node().registry().get("printer", "a");
   private final LiveSession session = new LiveSession(new SessionId(1, 1), RENEWED);
-  private final Grant grant = new Grant(holder, session, 1, 1, LIFE, 300);
+  private final Grant grant = new Grant(state, session, 1, 1, LIFE, 300);
 
   /** A ticker may start anywhere, so that a deadline may lie beyond its overflow. */
   @Test
@@ -84,8 +84,8 @@ final class GrantTest {
             new RenewalSchedule(LIFE),
             ClientMetrics.NONE);
     LiveSession renewed = new LiveSession(new SessionId(1, 1), 0);
-    Grant brief = new Grant(holder, renewed, 1, 1, LIFE, 300);
-    Grant lasting = new Grant(holder, renewed, 2, 1, LIFE + 1, 300);
+    Grant brief = new Grant(state, renewed, 1, 1, LIFE, 300);
+    Grant lasting = new Grant(state, renewed, 2, 1, LIFE + 1, 300);
     grants.add(brief);
     grants.add(lasting);
     reads[0] = 0;
