@@ -34,7 +34,15 @@ public record BackupReport(
    */
   public static Optional<BackupReport> read(Path backup) {
     try {
-      return new BackupFile(backup).report();
+      return new BackupFile(backup)
+          .summary()
+          .map(
+              stored ->
+                  new BackupReport(
+                      stored.index(),
+                      stored.leases(),
+                      stored.majorityConfirmed(),
+                      stored.longestTtl()));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read backup " + backup + ": " + e.getMessage(), e);
     }

@@ -1,7 +1,6 @@
 package io.leasehold.store.folder;
 
 import io.leasehold.store.BackupContents;
-import io.leasehold.store.BackupReport;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.codec.RowCodec;
@@ -94,7 +93,7 @@ public final class BackupFile {
           TermIndex.valueOf(at.term(), at.index()),
           wallClock.instant(),
           source.tokenFloor(),
-          Optional.of(new BackupReport(at.index(), leases, confirmed, replay.longestTtl())));
+          Optional.of(new BackupSummary(at.index(), leases, confirmed, replay.longestTtl())));
     }
   }
 
@@ -102,10 +101,10 @@ public final class BackupFile {
     return new IOException(file + " already exists", cause);
   }
 
-  /** See {@link BackupReport#read}. */
-  public Optional<BackupReport> report() throws IOException {
+  /** Returns the stored summary; empty if the version that wrote the file stored none. */
+  public Optional<BackupSummary> summary() throws IOException {
     try (BackupArchive archive = new BackupArchive(file)) {
-      return archive.manifest().report();
+      return archive.manifest().summary();
     }
   }
 
@@ -137,8 +136,8 @@ public final class BackupFile {
           return new Verified(
               manifest.contents(),
               copy.table().state().leases(),
-              manifest.report().map(BackupReport::longestTtl).orElseGet(copy::longestTtl),
-              manifest.report().map(BackupReport::majorityConfirmed));
+              manifest.summary().map(BackupSummary::longestTtl).orElseGet(copy::longestTtl),
+              manifest.summary().map(BackupSummary::majorityConfirmed));
         }
       } catch (TableException e) {
         throw new IOException(e.getMessage(), e);

@@ -1,7 +1,6 @@
 package io.leasehold.store.folder;
 
 import io.leasehold.store.BackupContents;
-import io.leasehold.store.BackupReport;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +18,7 @@ import org.apache.ratis.server.protocol.TermIndex;
  * @param name unique to this backup
  * @param at the last log entry in the table
  * @param tokenFloor the token floor of a cluster that was itself restored, or 0
- * @param report empty in backups of earlier versions
+ * @param summary empty in backups of earlier versions
  */
 record BackupManifest(
     String name,
@@ -27,7 +26,7 @@ record BackupManifest(
     TermIndex at,
     Instant savedAt,
     long tokenFloor,
-    Optional<BackupReport> report) {
+    Optional<BackupSummary> summary) {
 
   static final String FILE = "backup.properties";
   static final int BYTES_MAX = 16 << 10;
@@ -49,10 +48,10 @@ record BackupManifest(
     lines.add("index=" + at.getIndex());
     lines.add("takenAtSeconds=" + savedAt.getEpochSecond());
     lines.add("tokenFloor=" + tokenFloor);
-    if (report.isPresent()) {
-      lines.add("leases=" + report.get().leases());
-      lines.add("majorityConfirmed=" + report.get().majorityConfirmed());
-      lines.add("longestTtlMillis=" + report.get().longestTtl().toMillis());
+    if (summary.isPresent()) {
+      lines.add("leases=" + summary.get().leases());
+      lines.add("majorityConfirmed=" + summary.get().majorityConfirmed());
+      lines.add("longestTtlMillis=" + summary.get().longestTtl().toMillis());
     }
     return (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8);
   }
@@ -75,11 +74,11 @@ record BackupManifest(
         TermIndex.valueOf(number(fields, "term"), number(fields, "index")),
         Instant.ofEpochSecond(number(fields, "takenAtSeconds")),
         fields.containsKey("tokenFloor") ? number(fields, "tokenFloor") : 0,
-        fields.containsKey("leases") ? Optional.of(report(fields)) : Optional.empty());
+        fields.containsKey("leases") ? Optional.of(summary(fields)) : Optional.empty());
   }
 
-  private static BackupReport report(Properties fields) throws IOException {
-    return new BackupReport(
+  private static BackupSummary summary(Properties fields) throws IOException {
+    return new BackupSummary(
         number(fields, "index"),
         number(fields, "leases"),
         Boolean.parseBoolean(field(fields, "majorityConfirmed", "true|false")),

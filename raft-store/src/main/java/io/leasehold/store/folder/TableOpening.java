@@ -66,7 +66,8 @@ public record TableOpening(DataDirectory directory, SnapshotFiles snapshots) {
     if (opened.appliedIndex() < snapshotIndex) {
       throw new StoreStartException(
           "the snapshot of entry %s in %s is damaged (it ends at entry %s): %s"
-              .formatted(snapshotIndex, directory.raft(), opened.appliedIndex(), Remedies.LOST_STATE),
+              .formatted(
+                  snapshotIndex, directory.raft(), opened.appliedIndex(), Remedies.LOST_STATE),
           null);
     }
     directory.requireLogUpTo(opened.appliedIndex(), snapshotIndex);

@@ -116,7 +116,8 @@ public final class Membership implements AutoCloseable {
     this.watch = new MemberWatch(pauses, ticker, roster::peer, this::otherDirectory);
     // A restore or recovery is an explicit request for a new cluster.
     this.mayBootstrap = options.bootstrap() || !directory.identity().origin().backup().isEmpty();
-    this.search = new PeerDiscovery(config, directory.identity().peer(), mayBootstrap, roster, timer);
+    this.search =
+        new PeerDiscovery(config, directory.identity().peer(), mayBootstrap, roster, timer);
   }
 
   PeerInfo peerInfo() {
@@ -214,7 +215,9 @@ public final class Membership implements AutoCloseable {
   /** Returns Ratis' configuration, or the saved one if that is empty. */
   private RaftConfiguration members() {
     RaftConfiguration inLog = local.division().getRaftConf();
-    return inLog.getAllPeers(RaftPeerRole.FOLLOWER).isEmpty() ? directory.identity().members() : inLog;
+    return inLog.getAllPeers(RaftPeerRole.FOLLOWER).isEmpty()
+        ? directory.identity().members()
+        : inLog;
   }
 
   /**

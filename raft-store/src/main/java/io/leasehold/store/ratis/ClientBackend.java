@@ -10,7 +10,9 @@ import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.core.StoreState;
+import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.NodeIdentity;
+import io.leasehold.store.members.Membership;
 import io.leasehold.store.rocks.TableException;
 import io.leasehold.store.rocks.TableReader;
 import java.time.Duration;
@@ -20,7 +22,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Connects the client port to a replica. */
-record ClientBackend(LeaseStore store, ReplicaParts parts) implements Backend {
+record ClientBackend(
+    LeaseStore store,
+    DataDirectory directory,
+    LeaseStateMachine stateMachine,
+    Membership membership,
+    ReplicaReport report)
+    implements Backend {
 
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, Duration maxDelay) {
@@ -29,7 +37,7 @@ record ClientBackend(LeaseStore store, ReplicaParts parts) implements Backend {
 
   @Override
   public CompletionStage<LeaseStore.Reading> readAt(long index) {
-    Optional<String> waiting = parts.report.waitsFor();
+    Optional<String> waiting = report.waitsFor();
     return waiting.isPresent()
         ? CompletableFuture.failedFuture(new ProposeException(waiting.get(), true, null))
         : store.readAt(index);
@@ -47,7 +55,7 @@ record ClientBackend(LeaseStore store, ReplicaParts parts) implements Backend {
 
   @Override
   public Optional<String> clusterId() {
-    NodeIdentity identity = parts.directory.identity();
+    NodeIdentity identity = directory.identity();
     return identity.hasGroup()
         ? Optional.of(identity.groupId().getUuid().toString())
         : Optional.empty();
@@ -55,17 +63,17 @@ record ClientBackend(LeaseStore store, ReplicaParts parts) implements Backend {
 
   @Override
   public StoreState state() {
-    return parts.stateMachine.appliedState();
+    return stateMachine.appliedState();
   }
 
   @Override
   public Optional<String> clientAddress(String member) {
-    return parts.membership.clientAddress(member);
+    return membership.clientAddress(member);
   }
 
   @Override
   public Usage usage(SessionRange client) {
-    try (TableReader table = parts.stateMachine.reader()) {
+    try (TableReader table = stateMachine.reader()) {
       List<SessionId> sessions = table.sessionIds(client.id(0), SessionRange.PREFIX_BYTES);
       int claims = 0;
       for (SessionId session : sessions) {

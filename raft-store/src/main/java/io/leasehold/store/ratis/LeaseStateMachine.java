@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
@@ -58,7 +59,7 @@ final class LeaseStateMachine extends BaseStateMachine {
   private final LeaderClock clock;
   private final LeaderStamp stamp;
   private final FatalErrorHandler fatalErrors;
-  private final Listener listener;
+  private final Supplier<Listener> listener;
   private final SnapshotFiles snapshots;
 
   private volatile @Nullable RocksLeaseTable table;
@@ -73,7 +74,7 @@ final class LeaseStateMachine extends BaseStateMachine {
       Ticker ticker,
       Clock wallClock,
       IntSupplier sharedFormat,
-      Listener listener) {
+      Supplier<Listener> listener) {
     this.directory = directory;
     this.snapshots = directory.snapshots(ticker);
     this.machine = machine;
@@ -82,7 +83,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     this.stamp =
         new LeaderStamp(
             directory, batches, entries, clock, wallClock, sharedFormat, () -> applied.lastToken());
-    this.fatalErrors = new FatalErrorHandler(directory, listener::failed);
+    this.fatalErrors = new FatalErrorHandler(directory, why -> listener.get().failed(why));
     this.listener = listener;
   }
 
@@ -170,7 +171,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     getLifeCycle()
         .startAndTransition(
             () -> {
-              listener.begins(server, group);
+              listener.get().begins(server, group);
               // Ratis has created or loaded its state, but has not voted yet.
               directory.identity().joined();
               snapshots.init(storage);
@@ -185,7 +186,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     applied = opened.state();
     // Ratis replays from the snapshot; entries already in the table are skipped.
     setLastAppliedTermIndex(snapshots.latest().orElse(TermIndex.INITIAL_VALUE));
-    listener.opened();
+    listener.get().opened();
   }
 
   /** The leader is about to replace the snapshots; the apply thread will reinitialize. */
@@ -219,7 +220,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     }
     long index = table().appliedIndex();
     LOG.info("snapshot of the leader installed at index {}", index);
-    listener.replaced(index);
+    listener.get().replaced(index);
   }
 
   /** Called after the last entry has been applied. */
@@ -271,7 +272,7 @@ final class LeaseStateMachine extends BaseStateMachine {
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto entry = transaction.getLogEntry();
     long index = entry.getIndex();
-    listener.read(entry.getStateMachineLogEntry().getLogData().size());
+    listener.get().read(entry.getStateMachineLogEntry().getLogData().size());
     try {
       return CompletableFuture.completedFuture(apply(transaction, entry.getTerm(), index));
     } catch (RuntimeException | Error e) {
@@ -296,7 +297,7 @@ final class LeaseStateMachine extends BaseStateMachine {
     }
     applied = current.state();
     updateLastAppliedTermIndex(term, index);
-    listener.applied(index, outcome);
+    listener.get().applied(index, outcome);
     return response(transaction.getClientRequest(), outcome.replies());
   }
 
@@ -326,7 +327,7 @@ final class LeaseStateMachine extends BaseStateMachine {
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     updateLastAppliedTermIndex(term, index);
-    listener.passed(index);
+    listener.get().passed(index);
   }
 
   @Override
@@ -354,17 +355,17 @@ final class LeaseStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyLeaderReady() {
-    listener.leads();
+    listener.get().leads();
   }
 
   @Override
   public void notifyNotLeader(Collection<TransactionContext> pending) {
-    listener.follows();
+    listener.get().follows();
   }
 
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId member, @Nullable RaftPeerId leader) {
-    listener.leaderChanged(Optional.ofNullable(leader).map(PeerIdentity::nameOf));
+    listener.get().leaderChanged(Optional.ofNullable(leader).map(PeerIdentity::nameOf));
   }
 
   /** Ratis shuts down a single group when this member has been removed from it. */

@@ -63,7 +63,6 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private final ReplicaParts parts;
   private final RaftServer server;
   private final ReplicaShutdown shutdown;
-  private final ReplicaMonitor monitor;
   private final ReplicaBackup backups;
   private final Combiner combiner;
   private final Administration administration;
@@ -81,7 +80,6 @@ public final class Replica implements LeaseStore, AutoCloseable {
       Deque<Runnable> opened)
       throws IOException {
     Supervisor supervisor = new Supervisor(config.nodeId(), this::checkThreads, this::stopAborted);
-    ReplicaEvents events = new ReplicaEvents(this::parts, this::stop);
     this.parts =
         new ReplicaParts(
             config,
@@ -90,12 +88,10 @@ public final class Replica implements LeaseStore, AutoCloseable {
             ticker,
             wallClock,
             supervisor,
-            events,
-            events,
+            this::stop,
             closed::get,
             opened);
-    this.monitor = new ReplicaMonitor(parts, events, closed::get);
-    this.backups = new ReplicaBackup(parts, wallClock);
+    this.backups = parts.newBackups(wallClock);
     this.combiner =
         new Combiner(new CombinedLog(), new BatchCodec(Limits.DEFAULT), ticker, parts.timer);
     this.administration =
@@ -107,16 +103,12 @@ public final class Replica implements LeaseStore, AutoCloseable {
     // After every step that can fail, because only a started server can be closed.
     this.server =
         parts.newServer(ticker, new AdminService(config.nodeId(), administration).forMembers());
-    this.shutdown = new ReplicaShutdown(parts, server, ratisGlobals);
-  }
-
-  private ReplicaParts parts() {
-    return parts;
+    this.shutdown = parts.newShutdown(server, ratisGlobals);
   }
 
   private void checkThreads() {
-    monitor.checkThreads();
     if (!parts.report.isOver()) {
+      parts.checkThreads();
       clients.ifPresent(ClientPort::checkThreads);
     }
   }
@@ -182,7 +174,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
     if (parts.config.clientPort().isPresent()) {
       clients = Optional.of(openClientPort(ticker));
     }
-    monitor.start();
+    parts.startChecks();
     return this;
   }
 
@@ -197,7 +189,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
     revokers.addAll(admins);
     return ClientPort.start(
         parts.config.withClientPort(port.withRevokers(revokers)),
-        new ClientBackend(this, parts),
+        parts.newClientBackend(this),
         admin,
         parts.tls,
         ticker);

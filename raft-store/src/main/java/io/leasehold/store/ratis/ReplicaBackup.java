@@ -2,7 +2,9 @@ package io.leasehold.store.ratis;
 
 import io.leasehold.concurrent.Threads;
 import io.leasehold.store.ProposeException;
+import io.leasehold.store.StoreConfig;
 import io.leasehold.store.folder.BackupFile;
+import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.rocks.TableException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,23 +14,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Writes backups of a running replica, each on its own thread. */
-record ReplicaBackup(ReplicaParts parts, Clock wallClock) {
+record ReplicaBackup(
+    StoreConfig config,
+    DataDirectory directory,
+    LeaseStateMachine stateMachine,
+    LocalServer local,
+    Clock wallClock) {
 
   CompletionStage<Long> write(Path file, boolean confirmed) {
     return CompletableFuture.supplyAsync(
         () -> backupNow(file, confirmed),
-        task -> Threads.named("leasehold-" + parts.config.nodeId() + "-backup", task).start());
+        task -> Threads.named("leasehold-" + config.nodeId() + "-backup", task).start());
   }
 
   private long backupNow(Path file, boolean confirmed) {
     try {
       BackupFile.Source source =
           new BackupFile.Source(
-              parts.config.cluster(),
-              parts.directory.identity().origin().tokenFloor(),
-              parts.stateMachine.table(),
-              confirmed ? Optional.empty() : Optional.of(parts.local.division().getRaftLog()));
-      return new BackupFile(file).write(source, parts.directory.unfinishedBackup(), wallClock);
+              config.cluster(),
+              directory.identity().origin().tokenFloor(),
+              stateMachine.table(),
+              confirmed ? Optional.empty() : Optional.of(local.division().getRaftLog()));
+      return new BackupFile(file).write(source, directory.unfinishedBackup(), wallClock);
     } catch (IOException | TableException | IllegalStateException e) {
       throw new ProposeException(
           "no backup was written to %s: %s".formatted(file, e.getMessage()), true, e);

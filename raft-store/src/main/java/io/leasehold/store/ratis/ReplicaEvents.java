@@ -2,155 +2,159 @@ package io.leasehold.store.ratis;
 
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.EntryOutcome;
+import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.folder.SnapshotSchedule;
 import io.leasehold.store.members.Membership;
+import io.leasehold.store.members.Roster;
 import io.leasehold.store.rocks.TableReader;
+import io.leasehold.store.workaround.LogAppenders;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Dispatches state machine and membership events to the replica's components. Thread-safe. */
-final class ReplicaEvents implements LeaseStateMachine.Listener, Membership.Listener {
+/** Dispatches the state machine's events to the replica's components. Thread-safe. */
+final class ReplicaEvents implements LeaseStateMachine.Listener {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicaEvents.class);
-
-  private final Supplier<ReplicaParts> parts;
+  private final String node;
+  private final DataDirectory directory;
+  private final NodeTimer timer;
+  private final LocalServer local;
+  private final LeaseStateMachine stateMachine;
+  private final Roster roster;
+  private final Membership membership;
+  private final Proposer proposer;
+  private final LogAppenders appenders;
+  private final ExpiryProposer expiry;
+  private final ExpiryLog expiryLog;
+  private final SnapshotSchedule snapshotSchedule;
+  private final WatchHub watchers;
+  private final ReplicaReads reads;
+  private final LeaderAnnouncer leader;
   private final Consumer<String> stop;
-  private final Object leaderLock = new Object();
-  private Optional<String> toldLeader = Optional.empty();
 
   /**
-   * @param parts available before the first event
    * @param stop stops the replica after a fatal error
    */
-  ReplicaEvents(Supplier<ReplicaParts> parts, Consumer<String> stop) {
-    this.parts = parts;
+  ReplicaEvents(
+      String node,
+      DataDirectory directory,
+      NodeTimer timer,
+      LocalServer local,
+      LeaseStateMachine stateMachine,
+      Roster roster,
+      Membership membership,
+      Proposer proposer,
+      LogAppenders appenders,
+      ExpiryProposer expiry,
+      ExpiryLog expiryLog,
+      SnapshotSchedule snapshotSchedule,
+      WatchHub watchers,
+      ReplicaReads reads,
+      LeaderAnnouncer leader,
+      Consumer<String> stop) {
+    this.node = node;
+    this.directory = directory;
+    this.timer = timer;
+    this.local = local;
+    this.stateMachine = stateMachine;
+    this.roster = roster;
+    this.membership = membership;
+    this.proposer = proposer;
+    this.appenders = appenders;
+    this.expiry = expiry;
+    this.expiryLog = expiryLog;
+    this.snapshotSchedule = snapshotSchedule;
+    this.watchers = watchers;
+    this.reads = reads;
+    this.leader = leader;
     this.stop = stop;
-  }
-
-  private ReplicaParts parts() {
-    return parts.get();
-  }
-
-  /** Publishes the leader if it has changed. */
-  void tellLeader(Optional<String> leader) {
-    synchronized (leaderLock) {
-      if (toldLeader.equals(leader)) {
-        return;
-      }
-      toldLeader = leader;
-      parts().timer.execute(() -> parts().leaderWatch.leaderChanged(leader));
-    }
-    parts().proposer.leaderChanged(leader);
-    LOG.info(
-        "node {}: {}",
-        parts().config.nodeId(),
-        leader.map(id -> id + " leads").orElse("no leader is known"));
-    parts().watchers.leaderChanged(leader);
-  }
-
-  @Override
-  public void membersChanged() {
-    parts().timer.execute(() -> parts().leaderWatch.leaderChanged(parts().report.leader()));
-  }
-
-  @Override
-  public void dismissed() {
-    parts().stateMachine.fatalErrors().dismissed();
-  }
-
-  @Override
-  public void failed(Exception cause) {
-    parts().stateMachine.fatalErrors().fail("this node cannot join its Raft group", cause);
   }
 
   @Override
   public void begins(RaftServer server, RaftGroupId group) throws IOException {
-    parts().local.bind(server, group);
-    parts().membership.follow();
+    local.bind(server, group);
+    membership.follow();
   }
 
   @Override
   public void opened() {
-    parts().tableOpened();
+    expiry.tableOpened(
+        (after, limit) -> {
+          try (TableReader view = stateMachine.reader()) {
+            return view.page("", after, limit);
+          }
+        });
   }
 
   @Override
   public void read(int bytes) {
-    parts().snapshotSchedule.applied(bytes);
+    snapshotSchedule.applied(bytes);
   }
 
   @Override
   public void applied(long index, EntryOutcome outcome) {
-    parts().expiry.applied(outcome.changes());
-    parts().expiryLog.applied(index, outcome.events());
-    parts().watchers.applied(index, outcome.events());
-    parts().reads.applied(index);
-    if (parts().appenders.hasFollowers()) {
-      switch (CommitUrgency.of(outcome, parts().config.nodeId())) {
+    expiry.applied(outcome.changes());
+    expiryLog.applied(index, outcome.events());
+    watchers.applied(index, outcome.events());
+    reads.applied(index);
+    if (appenders.hasFollowers()) {
+      switch (CommitUrgency.of(outcome, node)) {
         case NOW ->
-            parts()
-                .appenders
-                .tellCommit(
-                    index,
-                    peer ->
-                        CommitUrgency.concerns(outcome, PeerIdentity.nameOf(peer), this::isMember));
-        case SOON -> parts().appenders.tellCommitSoon(index);
+            appenders.tellCommit(
+                index,
+                peer -> CommitUrgency.concerns(outcome, PeerIdentity.nameOf(peer), this::isMember));
+        case SOON -> appenders.tellCommitSoon(index);
         case NONE -> {}
       }
     }
   }
 
-  private boolean isMember(String node) {
-    return node.equals(parts().config.nodeId()) || parts().roster.others().contains(node);
+  private boolean isMember(String name) {
+    return name.equals(node) || roster.others().contains(name);
   }
 
   @Override
   public void replaced(long index) {
-    parts().snapshotSchedule.installed();
-    parts().watchers.replaced(index);
-    parts().reads.applied(index);
+    snapshotSchedule.installed();
+    watchers.replaced(index);
+    reads.applied(index);
   }
 
   @Override
   public void passed(long index) {
-    parts().reads.applied(index);
+    reads.applied(index);
   }
 
   @Override
   public void leads() {
-    try (TableReader view = parts().stateMachine.reader()) {
-      parts().expiry.lead(view);
+    try (TableReader view = stateMachine.reader()) {
+      expiry.lead(view);
     }
-    tellLeader(Optional.of(parts().config.nodeId()));
-    parts().timer.execute(this::commitTokenFloor);
+    leader.announce(Optional.of(node));
+    timer.execute(this::commitTokenFloor);
   }
 
   /** Only restored members know the token floor, so it must be in the log before others join. */
   private void commitTokenFloor() {
-    if (parts().directory.identity().origin().tokenFloor()
-        > parts().stateMachine.appliedState().lastToken()) {
-      var unused =
-          parts().proposer.proposeHere(Batch.ofStore(List.of())); // The next leader retries.
+    if (directory.identity().origin().tokenFloor() > stateMachine.appliedState().lastToken()) {
+      var unused = proposer.proposeHere(Batch.ofStore(List.of())); // The next leader retries.
     }
   }
 
   @Override
   public void follows() {
-    parts().expiry.follow();
+    expiry.follow();
   }
 
   /** This node announces its own leadership only once it is ready, in {@link #leads}. */
   @Override
-  public void leaderChanged(Optional<String> leader) {
-    if (!leader.equals(Optional.of(parts().config.nodeId()))) {
-      tellLeader(leader);
+  public void leaderChanged(Optional<String> current) {
+    if (!current.equals(Optional.of(node))) {
+      leader.announce(current);
     }
   }
 

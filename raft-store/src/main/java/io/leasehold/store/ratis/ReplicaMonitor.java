@@ -1,9 +1,10 @@
 package io.leasehold.store.ratis;
 
-import io.leasehold.store.guard.MemberTls;
-import io.leasehold.store.members.AutoReplacement;
+import io.leasehold.store.folder.DataDirectory;
+import io.leasehold.store.members.Membership;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -17,85 +18,98 @@ final class ReplicaMonitor {
    */
   private static final Duration TICK = Duration.ofMillis(200);
 
-  private final ReplicaParts parts;
-  private final ReplicaEvents events;
+  private final String node;
+  private final DataDirectory directory;
+  private final LocalServer local;
+  private final LeaseStateMachine stateMachine;
+  private final Membership membership;
+  private final ExpiryLog expiryLog;
+  private final ReplicaReport report;
+  private final LeaderAnnouncer leader;
+  private final List<Runnable> alwaysChecks;
+  private final List<Runnable> serverChecks;
   private final BooleanSupplier closed;
 
   /** Completes once the peers have had time to report why the server stopped. */
   private @Nullable CompletableFuture<Void> askedWhyDead;
 
-  ReplicaMonitor(ReplicaParts parts, ReplicaEvents events, BooleanSupplier closed) {
-    this.parts = parts;
-    this.events = events;
+  /**
+   * @param alwaysChecks run at every tick
+   * @param serverChecks run while the Raft server is alive
+   */
+  ReplicaMonitor(
+      String node,
+      DataDirectory directory,
+      LocalServer local,
+      LeaseStateMachine stateMachine,
+      Membership membership,
+      ExpiryLog expiryLog,
+      ReplicaReport report,
+      LeaderAnnouncer leader,
+      List<Runnable> alwaysChecks,
+      List<Runnable> serverChecks,
+      BooleanSupplier closed) {
+    this.node = node;
+    this.directory = directory;
+    this.local = local;
+    this.stateMachine = stateMachine;
+    this.membership = membership;
+    this.expiryLog = expiryLog;
+    this.report = report;
+    this.leader = leader;
+    this.alwaysChecks = alwaysChecks;
+    this.serverChecks = serverChecks;
     this.closed = closed;
   }
 
   /** Starts the checks. Called by the thread that starts the node. */
-  void start() {
-    parts.timer.repeat(TICK, this::tick);
-    parts.supervisor.start();
-  }
-
-  /** Throws if an essential thread has ended. Runs on the supervisor's thread. */
-  void checkThreads() {
-    if (!parts.report.isOver()) {
-      parts.eventLoops.check();
-      parts.ratisThreads.check();
-    }
+  void start(NodeTimer timer) {
+    timer.repeat(TICK, this::tick);
   }
 
   private void tick() {
-    parts.pauses.tick();
-    parts.tls.ifPresent(MemberTls::tick);
-    parts.expiry.tick();
-    Optional<String> leader = parts.report.leader();
-    if (!leader.equals(Optional.of(parts.config.nodeId()))) {
-      events.tellLeader(leader); // corrects events that arrived out of order
+    alwaysChecks.forEach(Runnable::run);
+    Optional<String> current = report.leader();
+    if (!current.equals(Optional.of(node))) {
+      leader.announce(current); // corrects events that arrived out of order
     }
-    if (closed.getAsBoolean() || !parts.local.isBound()) {
+    if (closed.getAsBoolean() || !local.isBound()) {
       return;
     }
-    parts.membership.follow();
-    if (leader.isPresent()) {
-      parts.expiryLog.beginAfter(
-          () -> Math.max(parts.local.committedIndex(), parts.local.lastIndex()));
+    membership.follow();
+    if (current.isPresent()) {
+      expiryLog.beginAfter(() -> Math.max(local.committedIndex(), local.lastIndex()));
     }
-    if (parts.local.isAlive()) {
+    if (local.isAlive()) {
       checkDataDirectory();
-      parts.watchdog.tick();
-      parts.diskStalls.tick();
-      parts.corruptionStepDown.tick();
-      parts.membership.tick();
-      parts.autoReplacement.ifPresent(AutoReplacement::tick);
-      parts.snapshots.tick();
+      serverChecks.forEach(Runnable::run);
     } else if (askedWhyDead == null) {
       // A disk error may be about to be reported. Ratis also stops a removed member silently.
-      askedWhyDead = parts.membership.ask();
+      askedWhyDead = membership.ask();
     } else if (askedWhyDead.isDone()) {
-      if (!parts.local.isToStay()) {
-        parts.stateMachine.fatalErrors().dismissed();
+      if (!local.isToStay()) {
+        stateMachine.fatalErrors().dismissed();
       }
-      parts.stateMachine.fatalErrors().stopped(); // no effect if the cause is already known
+      stateMachine.fatalErrors().stopped(); // no effect if the cause is already known
     }
   }
 
   private void checkDataDirectory() {
     // A leader may apply entries that only its followers have flushed.
-    parts.directory.noteApplied(
-        Math.min(parts.stateMachine.appliedIndex(), parts.local.flushedIndex()));
+    directory.noteApplied(Math.min(stateMachine.appliedIndex(), local.flushedIndex()));
     try {
-      if (parts.directory.isVoteLost(parts.local::term)) {
+      if (directory.isVoteLost(local::term)) {
         throw new IOException("the vote file is empty, possibly because the disk is full");
       }
     } catch (IOException e) {
-      parts.stateMachine.fatalErrors().fail("this member cannot write its vote", e);
+      stateMachine.fatalErrors().fail("this member cannot write its vote", e);
     }
     try {
-      if (!parts.directory.isStillOwn()) {
+      if (!directory.isStillOwn()) {
         throw new IOException("node.lock was deleted, and another process has locked a new one");
       }
     } catch (IOException e) {
-      parts.stateMachine.fatalErrors().fail("this member cannot keep its data directory locked", e);
+      stateMachine.fatalErrors().fail("this member cannot keep its data directory locked", e);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.Subscription;
+import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
@@ -48,6 +49,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -58,7 +60,10 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 
-/** Creates and connects the components of a replica. */
+/**
+ * Creates and connects the components of a replica. Only {@link Replica} refers to this class;
+ * every component is given the others that it uses.
+ */
 final class ReplicaParts {
 
   /** The longest time between snapshots, unless the log is idle. */
@@ -68,37 +73,32 @@ final class ReplicaParts {
   final StoreOptions options;
   final DataDirectory directory;
   final Supervisor supervisor;
-  final EventLoops eventLoops = new EventLoops();
-  final RatisThreads ratisThreads;
+  private final EventLoops eventLoops = new EventLoops();
+  private final RatisThreads ratisThreads;
   final NodeTimer timer;
   final MemberChannels channels;
-  final Roster roster;
+  private final Roster roster;
   final LocalServer local;
   final Membership membership;
   final WatchHub watchers = new WatchHub();
   final ReplicaReads reads;
-  final LogAppenders appenders;
-  final LeaseStateMachine stateMachine;
-  final ExpiryProposer expiry;
-  final ExpiryLog expiryLog;
+  private final LogAppenders appenders;
+  private final LeaseStateMachine stateMachine;
   final Proposer proposer;
   final Operations operations;
   final MembershipChange membershipChange;
-  final Optional<AutoReplacement> autoReplacement;
-  final SnapshotSchedule snapshotSchedule;
   final SnapshotTaker snapshots;
-  final PauseDetector pauses;
-  final Watchdog watchdog;
-  final LeaderWatch leaderWatch;
-  final DiskStallDetector diskStalls;
-  final CorruptionStepDown corruptionStepDown;
+  private final LeaderWatch leaderWatch;
   final RefusalLog refusals;
   final Optional<MemberTls> tls;
   final ReplicaReport report;
-  final Subscription ratisMeters;
+  private final Subscription ratisMeters;
   private final AddressBook addresses;
+  private final LeaseStateMachine.Listener events;
+  private final ReplicaMonitor monitor;
 
   /**
+   * @param stop stops the replica after a fatal error
    * @param opened collects the steps that undo a construction that fails halfway
    */
   ReplicaParts(
@@ -108,8 +108,7 @@ final class ReplicaParts {
       Ticker ticker,
       Clock wallClock,
       Supervisor supervisor,
-      LeaseStateMachine.Listener logEvents,
-      Membership.Listener memberEvents,
+      Consumer<String> stop,
       BooleanSupplier closed,
       Deque<Runnable> opened) {
     this.config = config;
@@ -118,7 +117,7 @@ final class ReplicaParts {
     this.supervisor = supervisor;
     this.timer = new NodeTimer("leasehold-" + config.nodeId(), supervisor::abort);
     opened.push(timer::close);
-    this.snapshotSchedule =
+    SnapshotSchedule snapshotSchedule =
         new SnapshotSchedule(config.snapshotLogBytes(), SNAPSHOT_INTERVAL, ticker);
     RaftPeerId self = directory.identity().peer();
     this.ratisMeters = MicrometerRegistries.retainGlobally(self.toString());
@@ -141,9 +140,10 @@ final class ReplicaParts {
     this.local = new LocalServer(roster::peer);
     directory.logEvents().useTerm(local::term);
     this.ratisThreads = new RatisThreads(local);
-    this.pauses = new PauseDetector(config.nodeId(), ticker);
+    PauseDetector pauses = new PauseDetector(config.nodeId(), ticker);
     this.membership =
-        new Membership(config, options, directory, local, roster, pauses, ticker, timer, memberEvents);
+        new Membership(
+            config, options, directory, local, roster, pauses, ticker, timer, new MemberEvents());
     Limits limits = Limits.DEFAULT;
     BatchCodec batches = new BatchCodec(limits);
     this.stateMachine =
@@ -155,7 +155,7 @@ final class ReplicaParts {
             ticker,
             wallClock,
             membership::sharedFormat,
-            logEvents);
+            this::events);
     this.proposer =
         new Proposer(
             config.nodeId(), directory.identity()::groupId, local, local::leader, roster, batches);
@@ -169,7 +169,7 @@ final class ReplicaParts {
             new Admission(config, membership, connect, timer),
             ticker,
             timer);
-    this.autoReplacement =
+    Optional<AutoReplacement> autoReplacement =
         options
             .autoReplaceAfter()
             .map(
@@ -193,8 +193,8 @@ final class ReplicaParts {
             local,
             stateMachine.fatalErrors()::fail,
             timer);
-    this.expiryLog = new ExpiryLog(config.nodeId());
-    this.expiry =
+    ExpiryLog expiryLog = new ExpiryLog(config.nodeId());
+    ExpiryProposer expiry =
         new ExpiryProposer(stateMachine.clock(), this::look, proposer::proposeHere, timer);
     // A leader with a corrupt log cannot catch followers up, so it must stop.
     this.appenders =
@@ -206,8 +206,8 @@ final class ReplicaParts {
     this.leaderWatch =
         new LeaderWatch(
             config.nodeId(), roster::voters, elections, new MemberLinks(roster), timer, ticker);
-    this.diskStalls = new DiskStallDetector(config, local, ticker);
-    this.corruptionStepDown =
+    DiskStallDetector diskStalls = new DiskStallDetector(config, local, ticker);
+    CorruptionStepDown corruptionStepDown =
         new CorruptionStepDown(
             config,
             () -> snapshots.warning().isPresent(),
@@ -227,23 +227,95 @@ final class ReplicaParts {
             new DiskMeasure(config.nodeId(), directory, ticker),
             supervisor,
             closed);
-    this.watchdog = new Watchdog(config, local, roster, pauses, ticker, timer);
+    Watchdog watchdog = new Watchdog(config, local, roster, pauses, ticker, timer);
+    String node = config.nodeId();
+    LeaderAnnouncer leader = new LeaderAnnouncer(node, timer, leaderWatch, proposer, watchers);
+    this.events =
+        new ReplicaEvents(
+            node,
+            directory,
+            timer,
+            local,
+            stateMachine,
+            roster,
+            membership,
+            proposer,
+            appenders,
+            expiry,
+            expiryLog,
+            snapshotSchedule,
+            watchers,
+            reads,
+            leader,
+            stop);
+    this.monitor =
+        new ReplicaMonitor(
+            node,
+            directory,
+            local,
+            stateMachine,
+            membership,
+            expiryLog,
+            report,
+            leader,
+            List.of(pauses::tick, () -> tls.ifPresent(MemberTls::tick), expiry::tick),
+            List.of(
+                watchdog::tick,
+                diskStalls::tick,
+                corruptionStepDown::tick,
+                membership::tick,
+                () -> autoReplacement.ifPresent(AutoReplacement::tick),
+                snapshots::tick),
+            closed);
+  }
+
+  /** The state machine exists before its listener, and has no event until the server starts. */
+  private LeaseStateMachine.Listener events() {
+    return events;
+  }
+
+  void startChecks() {
+    monitor.start(timer);
+    supervisor.start();
+  }
+
+  /** Throws if an essential thread has ended. Runs on the supervisor's thread. */
+  void checkThreads() {
+    eventLoops.check();
+    ratisThreads.check();
+  }
+
+  ReplicaBackup newBackups(Clock wallClock) {
+    return new ReplicaBackup(config, directory, stateMachine, local, wallClock);
+  }
+
+  ClientBackend newClientBackend(LeaseStore store) {
+    return new ClientBackend(store, directory, stateMachine, membership, report);
+  }
+
+  ReplicaShutdown newShutdown(RaftServer server, Subscription ratisGlobals) {
+    return new ReplicaShutdown(
+        config,
+        directory,
+        supervisor,
+        timer,
+        local,
+        stateMachine,
+        roster,
+        membership,
+        reads,
+        watchers,
+        snapshots,
+        tls,
+        ratisMeters,
+        server,
+        ratisGlobals);
   }
 
   private List<Command> look(Function<ExpiryView, List<Command>> question) {
     try (TableReader view = stateMachine.reader()) {
       return question.apply(view);
     }
-  }
-
-  /** Reports a newly opened or replaced table to the components that index it. */
-  void tableOpened() {
-    expiry.tableOpened(
-        (after, limit) -> {
-          try (TableReader view = stateMachine.reader()) {
-            return view.page("", after, limit);
-          }
-        });
   }
 
   /** Builds the Raft server, which the caller must start and close. */
@@ -290,30 +362,21 @@ final class ReplicaParts {
     return local.isBound() ? roster.membersOf(local.division().getRaftConf()) : List.of();
   }
 
-  private record KnownGroup(
-      NodeIdentity identity, LocalServer local, Roster roster, AddressBook addresses)
-      implements CallerGuard.Group {
+  private final class MemberEvents implements Membership.Listener {
 
     @Override
-    public Optional<RaftGroupId> id() {
-      return identity.hasGroup() ? Optional.of(identity.groupId()) : Optional.empty();
+    public void membersChanged() {
+      timer.execute(() -> leaderWatch.leaderChanged(report.leader()));
     }
 
     @Override
-    public boolean has(String name) {
-      List<Member> members =
-          local.isBound() ? roster.membersOf(local.division().getRaftConf()) : roster.members();
-      return members.stream().anyMatch(member -> member.id().equals(name));
+    public void dismissed() {
+      stateMachine.fatalErrors().dismissed();
     }
 
     @Override
-    public boolean serves(RaftPeerId peer) {
-      return !local.isBound() || !local.info().isLeader() || local.hasInGroup(peer);
-    }
-
-    @Override
-    public void expect(Member member) {
-      addresses.add(member);
+    public void failed(Exception cause) {
+      stateMachine.fatalErrors().fail("this node cannot join its Raft group", cause);
     }
   }
 

@@ -2,10 +2,16 @@ package io.leasehold.store.ratis;
 
 import io.leasehold.Subscription;
 import io.leasehold.concurrent.Threads;
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.folder.DataDirectory;
+import io.leasehold.store.folder.SnapshotTaker;
 import io.leasehold.store.guard.MemberTls;
+import io.leasehold.store.members.Membership;
+import io.leasehold.store.members.Roster;
 import io.leasehold.store.workaround.ServerClosing;
 import io.leasehold.store.workaround.ServerStart;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -20,21 +26,60 @@ final class ReplicaShutdown {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaShutdown.class);
 
-  private final ReplicaParts parts;
+  private final StoreConfig config;
+  private final DataDirectory directory;
+  private final Supervisor supervisor;
+  private final NodeTimer timer;
+  private final LocalServer local;
+  private final LeaseStateMachine stateMachine;
+  private final Roster roster;
+  private final Membership membership;
+  private final ReplicaReads reads;
+  private final WatchHub watchers;
+  private final SnapshotTaker snapshots;
+  private final Optional<MemberTls> tls;
+  private final Subscription meters;
   private final RaftServer server;
   private final Subscription ratisGlobals;
   private final AtomicBoolean stopped = new AtomicBoolean();
   private final Object closingLock = new Object();
   private boolean serverClosed;
 
-  ReplicaShutdown(ReplicaParts parts, RaftServer server, Subscription ratisGlobals) {
-    this.parts = parts;
+  ReplicaShutdown(
+      StoreConfig config,
+      DataDirectory directory,
+      Supervisor supervisor,
+      NodeTimer timer,
+      LocalServer local,
+      LeaseStateMachine stateMachine,
+      Roster roster,
+      Membership membership,
+      ReplicaReads reads,
+      WatchHub watchers,
+      SnapshotTaker snapshots,
+      Optional<MemberTls> tls,
+      Subscription meters,
+      RaftServer server,
+      Subscription ratisGlobals) {
+    this.config = config;
+    this.directory = directory;
+    this.supervisor = supervisor;
+    this.timer = timer;
+    this.local = local;
+    this.stateMachine = stateMachine;
+    this.roster = roster;
+    this.membership = membership;
+    this.reads = reads;
+    this.watchers = watchers;
+    this.snapshots = snapshots;
+    this.tls = tls;
+    this.meters = meters;
     this.server = server;
     this.ratisGlobals = ratisGlobals;
   }
 
   void stopAborted(String why, Throwable cause) {
-    FatalErrorHandler errors = parts.stateMachine.fatalErrors();
+    FatalErrorHandler errors = stateMachine.fatalErrors();
     errors.abort(why, cause);
     errors.reason().ifPresent(this::stop); // an earlier attempt may have failed
   }
@@ -48,55 +93,48 @@ final class ReplicaShutdown {
       return;
     }
     try {
-      LOG.error("node {} stops serving: {}", parts.config.nodeId(), why);
-      parts.reads.close(why);
-      parts.watchers.stopped(why);
-      Threads.daemon("leasehold-" + parts.config.nodeId() + "-stop", this::stopServer).start();
+      LOG.error("node {} stops serving: {}", config.nodeId(), why);
+      reads.close(why);
+      watchers.stopped(why);
+      Threads.daemon("leasehold-" + config.nodeId() + "-stop", this::stopServer).start();
     } catch (Error e) {
       stopped.set(false);
-      parts.supervisor.abort(e); // retries
+      supervisor.abort(e); // retries
     }
   }
 
   private void stopServer() {
-    new ServerClosing(
-            "leasehold-" + parts.config.nodeId() + "-stop", parts.local, this::closeServer)
-        .run();
-    parts.supervisor.close();
-    parts.roster.close();
+    new ServerClosing("leasehold-" + config.nodeId() + "-stop", local, this::closeServer).run();
+    supervisor.close();
+    roster.close();
   }
 
   /** Transfers leadership if possible and releases everything. Call it once. */
   void close() {
-    parts.supervisor.close();
+    supervisor.close();
     try {
       yieldLeadership();
     } finally {
-      new ServerClosing(
-              "leasehold-" + parts.config.nodeId() + "-close", parts.local, this::closeAll)
-          .run();
-      parts.ratisMeters.close();
+      new ServerClosing("leasehold-" + config.nodeId() + "-close", local, this::closeAll).run();
+      meters.close();
       ratisGlobals.close();
     }
   }
 
   private void yieldLeadership() {
-    if (parts.config.closeTimeout().isZero() || !parts.local.isBound() || stopped.get()) {
+    if (config.closeTimeout().isZero() || !local.isBound() || stopped.get()) {
       return;
     }
     try {
       boolean done =
-          parts
-              .local
-              .yieldLeadership(parts.config.electionTimeoutMax(), parts.config.closeTimeout())
-              .get(parts.config.closeTimeout().toMillis(), TimeUnit.MILLISECONDS);
-      LOG.debug("node {}: leadership transferred: {}", parts.config.nodeId(), done);
+          local
+              .yieldLeadership(config.electionTimeoutMax(), config.closeTimeout())
+              .get(config.closeTimeout().toMillis(), TimeUnit.MILLISECONDS);
+      LOG.debug("node {}: leadership transferred: {}", config.nodeId(), done);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      LOG.info(
-          "node {}: leadership was not transferred before the close timeout",
-          parts.config.nodeId());
+      LOG.info("node {}: leadership was not transferred before the close timeout", config.nodeId());
     }
   }
 
@@ -107,42 +145,42 @@ final class ReplicaShutdown {
         return;
       }
       serverClosed = true;
-      parts.membership.close();
-      parts.snapshots.stop();
+      membership.close();
+      snapshots.stop();
       try {
         server.close(); // first, so that it stops leading
-        if (parts.local.isBound()) {
-          parts.directory.keepTerm(parts.local.term());
+        if (local.isBound()) {
+          directory.keepTerm(local.term());
         }
       } catch (IOException | RuntimeException | Error e) {
-        LOG.warn("the Raft server of node {} did not close cleanly", parts.config.nodeId(), e);
+        LOG.warn("the Raft server of node {} did not close cleanly", config.nodeId(), e);
       }
-      parts.local.endStrays();
-      if (!parts.local.isBound() && parts.directory.identity().hasGroup()) {
+      local.endStrays();
+      if (!local.isBound() && directory.identity().hasGroup()) {
         ServerStart.releaseRemains(
-            RaftGroupMemberId.valueOf(server.getId(), parts.directory.identity().groupId()));
+            RaftGroupMemberId.valueOf(server.getId(), directory.identity().groupId()));
       }
-      parts.snapshots.close();
+      snapshots.close();
     }
   }
 
   /** Ratis closes the table only if the server has started. */
   private void closeTable() {
     try {
-      parts.stateMachine.close();
+      stateMachine.close();
     } catch (IOException | RuntimeException e) {
-      LOG.warn("the table of node {} did not close cleanly", parts.config.nodeId(), e);
+      LOG.warn("the table of node {} did not close cleanly", config.nodeId(), e);
     }
   }
 
   private void closeAll() {
     closeServer();
     closeTable();
-    parts.reads.close("the node is closed");
-    parts.roster.close();
-    parts.timer.close();
-    parts.tls.ifPresent(MemberTls::close);
-    parts.directory.close();
-    LOG.info("node {} closed", parts.config.nodeId());
+    reads.close("the node is closed");
+    roster.close();
+    timer.close();
+    tls.ifPresent(MemberTls::close);
+    directory.close();
+    LOG.info("node {} closed", config.nodeId());
   }
 }

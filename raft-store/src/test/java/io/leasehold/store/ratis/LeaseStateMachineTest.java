@@ -113,7 +113,7 @@ final class LeaseStateMachineTest {
             time,
             Clock.fixed(CREATION, ZoneOffset.UTC),
             () -> sharedFormat,
-            told);
+            () -> told);
     Storage storage = new Storage(directory.raft().resolve(group.getUuid().toString()));
     storage.format();
     machine.initialize(server(), group, storage);
@@ -651,7 +651,8 @@ final class LeaseStateMachineTest {
     assertThatThrownBy(this::start)
         .isInstanceOf(TableException.class)
         .hasMessage(
-            "the table in %s is missing the file %s".formatted(directory.table(), gone.getFileName()));
+            "the table in %s is missing the file %s"
+                .formatted(directory.table(), gone.getFileName()));
 
     directory.close();
     FileUtils.deleteFully(directory.table());

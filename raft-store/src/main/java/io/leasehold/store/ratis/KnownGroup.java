@@ -1,0 +1,38 @@
+package io.leasehold.store.ratis;
+
+import io.leasehold.store.Member;
+import io.leasehold.store.folder.NodeIdentity;
+import io.leasehold.store.guard.AddressBook;
+import io.leasehold.store.guard.CallerGuard;
+import io.leasehold.store.members.Roster;
+import java.util.List;
+import java.util.Optional;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/** The group as this replica knows it, for the checks of its callers. */
+record KnownGroup(NodeIdentity identity, LocalServer local, Roster roster, AddressBook addresses)
+    implements CallerGuard.Group {
+
+  @Override
+  public Optional<RaftGroupId> id() {
+    return identity.hasGroup() ? Optional.of(identity.groupId()) : Optional.empty();
+  }
+
+  @Override
+  public boolean has(String name) {
+    List<Member> members =
+        local.isBound() ? roster.membersOf(local.division().getRaftConf()) : roster.members();
+    return members.stream().anyMatch(member -> member.id().equals(name));
+  }
+
+  @Override
+  public boolean serves(RaftPeerId peer) {
+    return !local.isBound() || !local.info().isLeader() || local.hasInGroup(peer);
+  }
+
+  @Override
+  public void expect(Member member) {
+    addresses.add(member);
+  }
+}
