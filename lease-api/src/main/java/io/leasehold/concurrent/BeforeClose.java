@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BeforeClose {
 
-  private static final System.Logger LOGGER = System.getLogger(BeforeClose.class.getName());
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(BeforeClose.class);
 
   private final Object lock = new Object();
   private final Set<Entry> entries = new LinkedHashSet<>();

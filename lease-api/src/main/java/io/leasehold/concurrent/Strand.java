@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class Strand implements Executor {
 
-  private static final System.Logger LOGGER = System.getLogger(Strand.class.getName());
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(Strand.class);
 
   private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
   private final AtomicInteger waiting = new AtomicInteger();

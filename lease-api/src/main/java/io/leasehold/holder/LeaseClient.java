@@ -2,6 +2,7 @@ package io.leasehold.holder;
 
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.concurrent.Futures;
+import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import java.util.function.Supplier;
  */
 final class LeaseClient {
 
-  private static final System.Logger LOGGER = System.getLogger(StoreLeases.class.getName());
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(StoreLeases.class);
 
   private final Object lock = new Object();
   private final ClaimStore store;

@@ -1,5 +1,6 @@
 package io.leasehold.holder;
 
+import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
@@ -10,7 +11,7 @@ import java.time.Duration;
  */
 final class OutageLog {
 
-  private static final System.Logger LOGGER = System.getLogger(StoreLeases.class.getName());
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(StoreLeases.class);
 
   /** An outage has ended when no request has failed for this long. */
   private static final Duration QUIET_PERIOD = Duration.ofMinutes(1);

@@ -5,6 +5,7 @@ import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseLost;
 import io.leasehold.Subscription;
 import io.leasehold.concurrent.Futures;
+import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.holder.Arguments;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ import java.util.function.Consumer;
  */
 public abstract sealed class HeldLease implements AutoCloseable permits LeaseScope, Permit {
 
-  private static final System.Logger LOGGER = System.getLogger(HeldLease.class.getName());
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(HeldLease.class);
 
   private final List<Grant> grants = new ArrayList<>();
   private final CompletableFuture<LeaseLost> loss = new CompletableFuture<>();

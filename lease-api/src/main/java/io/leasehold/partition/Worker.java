@@ -1,6 +1,7 @@
 package io.leasehold.partition;
 
 import io.leasehold.LeaseEvent;
+import io.leasehold.LeaseException;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
@@ -286,9 +287,11 @@ final class Worker implements PartitionStatistics {
 
   /** Follows this worker's own lease. Without it, the others no longer plan for this worker. */
   private final class Membership implements SingletonListener {
+    private boolean isFirstAttempt = true;
 
     @Override
     public void started(SingletonContext context) {
+      isFirstAttempt = false;
       events.execute(
           () -> {
             registered = context;
@@ -313,7 +316,12 @@ final class Worker implements PartitionStatistics {
 
     @Override
     public void acquireFailed(Throwable cause) {
-      log.acquireFailed(cause);
+      if (isFirstAttempt && cause instanceof LeaseException) {
+        log.joinDelayed(cause);
+      } else {
+        log.acquireFailed(cause);
+      }
+      isFirstAttempt = false;
     }
 
     @Override

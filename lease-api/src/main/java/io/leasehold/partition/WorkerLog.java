@@ -1,5 +1,6 @@
 package io.leasehold.partition;
 
+import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.partition.GroupView.Peer;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.DurationText;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkerLog {
 
-  private static final System.Logger LOGGER = System.getLogger(Partitions.class.getName());
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(Partitions.class);
   private static final Duration QUIET_PERIOD = Duration.ofSeconds(10);
 
   private final String prefix;
@@ -69,6 +70,15 @@ final class WorkerLog {
     LOGGER.log(
         Level.WARNING,
         prefix + "the worker's lease was lost; stopping all tasks and joining again");
+  }
+
+  /**
+   * Reports a failed first attempt to join: the cluster or the connection may still be starting.
+   */
+  void joinDelayed(Throwable cause) {
+    LOGGER.log(
+        Level.INFO,
+        prefix + "cannot join yet, retrying: " + Quoted.line(String.valueOf(cause.getMessage())));
   }
 
   /** The cause's message names the remedy, such as the limit to raise. */

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseSettings;
 import io.leasehold.TimedLease;
+import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.concurrent.Strand;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
@@ -25,7 +26,7 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
  */
 final class LockSchedule {
 
-  private static final System.Logger LOGGER = System.getLogger(LockSchedule.class.getName());
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(LockSchedule.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final Strand strand =

@@ -7,6 +7,7 @@ import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
+import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.concurrent.Threads;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.ExecutorTimer;
@@ -50,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Singleton implements AutoCloseable {
 
-  private static final System.Logger LOGGER = System.getLogger(Singleton.class.getName());
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(Singleton.class);
 
   private final LeaseSettings settings;
   private final LeaseProvider provider;

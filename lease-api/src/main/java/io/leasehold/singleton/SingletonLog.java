@@ -1,5 +1,7 @@
 package io.leasehold.singleton;
 
+import io.leasehold.LeaseException;
+import io.leasehold.concurrent.ShutdownSafeLogger;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -7,12 +9,14 @@ import org.jspecify.annotations.Nullable;
 /** A singleton's log messages. Not thread-safe. */
 final class SingletonLog implements SingletonListener {
 
-  private static final System.Logger LOGGER = System.getLogger(Singleton.class.getName());
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(Singleton.class);
 
   private final String name;
 
   /** Types of the failures logged since the task last started. */
   private final Set<Class<?>> logged = new HashSet<>();
+
+  private boolean isFirstAttempt = true;
 
   /**
    * @param name the lease name
@@ -21,19 +25,26 @@ final class SingletonLog implements SingletonListener {
     this.name = name;
   }
 
-  /** Logs each type of failure once, so that an earlier timeout does not hide a rejection. */
+  /**
+   * Logs each type of failure once, so that an earlier timeout does not hide a rejection. A first
+   * attempt that fails is no fault yet: the cluster or the connection may still be starting.
+   */
   @Override
   public void acquireFailed(Throwable cause) {
-    if (logged.add(cause.getClass())) {
-      LOGGER.log(
-          System.Logger.Level.WARNING,
-          "Singleton " + name + " cannot compete for its lease, retrying: " + cause.getMessage(),
-          cause);
+    String text =
+        "Singleton " + name + " cannot compete for its lease, retrying: " + cause.getMessage();
+    boolean expected = cause instanceof LeaseException;
+    if (expected && isFirstAttempt) {
+      LOGGER.log(System.Logger.Level.INFO, text);
+    } else if (logged.add(cause.getClass())) {
+      LOGGER.log(System.Logger.Level.WARNING, text, expected ? null : cause);
     }
+    isFirstAttempt = false;
   }
 
   @Override
   public void started(SingletonContext context) {
+    isFirstAttempt = false;
     logged.clear();
     LOGGER.log(
         System.Logger.Level.INFO,

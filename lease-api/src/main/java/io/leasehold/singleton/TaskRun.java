@@ -1,6 +1,7 @@
 package io.leasehold.singleton;
 
 import io.leasehold.Lease;
+import io.leasehold.concurrent.ShutdownSafeLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.List;
 /** One run of the task, under one grant. Thread-safe. */
 final class TaskRun implements SingletonContext {
 
-  private static final System.Logger LOGGER = System.getLogger(Singleton.class.getName());
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(Singleton.class);
 
   private final Object lock = new Object();
   private final Lease lease;

@@ -54,8 +54,7 @@ final class RaftLease implements Lease {
           new LeaseUnavailableException(
               "The provider is closed; lease '%s' was not requested".formatted(settings.name())));
     }
-    Completion<Boolean> future =
-        completion(() -> client.runtime().run(state::callerGone), measure);
+    Completion<Boolean> future = completion(() -> client.runtime().run(state::callerGone), measure);
     long waitNanos = (maxWait.compareTo(WAIT_MAX) < 0 ? maxWait : WAIT_MAX).toNanos();
     AcquireCaller caller = new AcquireCaller(future, waits, calledNanos + waitNanos);
     client.runtime().run(() -> state.acquire(settings, caller));

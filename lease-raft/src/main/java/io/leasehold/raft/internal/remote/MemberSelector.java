@@ -24,7 +24,9 @@ import org.slf4j.LoggerFactory;
 final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberSelector.class);
-  private static final Duration WARN_AFTER = Duration.ofSeconds(5);
+
+  /** Longer than a first connection takes in a JVM that is starting on a busy machine. */
+  private static final Duration WARN_AFTER = Duration.ofSeconds(15);
 
   /** The least time between two checks that a watched member's events are current. */
   private static final long WATCH_CHECK_NANOS = 1_000_000_000L;

@@ -1,0 +1,99 @@
+package io.leasehold.concurrent;
+
+import io.leasehold.Internal;
+import java.text.MessageFormat;
+import java.util.Locale;
+import java.util.ResourceBundle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link System.Logger} that still works in shutdown hooks. By default that API writes to {@code
+ * java.util.logging}, whose own hook removes all handlers as the JVM exits. From then on this
+ * logger uses SLF4J, if the application has it. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
+public final class ShutdownSafeLogger implements System.Logger {
+
+  private final System.Logger platform;
+
+  private ShutdownSafeLogger(System.Logger platform) {
+    this.platform = platform;
+  }
+
+  /** Returns the logger with the name of a class. */
+  public static System.Logger of(Class<?> source) {
+    return new ShutdownSafeLogger(System.getLogger(source.getName()));
+  }
+
+  @Override
+  public String getName() {
+    return platform.getName();
+  }
+
+  @Override
+  public boolean isLoggable(Level level) {
+    return platform.isLoggable(level) || (isReported(level) && isExiting());
+  }
+
+  @Override
+  public void log(
+      Level level, @Nullable ResourceBundle bundle, String text, @Nullable Throwable cause) {
+    if (!(isReported(level) && isExiting() && logToSlf4j(level, text, cause))) {
+      platform.log(level, bundle, text, cause);
+    }
+  }
+
+  @Override
+  public void log(
+      Level level, @Nullable ResourceBundle bundle, String format, Object @Nullable ... arguments) {
+    if (!(isReported(level) && isExiting() && logToSlf4j(level, format(format, arguments), null))) {
+      platform.log(level, bundle, format, arguments);
+    }
+  }
+
+  private static boolean isReported(Level level) {
+    return level.getSeverity() >= Level.INFO.getSeverity();
+  }
+
+  private static String format(String format, Object @Nullable [] arguments) {
+    return arguments == null || arguments.length == 0
+        ? format
+        : new MessageFormat(format, Locale.ROOT).format(arguments);
+  }
+
+  /** The JDK reveals that it is exiting only by rejecting a change of its hooks. */
+  private static boolean isExiting() {
+    try {
+      Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+      return false;
+    } catch (IllegalStateException exiting) {
+      return true;
+    } catch (SecurityException unknown) {
+      return false;
+    }
+  }
+
+  /** Uses reflection, because this module depends on no library. Returns false without SLF4J. */
+  private boolean logToSlf4j(Level level, String text, @Nullable Throwable cause) {
+    String method =
+        switch (level) {
+          case INFO -> "info";
+          case WARNING -> "warn";
+          default -> "error";
+        };
+    try {
+      Object logger =
+          Class.forName("org.slf4j.LoggerFactory")
+              .getMethod("getLogger", String.class)
+              .invoke(null, getName());
+      Class.forName("org.slf4j.Logger")
+          .getMethod(method, String.class, Throwable.class)
+          .invoke(logger, text, cause);
+      return true;
+    } catch (ReflectiveOperationException | LinkageError unavailable) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.leasehold.singleton;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.memory.InMemoryCluster;
+import io.leasehold.partition.Partitions;
+import io.leasehold.servers.Warnings;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A store that is unreachable at the start is reported only if a retry fails too. */
+final class SlowStartTest {
+
+  private static final Duration RETRY = Duration.ofMinutes(10);
+
+  private final VirtualTime time = new VirtualTime();
+  private final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
+  private final AtomicInteger starts = new AtomicInteger();
+
+  enum Recipe {
+    SINGLETON,
+    PARTITIONS
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void failedFirstAttemptIsNoWarning(Recipe recipe) {
+    try (Warnings warnings = Warnings.about("slow-start")) {
+      failFirstAttempt(recipe, "slow-start");
+      cluster.reconnect("a");
+      assertThat(starts).as("the first attempt has failed").hasValue(0);
+      time.advance(RETRY.multipliedBy(2));
+
+      assertThat(starts).hasValue(1);
+      assertThat(warnings.messages()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void failedRetryIsAWarning(Recipe recipe) {
+    try (Warnings warnings = Warnings.about("lasting-outage")) {
+      failFirstAttempt(recipe, "lasting-outage");
+      time.advance(RETRY.multipliedBy(2));
+
+      assertThat(warnings.messages()).isNotEmpty();
+    }
+  }
+
+  private void failFirstAttempt(Recipe recipe, String name) {
+    LeaseProvider leases = cluster.node("a");
+    cluster.disconnect("a");
+    LeaseSettings settings = LeaseSettings.of(name, "a", Duration.ofSeconds(10));
+    var unused =
+        switch (recipe) {
+          case SINGLETON ->
+              Singleton.builder(leases, settings)
+                  .timer(time)
+                  .retryInterval(RETRY)
+                  .startAsync(context -> run());
+          case PARTITIONS ->
+              Partitions.builder(leases, settings, 1)
+                  .timer(time)
+                  .retryInterval(RETRY)
+                  .startAsync(context -> run());
+        };
+    time.advance(Duration.ofMinutes(1));
+  }
+
+  private CompletableFuture<Void> run() {
+    starts.incrementAndGet();
+    return new CompletableFuture<>();
+  }
+}
