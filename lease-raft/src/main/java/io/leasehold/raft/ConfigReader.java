@@ -46,7 +46,11 @@ import static io.leasehold.raft.ConfigKey.TLS_TRUSTED;
 import static io.leasehold.raft.ConfigKey.TLS_TRUSTED_PASSWORD;
 import static io.leasehold.raft.ConfigKey.TLS_TRUSTED_PASSWORD_FILE;
 
+import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreOptions;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.TlsPassword;
@@ -62,12 +66,13 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Builds the configuration of a node or a remote client from text. Defaults and limits stay with
- * the config classes.
+ * Reads groups of settings from text, for the config classes to assemble. Defaults and limits stay
+ * with the types that hold the settings.
  */
 final class ConfigReader {
 
@@ -75,11 +80,6 @@ final class ConfigReader {
 
   ConfigReader(ConfigValues values) {
     this.values = values;
-  }
-
-  RaftLeasesConfig readRecord() {
-    reject(ConfigKey::needsMemberConfig, "RaftLeasesConfig", "MemberConfig");
-    return readMember().asRecord();
   }
 
   /** Returns the choice that the role makes; empty if no role is set. */
@@ -95,7 +95,8 @@ final class ConfigReader {
     return new RoleChoice(role, values.get(ID, text -> text).orElseThrow(), members());
   }
 
-  MemberConfig readMember() {
+  /** Checks the keys of a member, and reads its replica's settings. */
+  StoreConfig readStore() {
     if (!values.has(ROLE)) {
       reject(key -> key == CONNECT || key == DISCOVERY, "a node", "RemoteLeasesConfig");
     }
@@ -105,45 +106,67 @@ final class ConfigReader {
       required.add(CLIENT_PORT);
     }
     checkKeys(required, TLS_KEY);
-    MemberConfig config = clientPort(replica(defaults()));
-    config = set(config, MARGIN, number(Double::valueOf), MemberConfig::withMargin);
-    config = set(config, REQUEST_TIMEOUT, DurationText::parse, MemberConfig::withRequestTimeout);
-    config = set(config, SESSION_TTL, DurationText::parse, MemberConfig::withSessionTtl);
-    config = set(config, CLOSE_TIMEOUT, DurationText::parse, MemberConfig::withCloseTimeout);
-    config = set(config, CALLS_MAX, number(Integer::valueOf), MemberConfig::withCallsMax);
+    StoreConfig config = replica(defaults());
+    config = values.has(CLIENT_PORT) ? config.withClientPort(clientPort()) : config;
     return hasAny(ConfigKey::isTls) ? config.withTls(ownTls()) : config;
   }
 
-  RemoteLeasesConfig readRemote() {
+  StoreOptions readOptions() {
+    StoreOptions options = StoreOptions.DEFAULT;
+    options = set(options, BOOTSTRAP, ConfigReader::flag, StoreOptions::withBootstrap);
+    options = set(options, CLIENT_ADMINS, ConfigReader::names, StoreOptions::withClientAdmins);
+    return set(
+        options, AUTO_REPLACE_AFTER, DurationText::parse, StoreOptions::withAutoReplaceAfter);
+  }
+
+  ClientSettings readClient() {
+    ClientSettings defaults = ClientLimits.DEFAULTS;
+    return new ClientSettings(
+        values
+            .get(MARGIN, number(Double::valueOf).andThen(ClientLimits::margin))
+            .orElse(defaults.margin()),
+        duration(REQUEST_TIMEOUT, ClientLimits::requestTimeout).orElse(defaults.requestTimeout()),
+        duration(SESSION_TTL, ClientLimits::sessionTtl).orElse(defaults.sessionTtl()),
+        duration(CLOSE_TIMEOUT, ClientLimits::closeTimeout).orElse(defaults.closeTimeout()),
+        values
+            .get(CALLS_MAX, number(Integer::valueOf).andThen(ClientLimits::callsMax))
+            .orElse(defaults.callsMax()));
+  }
+
+  private Optional<Duration> duration(ConfigKey key, UnaryOperator<Duration> check) {
+    return values.get(key, text -> check.apply(DurationText.parse(text)));
+  }
+
+  /** Checks the keys of a remote client, and passes its cluster and seeds to a factory. */
+  <C> C readRemote(BiFunction<String, String, C> factory) {
     if (!values.has(ROLE)) {
       reject(key -> !key.appliesToRemoteClient(), "a remote client", "MemberConfig");
     }
     rejectRole(Role.MEMBER, "RemoteLeasesConfig");
     boolean seedsFromMembers = values.has(MEMBERS) && !values.has(CONNECT);
     ConfigKey seedKey = seedsFromMembers ? CLIENT_PORT : CONNECT;
-    boolean hasClientKey = hasAny(ConfigKey::isClientKey);
-    checkKeys(List.of(CLUSTER, seedKey), hasClientKey ? TLS_CLIENT_KEY : TLS_KEY);
+    checkKeys(List.of(CLUSTER, seedKey), hasAny(ConfigKey::isClientKey) ? TLS_CLIENT_KEY : TLS_KEY);
     String cluster = values.get(CLUSTER, text -> text).orElseThrow();
     String seeds =
         seedsFromMembers
             ? RoleChoice.seeds(
                 members(), values.get(CLIENT_PORT, number(Integer::valueOf)).orElseThrow())
             : values.get(CONNECT, text -> text).orElseThrow();
-    RemoteLeasesConfig config =
-        values.naming(List.of(CLUSTER, seedKey), () -> RemoteLeasesConfig.of(cluster, seeds));
-    config = set(config, ID, text -> text, RemoteLeasesConfig::withName);
-    config = set(config, MARGIN, number(Double::valueOf), RemoteLeasesConfig::withMargin);
-    config =
-        set(config, REQUEST_TIMEOUT, DurationText::parse, RemoteLeasesConfig::withRequestTimeout);
-    config = set(config, SESSION_TTL, DurationText::parse, RemoteLeasesConfig::withSessionTtl);
-    config = set(config, CLOSE_TIMEOUT, DurationText::parse, RemoteLeasesConfig::withCloseTimeout);
-    config = set(config, CALLS_MAX, number(Integer::valueOf), RemoteLeasesConfig::withCallsMax);
-    config =
-        values.get(DISCOVERY, ConfigReader::flag).orElse(true) ? config : config.withoutDiscovery();
-    config = isOn(INSECURE_NETWORK) ? config.withInsecureNetwork() : config;
+    return values.naming(List.of(CLUSTER, seedKey), () -> factory.apply(cluster, seeds));
+  }
+
+  Optional<String> readName(UnaryOperator<String> check) {
+    return values.get(ID, check);
+  }
+
+  boolean readDiscovery() {
+    return values.get(DISCOVERY, ConfigReader::flag).orElse(true);
+  }
+
+  Optional<TlsFiles> readRemoteTls() {
     return hasAny(ConfigKey::isTls)
-        ? config.withTls(hasClientKey ? clientTls() : ownTls())
-        : config;
+        ? Optional.of(hasAny(ConfigKey::isClientKey) ? clientTls() : ownTls())
+        : Optional.empty();
   }
 
   private boolean hasAny(Predicate<ConfigKey> group) {
@@ -177,7 +200,7 @@ final class ConfigReader {
     return values.get(MEMBERS, Member::parseAll).orElseThrow();
   }
 
-  private void reject(Predicate<ConfigKey> group, String role, String alternative) {
+  void reject(Predicate<ConfigKey> group, String role, String alternative) {
     List<String> names =
         Stream.of(ConfigKey.values()).filter(group).filter(values::has).map(values::name).toList();
     if (!names.isEmpty()) {
@@ -187,22 +210,18 @@ final class ConfigReader {
     }
   }
 
-  private MemberConfig clientPort(MemberConfig member) {
+  private ClientPortConfig clientPort() {
     Function<String, Integer> integer = number(Integer::valueOf);
-    MemberConfig config = set(member, CLIENT_PORT, integer, MemberConfig::withClientPort);
-    config = set(config, CLIENT_BIND_HOST, text -> text, MemberConfig::withClientBindHost);
-    config =
-        set(
-            config,
-            CLIENT_ADVERTISED_ADDRESS,
-            text -> text,
-            MemberConfig::withClientAdvertisedAddress);
-    config = set(config, CLIENT_IDENTITY, TlsIdentity::parse, MemberConfig::withClientIdentity);
-    config = set(config, CLIENT_REVOKERS, ConfigReader::names, MemberConfig::withClientRevokers);
-    config = set(config, CLIENT_ADMINS, ConfigReader::names, MemberConfig::withClientAdmins);
-    config = set(config, CLIENT_MAX_CONNECTIONS, integer, MemberConfig::withClientMaxConnections);
-    config = set(config, CLIENT_MAX_SESSIONS, integer, MemberConfig::withClientMaxSessions);
-    return set(config, CLIENT_MAX_LEASES, integer, MemberConfig::withClientMaxLeases);
+    ClientPortConfig port =
+        values.get(CLIENT_PORT, integer.andThen(ClientPortConfig::of)).orElseThrow();
+    port = set(port, CLIENT_BIND_HOST, text -> text, ClientPortConfig::withBindHost);
+    port =
+        set(port, CLIENT_ADVERTISED_ADDRESS, text -> text, ClientPortConfig::withAdvertisedAddress);
+    port = set(port, CLIENT_IDENTITY, TlsIdentity::parse, ClientPortConfig::withIdentity);
+    port = set(port, CLIENT_REVOKERS, ConfigReader::names, ClientPortConfig::withRevokers);
+    port = set(port, CLIENT_MAX_CONNECTIONS, integer, ClientPortConfig::withMaxConnections);
+    port = set(port, CLIENT_MAX_SESSIONS, integer, ClientPortConfig::withMaxSessionsPerClient);
+    return set(port, CLIENT_MAX_LEASES, integer, ClientPortConfig::withMaxLeasesPerClient);
   }
 
   private static Set<String> names(String list) {
@@ -212,37 +231,33 @@ final class ConfigReader {
         .collect(Collectors.toSet());
   }
 
-  private MemberConfig defaults() {
+  private StoreConfig defaults() {
     String cluster = values.get(CLUSTER, text -> text).orElseThrow();
     String id = values.get(ID, text -> text).orElseThrow();
     List<Member> members = members();
     Path dir = values.get(DIR, Path::of).orElseThrow();
     return values.naming(
-        List.of(CLUSTER, ID, MEMBERS), () -> MemberConfig.of(cluster, id, members, dir));
+        List.of(CLUSTER, ID, MEMBERS), () -> StoreConfig.of(cluster, id, members, dir));
   }
 
-  private MemberConfig replica(MemberConfig defaults) {
+  private StoreConfig replica(StoreConfig defaults) {
     Duration min =
         values.get(ELECTION_TIMEOUT_MIN, DurationText::parse).orElse(defaults.electionTimeoutMin());
     Duration max =
         values
             .get(ELECTION_TIMEOUT_MAX, DurationText::parse)
             .orElse(ElectionTimeouts.defaultMax(min));
-    MemberConfig config =
+    StoreConfig config =
         values.naming(
             List.of(ELECTION_TIMEOUT_MIN, ELECTION_TIMEOUT_MAX),
             () -> defaults.withElectionTimeout(min, max));
-    config = set(config, BIND_HOST, text -> text, MemberConfig::withBindHost);
-    config = set(config, BIND_PORT, number(Integer::valueOf), MemberConfig::withBindPort);
-    config = set(config, READ_TIMEOUT, DurationText::parse, MemberConfig::withReadTimeout);
+    config = set(config, BIND_HOST, text -> text, StoreConfig::withBindHost);
+    config = set(config, BIND_PORT, number(Integer::valueOf), StoreConfig::withBindPort);
+    config = set(config, READ_TIMEOUT, DurationText::parse, StoreConfig::withReadTimeout);
+    config = set(config, STORE_CLOSE_TIMEOUT, DurationText::parse, StoreConfig::withCloseTimeout);
     config =
-        set(config, STORE_CLOSE_TIMEOUT, DurationText::parse, MemberConfig::withStoreCloseTimeout);
-    config =
-        set(config, SNAPSHOT_LOG_BYTES, number(Long::valueOf), MemberConfig::withSnapshotLogBytes);
+        set(config, SNAPSHOT_LOG_BYTES, number(Long::valueOf), StoreConfig::withSnapshotLogBytes);
     config = isOn(INSECURE_NETWORK) ? config.withInsecureNetwork() : config;
-    config = set(config, BOOTSTRAP, ConfigReader::flag, MemberConfig::withBootstrap);
-    config =
-        set(config, AUTO_REPLACE_AFTER, DurationText::parse, MemberConfig::withAutoReplaceAfter);
     config = isOn(LISTENER) ? config.asListener() : config;
     return config.withAllowUnsupportedRatis(isOn(ALLOW_UNSUPPORTED_RATIS));
   }
@@ -285,7 +300,7 @@ final class ConfigReader {
     return values.get(key, text -> wither.apply(config, parser.apply(text))).orElse(config);
   }
 
-  private boolean isOn(ConfigKey key) {
+  boolean isOn(ConfigKey key) {
     return values.get(key, ConfigReader::flag).orElse(false);
   }
 

@@ -123,7 +123,7 @@ public final class Leasehold {
     }
 
     private RaftLeases startMember() {
-      RaftLeases.Builder builder = RaftLeases.builder(settings.readMember());
+      RaftLeases.Builder builder = RaftLeases.builder(MemberConfig.read(settings));
       builder = callbacks == null ? builder : builder.callbackExecutor(callbacks);
       builder = meters == null ? builder : builder.meters(meters);
       builder = metersByLease ? builder.metersByLease() : builder;
@@ -131,7 +131,7 @@ public final class Leasehold {
     }
 
     private RemoteLeases startClient() {
-      RemoteLeases.Builder builder = RemoteLeases.builder(settings.readRemote());
+      RemoteLeases.Builder builder = RemoteLeases.builder(RemoteLeasesConfig.read(settings));
       builder = callbacks == null ? builder : builder.callbackExecutor(callbacks);
       builder = meters == null ? builder : builder.meters(meters);
       builder = metersByLease ? builder.metersByLease() : builder;

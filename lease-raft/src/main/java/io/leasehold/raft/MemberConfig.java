@@ -1,6 +1,6 @@
 package io.leasehold.raft;
 
-import static io.leasehold.raft.RaftLeasesConfig.require;
+import static io.leasehold.raft.ClientLimits.require;
 
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.store.ClientPortConfig;
@@ -66,7 +66,7 @@ public final class MemberConfig {
    * @throws IllegalArgumentException naming the unknown, missing or invalid keys
    */
   public static MemberConfig fromProperties(Map<String, String> properties) {
-    return new ConfigReader(new ConfigValues(properties, ConfigKey::property)).readMember();
+    return read(new ConfigReader(new ConfigValues(properties, ConfigKey::property)));
   }
 
   /** Like {@link #fromProperties(Map)}, including the defaults and values that are not strings. */
@@ -84,7 +84,7 @@ public final class MemberConfig {
 
   /** Like {@link #fromEnvironment()}, with the given variables. */
   public static MemberConfig fromEnvironment(Map<String, String> variables) {
-    return new ConfigReader(new ConfigValues(variables, ConfigKey::variable)).readMember();
+    return read(new ConfigReader(new ConfigValues(variables, ConfigKey::variable)));
   }
 
   /** Returns the cluster name. */
@@ -409,6 +409,10 @@ public final class MemberConfig {
   /** Returns a copy with the given {@link #clientMaxLeases()}. */
   public MemberConfig withClientMaxLeases(int max) {
     return with(clients.withMaxLeasesPerClient(max));
+  }
+
+  static MemberConfig read(ConfigReader reader) {
+    return from(RaftLeasesConfig.read(reader)).with(reader.readOptions());
   }
 
   private MemberConfig with(RaftLeasesConfig newBase) {

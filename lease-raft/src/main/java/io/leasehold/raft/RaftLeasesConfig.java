@@ -1,16 +1,17 @@
 package io.leasehold.raft;
 
+import static io.leasehold.raft.ClientLimits.DEFAULTS;
+import static io.leasehold.raft.ClientLimits.require;
+
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
-import io.leasehold.time.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of one node. Immutable. Prefer {@link MemberConfig}, which also has the
@@ -33,10 +34,6 @@ public record RaftLeasesConfig(
     Duration closeTimeout,
     int callsMax) {
 
-  static final ClientSettings DEFAULTS =
-      new ClientSettings(
-          0.2, Duration.ofSeconds(5), Duration.ofSeconds(30), Duration.ofSeconds(2), 100_000);
-
   /**
    * Validates the settings.
    *
@@ -44,7 +41,7 @@ public record RaftLeasesConfig(
    */
   public RaftLeasesConfig {
     require("store", store);
-    checkClientSettings(margin, requestTimeout, sessionTtl, closeTimeout, callsMax);
+    var unused = ClientLimits.checked(margin, requestTimeout, sessionTtl, closeTimeout, callsMax);
   }
 
   /**
@@ -76,7 +73,7 @@ public record RaftLeasesConfig(
    *     only {@link MemberConfig} has
    */
   public static RaftLeasesConfig fromProperties(Map<String, String> properties) {
-    return new ConfigReader(new ConfigValues(properties, ConfigKey::property)).readRecord();
+    return readStrictly(new ConfigReader(new ConfigValues(properties, ConfigKey::property)));
   }
 
   /** Like {@link #fromProperties(Map)}, including the defaults and values that are not strings. */
@@ -97,7 +94,7 @@ public record RaftLeasesConfig(
 
   /** Like {@link #fromEnvironment()}, with the given variables. */
   public static RaftLeasesConfig fromEnvironment(Map<String, String> variables) {
-    return new ConfigReader(new ConfigValues(variables, ConfigKey::variable)).readRecord();
+    return readStrictly(new ConfigReader(new ConfigValues(variables, ConfigKey::variable)));
   }
 
   /** Returns a copy with the given replica configuration. */
@@ -146,40 +143,24 @@ public record RaftLeasesConfig(
         store, margin, requestTimeout, sessionTtl, closeTimeout, newCallsMax);
   }
 
+  private static RaftLeasesConfig readStrictly(ConfigReader reader) {
+    reader.reject(ConfigKey::needsMemberConfig, "RaftLeasesConfig", "MemberConfig");
+    return read(reader);
+  }
+
+  static RaftLeasesConfig read(ConfigReader reader) {
+    StoreConfig store = reader.readStore();
+    ClientSettings client = reader.readClient();
+    return new RaftLeasesConfig(
+        store,
+        client.margin(),
+        client.requestTimeout(),
+        client.sessionTtl(),
+        client.closeTimeout(),
+        client.callsMax());
+  }
+
   ClientSettings clientSettings() {
     return new ClientSettings(margin, requestTimeout, sessionTtl, closeTimeout, callsMax);
-  }
-
-  static void checkClientSettings(
-      double margin,
-      Duration requestTimeout,
-      Duration sessionTtl,
-      Duration closeTimeout,
-      int callsMax) {
-    if (!(margin >= 0.01 && margin <= 0.9)) {
-      throw new IllegalArgumentException("margin must be from 0.01 to 0.9: " + margin);
-    }
-    requireWithin("requestTimeout", requestTimeout, Duration.ofMillis(50), Duration.ofHours(1));
-    requireWithin("sessionTtl", sessionTtl, Duration.ofSeconds(1), Duration.ofHours(1));
-    requireWithin("closeTimeout", closeTimeout, Duration.ZERO, Duration.ofMinutes(1));
-    if (callsMax < 1) {
-      throw new IllegalArgumentException("callsMax must be at least 1: " + callsMax);
-    }
-  }
-
-  static void require(String field, @Nullable Object value) {
-    if (value == null) {
-      throw new IllegalArgumentException(field + " must not be null");
-    }
-  }
-
-  private static void requireWithin(String field, Duration value, Duration least, Duration most) {
-    require(field, value);
-    if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
-      throw new IllegalArgumentException(
-          "%s must be from %s to %s: %s"
-              .formatted(
-                  field, DurationText.of(least), DurationText.of(most), DurationText.of(value)));
-    }
   }
 }

@@ -1,6 +1,6 @@
 package io.leasehold.raft;
 
-import static io.leasehold.raft.RaftLeasesConfig.require;
+import static io.leasehold.raft.ClientLimits.require;
 
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.RemoteSettings;
@@ -61,7 +61,7 @@ public final class RemoteLeasesConfig {
         null,
         null,
         false,
-        RaftLeasesConfig.DEFAULTS);
+        ClientLimits.DEFAULTS);
   }
 
   /**
@@ -75,7 +75,7 @@ public final class RemoteLeasesConfig {
    *     nodes only
    */
   public static RemoteLeasesConfig fromProperties(Map<String, String> properties) {
-    return new ConfigReader(new ConfigValues(properties, ConfigKey::property)).readRemote();
+    return read(new ConfigReader(new ConfigValues(properties, ConfigKey::property)));
   }
 
   /** Like {@link #fromProperties(Map)}, including the defaults and values that are not strings. */
@@ -93,7 +93,19 @@ public final class RemoteLeasesConfig {
 
   /** Like {@link #fromEnvironment()}, with the given variables. */
   public static RemoteLeasesConfig fromEnvironment(Map<String, String> variables) {
-    return new ConfigReader(new ConfigValues(variables, ConfigKey::variable)).readRemote();
+    return read(new ConfigReader(new ConfigValues(variables, ConfigKey::variable)));
+  }
+
+  static RemoteLeasesConfig read(ConfigReader reader) {
+    RemoteLeasesConfig required = reader.readRemote(RemoteLeasesConfig::of);
+    return new RemoteLeasesConfig(
+        required.cluster,
+        required.seeds,
+        reader.readDiscovery(),
+        reader.readName(text -> checkName("name", text)).orElse(null),
+        reader.readRemoteTls().orElse(null),
+        reader.isOn(ConfigKey.INSECURE_NETWORK),
+        reader.readClient());
   }
 
   private static String checkName(String field, String value) {
@@ -221,8 +233,6 @@ public final class RemoteLeasesConfig {
       Duration sessionTtl,
       Duration closeTimeout,
       int callsMax) {
-    RaftLeasesConfig.checkClientSettings(
-        margin, requestTimeout, sessionTtl, closeTimeout, callsMax);
     return new RemoteLeasesConfig(
         cluster,
         seeds,
@@ -230,7 +240,7 @@ public final class RemoteLeasesConfig {
         name,
         tls,
         insecureNetwork,
-        new ClientSettings(margin, requestTimeout, sessionTtl, closeTimeout, callsMax));
+        ClientLimits.checked(margin, requestTimeout, sessionTtl, closeTimeout, callsMax));
   }
 
   RemoteSettings remoteSettings(String clientName) {

@@ -1,0 +1,73 @@
+package io.leasehold.raft;
+
+import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.time.DurationText;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** The defaults and limits of the settings that members and remote clients share. */
+final class ClientLimits {
+
+  static final ClientSettings DEFAULTS =
+      new ClientSettings(
+          0.2, Duration.ofSeconds(5), Duration.ofSeconds(30), Duration.ofSeconds(2), 100_000);
+
+  private ClientLimits() {}
+
+  static ClientSettings checked(
+      double margin,
+      Duration requestTimeout,
+      Duration sessionTtl,
+      Duration closeTimeout,
+      int callsMax) {
+    return new ClientSettings(
+        margin(margin),
+        requestTimeout(requestTimeout),
+        sessionTtl(sessionTtl),
+        closeTimeout(closeTimeout),
+        callsMax(callsMax));
+  }
+
+  static double margin(double margin) {
+    if (!(margin >= 0.01 && margin <= 0.9)) {
+      throw new IllegalArgumentException("margin must be from 0.01 to 0.9: " + margin);
+    }
+    return margin;
+  }
+
+  static Duration requestTimeout(Duration timeout) {
+    return within("requestTimeout", timeout, Duration.ofMillis(50), Duration.ofHours(1));
+  }
+
+  static Duration sessionTtl(Duration ttl) {
+    return within("sessionTtl", ttl, Duration.ofSeconds(1), Duration.ofHours(1));
+  }
+
+  static Duration closeTimeout(Duration timeout) {
+    return within("closeTimeout", timeout, Duration.ZERO, Duration.ofMinutes(1));
+  }
+
+  static int callsMax(int max) {
+    if (max < 1) {
+      throw new IllegalArgumentException("callsMax must be at least 1: " + max);
+    }
+    return max;
+  }
+
+  static void require(String field, @Nullable Object value) {
+    if (value == null) {
+      throw new IllegalArgumentException(field + " must not be null");
+    }
+  }
+
+  private static Duration within(String field, Duration value, Duration least, Duration most) {
+    require(field, value);
+    if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
+      throw new IllegalArgumentException(
+          "%s must be from %s to %s: %s"
+              .formatted(
+                  field, DurationText.of(least), DurationText.of(most), DurationText.of(value)));
+    }
+    return value;
+  }
+}
