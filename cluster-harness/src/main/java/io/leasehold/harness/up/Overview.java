@@ -47,7 +47,7 @@ final class Overview {
   private long ticks;
   private long sampleCount;
   private @Nullable Measure before;
-  private @Nullable ShownLeases leases;
+  private @Nullable List<LeaseRow> leases;
   private long leasesAtNanos = System.nanoTime();
   private @Nullable String leasesNote;
   private @Nullable CompletableFuture<?> leasesAsked;
@@ -141,7 +141,7 @@ final class Overview {
 
   private void heardLeases(@Nullable List<LeaseRow> now, @Nullable Throwable failure) {
     if (now != null) {
-      leases = ShownLeases.of(now);
+      leases = now;
       leasesAtNanos = System.nanoTime();
       leasesNote = null;
     } else {
@@ -238,14 +238,14 @@ final class Overview {
     return history;
   }
 
-  ClusterView view() {
+  ClusterView view(String filter) {
     StatusView newest = newest();
     return new ClusterView(
         run,
         leader(),
         newest == null ? 0 : newest.term(),
         nodes.stream().map(NodeLook::view).toList(),
-        leases,
+        leases == null ? null : ShownLeases.of(leases, filter),
         (System.nanoTime() - leasesAtNanos) / 1_000_000,
         leasesNote,
         waits.all(),

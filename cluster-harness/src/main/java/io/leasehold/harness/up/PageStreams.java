@@ -35,17 +35,19 @@ final class PageStreams {
   /** One open page, and what it has been sent. */
   private static final class Page {
     private final HttpServerResponse response;
+    private final String filter;
     private long happenings;
     private long samples;
 
-    Page(HttpServerResponse response) {
+    Page(HttpServerResponse response, String filter) {
       this.response = response;
+      this.filter = filter;
     }
   }
 
   /** Opens a stream for a page; it ends when the page closes. */
   void open(Exchange exchange, Overview overview) {
-    exchange.query();
+    String filter = exchange.query("filter").getOrDefault("filter", "");
     if (pages.size() >= PAGES_MAX) {
       throw Refusal.unavailable("the limit of " + PAGES_MAX + " open pages is reached; close one");
     }
@@ -54,7 +56,7 @@ final class PageStreams {
         .setChunked(true)
         .putHeader("Content-Type", "text/event-stream; charset=utf-8")
         .putHeader("Cache-Control", "no-store");
-    Page page = new Page(response);
+    Page page = new Page(response, filter);
     pages.put(exchange, page);
     exchange.whenGone(
         () -> {
@@ -63,7 +65,7 @@ final class PageStreams {
         });
     overview.setWatched(true);
     var unused = response.write("retry: 1000\n\n");
-    send(page, overview, Wire.text(overview.view()));
+    send(page, overview);
   }
 
   /** Has all pages sent what is new, soon. */
@@ -77,12 +79,11 @@ final class PageStreams {
             TOGETHER,
             () -> {
               isDue = false;
-              String state = Wire.text(overview.view());
-              pages.values().forEach(page -> send(page, overview, state));
+              pages.values().forEach(page -> send(page, overview));
             });
   }
 
-  private static void send(Page page, Overview overview, String state) {
+  private static void send(Page page, Overview overview) {
     if (page.response.closed() || page.response.ended() || page.response.writeQueueFull()) {
       return; // what it has not been sent, it is sent with the next state
     }
@@ -97,7 +98,7 @@ final class PageStreams {
       page.samples = samples.get(samples.size() - 1).number();
       frame(text, "samples", Wire.text(samples));
     }
-    frame(text, "state", state);
+    frame(text, "state", Wire.text(overview.view(page.filter)));
     var unused = page.response.write(text.toString());
   }
 

@@ -5,29 +5,45 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.leasehold.harness.wire.LeaseRow;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
- * The leases that the page lists: those granted last, so that whoever acquires one sees it. They
- * are few, for a page gets them several times a second, and what it does not read stays in memory.
+ * The leases that one page lists: the newest that match its filter, so that whoever acquires a
+ * lease sees it. Their number is limited, because a page receives them several times a second.
  *
  * @param rows by name, without the leases of the partition workers
- * @param held the number of such leases, listed or not
+ * @param matching the number of such leases that match the filter, listed or not
+ * @param held the number of such leases
  * @param partitions all partitions, in order
  */
-record ShownLeases(List<LeaseRow> rows, int held, List<ShownPartition> partitions) {
+record ShownLeases(List<LeaseRow> rows, int matching, int held, List<ShownPartition> partitions) {
 
   static final int ROWS_MAX = 100;
 
-  static ShownLeases of(List<LeaseRow> all) {
+  /** Selects the leases whose name, owner or value contains the filter, in any case. */
+  static ShownLeases of(List<LeaseRow> all, String filter) {
+    String wanted = filter.toLowerCase(Locale.ROOT);
     List<LeaseRow> listable = all.stream().filter(row -> !PartitionWorker.holds(row)).toList();
+    List<LeaseRow> matching = listable.stream().filter(row -> matches(row, wanted)).toList();
     return new ShownLeases(
-        listable.stream()
+        matching.stream()
             .sorted(comparing(ShownLeases::token).reversed())
             .limit(ROWS_MAX)
             .sorted(comparing(LeaseRow::name))
             .toList(),
+        matching.size(),
         listable.size(),
         ShownPartition.allOf(all));
+  }
+
+  private static boolean matches(LeaseRow row, String wanted) {
+    return wanted.isEmpty()
+        || Stream.of(
+                row.name(),
+                row.holder() == null ? "" : row.holder().owner(),
+                requireNonNullElse(row.value(), ""))
+            .anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(wanted));
   }
 
   private static long token(LeaseRow row) {

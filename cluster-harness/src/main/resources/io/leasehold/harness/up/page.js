@@ -9,6 +9,7 @@
   const byId = (id) => document.getElementById(id);
   const EVENTS_MAX = 300;
   const SAMPLES_MAX = 121;
+  const VALUE_MAX = 80;
 
   let state = null;
   let stateAt = 0;
@@ -16,6 +17,9 @@
   let events = [];
   let run = null;
   let isConnected = false;
+  let stream = null;
+  let nextConnect = 0;
+  let filter = "";
 
   /* ---- elements ---- */
 
@@ -191,6 +195,7 @@
     row.dot = make("span", { class: "dot", "aria-hidden": "true" });
     row.holder = make("bdi");
     row.node = make("span");
+    row.value = make("bdi", { class: "value" });
     row.token = make("td", { class: "number" });
     row.bar = make("i");
     row.seconds = make("span");
@@ -204,7 +209,7 @@
       "tr",
       {},
       make("th", { scope: "row" }, row.name, row.mark),
-      make("td", { class: "holder" }, row.dot, row.holder, row.node),
+      make("td", { class: "holder" }, row.dot, row.holder, row.node, row.value),
       row.token,
       make("td", { class: "time" }, make("div", { class: "left" }, make("div", { class: "track", "aria-hidden": "true" }, row.bar), row.seconds)),
       make("td", { class: "waiting" }, row.waiting, row.who),
@@ -222,6 +227,9 @@
     if (row.own !== own) row.whole.style.setProperty("--own", (row.own = own));
     say(row.holder, lease.holder.owner);
     say(row.node, " on " + lease.holder.node);
+    const value = [...(lease.value || "")];
+    say(row.value, value.length > VALUE_MAX ? value.slice(0, VALUE_MAX).join("") + "…" : value.join(""));
+    row.value.title = lease.value || "";
     say(row.token, String(lease.fencingToken));
     say(row.mark, lease.revoked ? "revoked, not confirmed yet" : "");
     const holder = state.nodes.find((node) => node.id === lease.holder.node);
@@ -237,7 +245,7 @@
   }
 
   function showLeases() {
-    const { rows: leases, held } = state.leases || { rows: [], held: 0 };
+    const { rows: leases, matching, held } = state.leases || { rows: [], matching: 0, held: 0 };
     const names = new Set(leases.map((lease) => lease.name));
     for (const [name, row] of rows) {
       if (names.has(name)) continue;
@@ -247,10 +255,11 @@
     }
     let before = null;
     for (const lease of leases) if (lease.holder) before = showLease(lease, before);
-    byId("no-leases").hidden = rows.size > 0 || !state.leases;
+    byId("no-leases").hidden = held > 0 || !state.leases;
     byId("leases").parentElement.hidden = rows.size === 0;
-    byId("more-leases").hidden = held === leases.length;
-    say(byId("more-leases"), `Showing the ${leases.length} newest of ${held} leases. The "leases" command lists all.`);
+    const number = (value) => value.toLocaleString("en");
+    const total = filter ? `${number(matching)} of ${number(held)} match` : `${number(held)} held`;
+    say(byId("lease-count"), !state.leases ? "" : matching > leases.length ? `${total}; showing the ${leases.length} newest` : total);
     byId("leases-note").hidden = !state.leasesNote;
     say(byId("leases-note"), state.leases ? state.leasesNote || "" : "The current holders are unknown.");
     // The load's rows come and go, and would keep moving the button that stops it.
@@ -266,15 +275,16 @@
     const age = state.leasesAgeMillis + performance.now() - stateAt;
     for (const row of rows.values()) {
       const left = Math.max(0, row.lease.remainingMillis - age);
-      say(row.seconds, isCurrent() ? `${(left / 1000).toFixed(1)} s of ${duration(row.lease.ttlMillis)}` : "unknown");
+      const shown = left < 60000 ? (left / 1000).toFixed(1) + "s" : duration(left - (left % 1000));
+      say(row.seconds, isCurrent() ? `${shown} of ${duration(row.lease.ttlMillis)}` : "unknown");
       row.bar.style.transform = `scaleX(${Math.min(1, left / row.lease.ttlMillis).toFixed(3)})`;
       mark(row.whole, "short", String(left < row.lease.ttlMillis / 2));
     }
   }
 
   function duration(value) {
-    if (value % 1000) return value + " ms";
-    return value % 60000 ? value / 1000 + " s" : value / 60000 + " min";
+    const parts = [[Math.floor(value / 3600000), "h"], [Math.floor(value / 60000) % 60, "m"], [Math.floor(value / 1000) % 60, "s"], [value % 1000, "ms"]];
+    return parts.filter(([amount]) => amount > 0).map(([amount, unit]) => amount + unit).join("") || "0s";
   }
 
   /* ---- partitions ---- */
@@ -444,8 +454,12 @@
     mark(document.body, "stale", String(!now));
   }
 
+  /** Replaces the stream, because the server applies the filter. */
   function connect() {
-    const stream = new EventSource("stream");
+    clearTimeout(nextConnect);
+    if (stream) stream.close();
+    filter = byId("filter").value.trim();
+    stream = new EventSource("stream?" + new URLSearchParams({ filter }).toString().replaceAll("+", "%20"));
     let isFirst = true;
     const on = (name, task) =>
       stream.addEventListener(name, (message) => task(JSON.parse(message.data)));
@@ -464,7 +478,7 @@
         showPartitions();
         showLeases();
       }
-      if (stream.readyState === EventSource.CLOSED) setTimeout(connect, 2000);
+      if (stream.readyState === EventSource.CLOSED) nextConnect = setTimeout(connect, 2000);
     };
     on("happenings", (added) => addEvents(added, isFirst));
     on("samples", (added) => {
@@ -495,6 +509,10 @@
   });
 
   byId("load").addEventListener("click", (event) => send(event.currentTarget, "load", { on: !state.isLoaded }));
+  byId("filter").addEventListener("input", () => {
+    clearTimeout(nextConnect);
+    nextConnect = setTimeout(connect, 250);
+  });
   byId("hide-load").addEventListener("change", redrawEvents);
   window.addEventListener("resize", drawCharts);
   setInterval(countDown, 100);

@@ -12,6 +12,10 @@ import io.leasehold.harness.HostPort;
 import io.leasehold.harness.client.NodeClient;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -240,12 +244,28 @@ final class UpPageIT {
     names.forEach(
         name -> NodeClient.await(node.acquire(name, "a", Duration.ofSeconds(20), Duration.ZERO)));
 
-    awaitText("#more-leases", "the 100 newest of 101");
+    awaitText("#lease-count", "101 held; showing the 100 newest");
     assertThat(browser.text("#leases")).contains("job-100").doesNotContain("job-0");
+    browser.find("#filter").sendKeys("JOB-0");
+    awaitText("#lease-count", "1 of 101 match");
+    assertThat(browser.text("#leases")).contains("job-0").doesNotContain("job-1");
 
     names.forEach(name -> NodeClient.await(node.release(name, "a")));
     awaitText("#no-leases", "No other leases");
-    assertThat(browser.find("#more-leases").isDisplayed()).isFalse();
+  }
+
+  @Test
+  void valuesAreShownAndDurationsMayHaveSeveralUnits() throws IOException, InterruptedException {
+    URI route = URI.create("http://" + nodeAddress() + "/leases/leader/acquire");
+    String body = "{\"owner\":\"b\",\"ttl\":\"20s\",\"value\":\"<i>10.0.0.7:8443</i>\"}";
+    HttpClient.newHttpClient()
+        .send(
+            HttpRequest.newBuilder(route).POST(BodyPublishers.ofString(body)).build(),
+            BodyHandlers.discarding());
+    acquire("long", "a", "n1", "1m30s", "0");
+
+    awaitText("#leases", "<i>10.0.0.7:8443</i>");
+    awaitText("#leases", "of 1m30s");
   }
 
   @Test
