@@ -34,6 +34,7 @@
     <module>raft-store</module>
     <module>lease-raft</module>
     <module>lease-raft/client</module>
+    <module>lease-raft/test-member</module>
     <module>cluster-harness/server</module>
     <module>cluster-harness</module>
     <module>bench</module>
@@ -48,22 +49,24 @@
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <error-prone.version>2.42.0</error-prone.version>
     <h2.version>2.4.240</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.3</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jfreechart.version>1.5.6</jfreechart.version>
     <jmh.version>1.37</jmh.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
+    <junit4.version>4.13.2</junit4.version>
     <kubernetes-client.version>8.0.0</kubernetes-client.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <mariadb.version>3.5.11</mariadb.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <pekko.version>1.7.0</pekko.version>
+    <pekko.version>1.7.1</pekko.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -72,15 +75,16 @@
     <ratis-protobuf.version>3.25.9</ratis-protobuf.version>
     <!-- The version that Ratis depends on; lease-client names it directly. -->
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
+    <!-- A new major version needs a rolling upgrade test in both directions: members exchange checkpoints. -->
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <selenium.version>4.52.0</selenium.version>
     <shedlock-test-support.version>6.6.1</shedlock-test-support.version>
     <shedlock.version>7.10.1</shedlock.version>
-    <slf4j.version>2.0.18</slf4j.version>
-    <spring-boot.version>4.1.2</spring-boot.version>
-    <spring-integration.version>7.1.2</spring-integration.version>
-    <spring.version>7.0.10</spring.version>
-    <vertx.version>5.0.7</vertx.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <spring-boot.version>4.1.3</spring-boot.version>
+    <spring-integration.version>7.1.3</spring-integration.version>
+    <spring.version>7.0.12</spring.version>
+    <vertx.version>5.2.5</vertx.version>
 
     <!-- Tools -->
     <google-java-format.version>1.28.0</google-java-format.version>
@@ -122,8 +126,8 @@
     <runnable.jar>${project.artifactId}.jar</runnable.jar>
     <runnable.main>io.leasehold.harness.Main</runnable.main>
 
-    <!-- Its pages are for a release; what is wrong in them every compilation says. -->
-    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- Javadoc and bills of materials are slow, so by default only a deploy builds them. -->
+    <publication.phase>deploy</publication.phase>
 
     <!-- On JDK 17, whose warnings are known, a warning is an error; the profile newer-jdk has the rest. -->
     <compiler.strictness>-Werror</compiler.strictness>
@@ -198,6 +202,13 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-bom</artifactId>
         <version>${micrometer.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -427,16 +438,40 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>${project.basedir}/src/main/resources</directory>
+      </resource>
+      <resource>
+        <targetPath>META-INF</targetPath>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+      </resource>
+    </resources>
     <testResources>
       <testResource>
         <directory>${project.basedir}/src/test/resources</directory>
       </testResource>
       <testResource>
-        <!-- How the tests of every module log, and look at classes. -->
-        <directory>${project.basedir}/../lease-api/src/test/shared</directory>
+        <!-- The log and ArchUnit settings of every module's tests. -->
+        <directory>${maven.multiModuleProjectDirectory}/lease-api/src/test/shared</directory>
+      </testResource>
+      <testResource>
+        <targetPath>META-INF</targetPath>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
       </testResource>
     </testResources>
     <pluginManagement>
@@ -564,6 +599,20 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
           <version>${maven-deploy-plugin.version}</version>
+          <executions>
+            <!-- Replaced by an execution that follows the Javadoc and the bill of materials. -->
+            <execution>
+              <id>default-deploy</id>
+              <phase>none</phase>
+            </execution>
+            <execution>
+              <id>publish</id>
+              <goals>
+                <goal>deploy</goal>
+              </goals>
+              <phase>deploy</phase>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -640,6 +689,12 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>${maven-jar-plugin.version}</version>
           <configuration>
+            <excludes>
+              <!-- The settings of our tests must not reach the users of a test jar. -->
+              <exclude>archunit.properties</exclude>
+              <exclude>logback-test.xml</exclude>
+              <exclude>META-INF/services/org.junit.*</exclude>
+            </excludes>
             <archive>
               <manifestEntries>
                 <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
@@ -655,6 +710,10 @@
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <notimestamp>true</notimestamp>
+            <quiet>true</quiet>
+            <additionalJOptions>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            </additionalJOptions>
           </configuration>
           <executions>
             <execution>
@@ -662,6 +721,7 @@
               <goals>
                 <goal>jar</goal>
               </goals>
+              <phase>${publication.phase}</phase>
             </execution>
           </executions>
         </plugin>
@@ -685,9 +745,7 @@
                   <exclude>META-INF/INDEX.LIST</exclude>
                   <exclude>META-INF/MANIFEST.MF</exclude>
                   <exclude>META-INF/versions/*/OSGI-INF/**</exclude>
-                  <exclude>META-INF/maven/**</exclude>
                   <exclude>META-INF/native-image/**</exclude>
-                  <exclude>META-INF/io.netty.versions.properties</exclude>
                   <exclude>google/protobuf/*.proto</exclude>
                   <exclude>**/module-info.class</exclude>
                 </excludes>
@@ -697,6 +755,10 @@
                 <excludes>
                   <!-- A second copy of JSpecify, outside Ratis' own packages. -->
                   <exclude>org/jspecify/**</exclude>
+                  <!-- These have the paths of the unrelocated Netty's. The server keeps them under another prefix. -->
+                  <exclude>META-INF/maven/io.netty/**</exclude>
+                  <exclude>META-INF/maven/org.jctools/**</exclude>
+                  <exclude>META-INF/io.netty.versions.properties</exclude>
                 </excludes>
               </filter>
               <filter>
@@ -738,7 +800,19 @@
                     </manifestEntries>
                   </transformer>
                   <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"></transformer>
-                  <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"></transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/LICENSE</resource>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/LICENSE.txt</resource>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/io.netty.versions.properties</resource>
+                  </transformer>
+
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>ratis-version.properties</resource>
+                  </transformer>
                   <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
                     <addHeader>false</addHeader>
                   </transformer>
@@ -828,7 +902,7 @@
               <goals>
                 <goal>makeBom</goal>
               </goals>
-              <phase>package</phase>
+              <phase>${publication.phase}</phase>
             </execution>
           </executions>
         </plugin>
@@ -864,6 +938,18 @@
       <plugin>
         <groupId>org.jacoco</groupId>
         <artifactId>jacoco-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-deploy-plugin</artifactId>
       </plugin>
     </plugins>
   </build>
@@ -948,24 +1034,12 @@
         <micrometer.version>1.12.13</micrometer.version>
       </properties>
     </profile>
-    <!-- What a repository of releases wants beside each published jar and its sources. -->
+    <!-- Builds the Javadoc and the bills of materials without a deploy. -->
     <profile>
       <id>release</id>
       <properties>
-        <maven.javadoc.skip>false</maven.javadoc.skip>
+        <publication.phase>package</publication.phase>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-javadoc-plugin</artifactId>
-          </plugin>
-          <plugin>
-            <groupId>org.cyclonedx</groupId>
-            <artifactId>cyclonedx-maven-plugin</artifactId>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <!-- What does not hold on newer JDKs, in one place. -->
     <profile>

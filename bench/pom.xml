@@ -135,22 +135,9 @@
         <jetcd.version>0.8.7</jetcd.version>
         <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
         <kafka.version>4.4.0</kafka.version>
-        <netty.version>4.2.15.Final</netty.version>
         <snappy.version>1.1.10.8</snappy.version>
-        <vertx.version>5.1.2</vertx.version>
         <zookeeper.version>3.9.5</zookeeper.version>
       </properties>
-      <dependencyManagement>
-        <dependencies>
-          <dependency>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-bom</artifactId>
-            <version>${netty.version}</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
-        </dependencies>
-      </dependencyManagement>
       <dependencies>
         <dependency>
           <groupId>com.hazelcast</groupId>

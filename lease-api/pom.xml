@@ -15,6 +15,8 @@
 
   <properties>
     <module.name>io.leasehold</module.name>
+    <!-- The adapter compiles against the oldest supported line. The server uses the current one. -->
+    <vertx.version>5.0.12</vertx.version>
     <!-- Only classes that ask for it; they wait more than they work. -->
     <junit.parallel>junit.jupiter.execution.parallel.enabled = true
       junit.jupiter.execution.parallel.mode.default = same_thread
@@ -132,12 +134,6 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
-            <configuration>
-              <excludes>
-                <!-- Our settings, which must not become those of whoever runs the kit. -->
-                <exclude>*.*</exclude>
-              </excludes>
-            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -137,11 +137,6 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
-            <configuration>
-              <excludes>
-                <exclude>*.*</exclude>
-              </excludes>
-            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -174,7 +169,11 @@
                 <filter>
                   <artifact>org.bouncycastle:*</artifact>
                   <excludes>
-                    <exclude>META-INF/**</exclude>
+                    <!-- Leaves its licence, META-INF/LICENSE.md. -->
+                    <exclude>META-INF/*.MF</exclude>
+                    <exclude>META-INF/*.SF</exclude>
+                    <exclude>META-INF/*.?SA</exclude>
+                    <exclude>META-INF/*/**/*</exclude>
                     <exclude>**/*.properties</exclude>
                     <exclude>org/bouncycastle/jcajce/**</exclude>
                     <exclude>org/bouncycastle/jce/**</exclude>

@@ -67,15 +67,6 @@
   </dependencies>
 
   <build>
-    <testResources>
-      <testResource>
-        <directory>${project.basedir}/src/test/resources</directory>
-      </testResource>
-      <testResource>
-        <!-- This module is one level deeper than the parent assumes. -->
-        <directory>${project.basedir}/../../lease-api/src/test/shared</directory>
-      </testResource>
-    </testResources>
     <plugins>
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
@@ -108,6 +99,11 @@
             <goals>
               <goal>shade</goal>
             </goals>
+            <configuration>
+              <extraJars>
+                <extraJar>${project.build.directory}/ratis-netty-metadata.zip</extraJar>
+              </extraJars>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -116,6 +112,34 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <version>${maven-antrun-plugin.version}</version>
         <executions>
+          <execution>
+            <!-- The jar has two versions of Netty. Scanners find pom.properties in any directory. -->
+            <id>ratis-netty-metadata</id>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <target>
+                <zip destfile="${project.build.directory}/ratis-netty-metadata.zip" filesonly="true">
+                  <zipfileset includes="META-INF/maven/io.netty/*/pom.properties META-INF/maven/org.jctools/*/pom.properties" prefix="META-INF/ratis-thirdparty" src="${org.apache.ratis:ratis-thirdparty-misc:jar}"></zipfileset>
+                </zip>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- After the install, so that only a deploy copies the large jar. -->
+            <id>publish-standalone</id>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <phase>install</phase>
+            <configuration>
+              <target>
+                <attachartifact classifier="standalone" file="${project.build.directory}/${runnable.jar}" type="jar"></attachartifact>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <!-- Follows the runnable jar. The launcher works without an archive, so a failure is not fatal. -->
             <id>launcher</id>

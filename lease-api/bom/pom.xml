@@ -54,6 +54,12 @@
       </dependency>
       <dependency>
         <groupId>io.leasehold</groupId>
+        <artifactId>lease-test-member</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
+      </dependency>
+      <dependency>
+        <groupId>io.leasehold</groupId>
         <artifactId>leasehold-server</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -72,6 +78,11 @@
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-deploy-plugin</artifactId>
+        <version>3.1.4</version>
       </plugin>
     </plugins>
   </build>
