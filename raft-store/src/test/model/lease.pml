@@ -10,6 +10,17 @@
  * third. With a ttl of 4 a holder may then believe in it for 4 * (2/3) / (4/3) = 2 by its own
  * clock, and not a tick longer. */
 
+/*
+ * The defect of each seeded error:
+ *   LATE_RELEASE: the hold stays alive until its release is acknowledged
+ *   SAME_TOKEN: the owner's next acquire gets the old token
+ *   MARGIN: the margin is too small for the drift
+ *   ACK_TIME, RETRY_TIME: the deadline counts from the reply, or from the last retry
+ *   SHRINK: a renewal can move the expiry earlier
+ *   OLD_ANCHOR: a leader continues its clock from an earlier term
+ *   ANY_TERM: a stamp from another term is accepted
+ *   NO_LATCH: a late reply revives a hold
+ */
 #define ERRORS(F) \
   F(MARGIN) F(ACK_TIME) F(RETRY_TIME) F(LATE_RELEASE) F(SHRINK) F(OLD_ANCHOR) F(ANY_TERM) \
   F(SAME_TOKEN) F(NO_LATCH)

@@ -10,6 +10,22 @@
  * are ages and a token is the lease's last or an older one, so the graph is finite though nothing
  * is bounded but ages past any ttl. */
 
+/*
+ * The defect of each seeded error:
+ *   LATE_RELEASE: the hold stays alive until its release is acknowledged
+ *   SAME_TOKEN: the owner's next acquire gets the old token
+ *   HEARD_TIME: a hand-over's deadline counts from its arrival
+ *   DEAD_WAITER: a possibly dead session gets a hand-over
+ *   HANDED_TOKEN: a hand-over keeps the token
+ *   LEAVE_QUEUE, LEAVE_GRANT: a leave is ignored before, or after, the grant
+ *   TWICE: a duplicate batch is applied
+ *   REVOKED_RENEWS, REVOKED_UNTOLD: a revoked grant is renewed, or its holder is not notified
+ *   CONFIRM_REVIVES, ACK_REVIVES: the reply to a confirm, or to any batch, revives a hold
+ *   VOUCHES_FOR_ALL: a reply extends grants that the store has not confirmed
+ *   NO_LEDGER: the digests are not compared
+ *   STALE_EXPIRY: expiry is decided on proposal instead of on apply
+ *   SESSION_FIRST: a session is removed before its leases
+ */
 #define ERRORS(F) \
   F(HEARD_TIME) F(DEAD_WAITER) F(HANDED_TOKEN) F(LEAVE_QUEUE) F(LEAVE_GRANT) F(TWICE) \
   F(REVOKED_RENEWS) F(REVOKED_UNTOLD) F(CONFIRM_REVIVES) F(ACK_REVIVES) F(VOUCHES_FOR_ALL) \

@@ -22,7 +22,7 @@ public interface AcquireRules {
   Scene scene();
 
   @Test
-  @DisplayName("R1 a free lease is granted")
+  @DisplayName("R1 A free lease is granted")
   default void freeLeaseIsGranted() {
     Scene scene = scene();
     Lease lease = scene.lease(N1, "a");
@@ -41,7 +41,7 @@ public interface AcquireRules {
 
   /** If both are granted, look at what the store does between reading and writing. */
   @Test
-  @DisplayName("R2 of concurrent acquires on different nodes exactly one is granted")
+  @DisplayName("R2 Exactly one of several concurrent acquires succeeds")
   default void oneOfConcurrentAcquiresIsGranted() {
     Scene scene = scene();
     List<Lease> leases = List.of(scene.lease(N1), scene.lease(N2), scene.lease(N3));
@@ -56,7 +56,7 @@ public interface AcquireRules {
 
   /** cases.md, 122: a failed acquire leaves no trace. */
   @Test
-  @DisplayName("R3 a lease that another node holds is refused, and the attempt leaves no trace")
+  @DisplayName("R3 Acquiring a held lease returns false and changes nothing")
   default void heldLeaseIsRefused() {
     Scene scene = scene();
     Lease holder = scene.held(N1);
@@ -76,7 +76,7 @@ public interface AcquireRules {
 
   /** cases.md, 101. */
   @Test
-  @DisplayName("R4 different owners on one node exclude each other")
+  @DisplayName("R4 Different owners on one node exclude each other")
   default void ownersOnOneNodeExcludeEachOther() {
     Scene scene = scene();
     Lease a = scene.held(N1, "a");
@@ -94,7 +94,7 @@ public interface AcquireRules {
 
   /** cases.md, 97: ownership is by session, never by name alone. */
   @Test
-  @DisplayName("R5 the same owner on two nodes is two holders")
+  @DisplayName("R5 The same owner on two nodes is two holders")
   default void sameOwnerOnTwoNodesExcludesItself() {
     Scene scene = scene();
     Lease first = scene.held(N1, "same");
@@ -106,7 +106,7 @@ public interface AcquireRules {
   }
 
   @Test
-  @DisplayName("R6 every grant has a greater token than all before it, whatever the lease or node")
+  @DisplayName("R6 Tokens increase across all leases and nodes")
   default void tokensGrowInTheWholeStore() {
     Scene scene = scene();
     scene.require(Capability.STORE_WIDE_TOKENS);
@@ -123,7 +123,7 @@ public interface AcquireRules {
   }
 
   @Test
-  @DisplayName("R7 acquiring again after a release gives a greater token")
+  @DisplayName("R7 Acquiring after a release gives a greater token")
   default void tokenGrowsWithEachHold() {
     Scene scene = scene();
     Lease lease = scene.lease(N1);
@@ -136,7 +136,7 @@ public interface AcquireRules {
   }
 
   @Test
-  @DisplayName("R8 acquiring while held confirms the hold: true, and the same token")
+  @DisplayName("R8 Acquiring again while holding confirms the grant and keeps its token")
   default void acquireWhileHeldConfirms() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
@@ -153,7 +153,7 @@ public interface AcquireRules {
   }
 
   @Test
-  @DisplayName("R9 a refused acquire is tried as often as configured, with the delay between")
+  @DisplayName("R9 A rejected acquire is retried as configured")
   default void refusedAcquireIsRetried() {
     Scene scene = scene();
     Lease holder = scene.held(N1);
@@ -174,7 +174,7 @@ public interface AcquireRules {
 
   /** cases.md, 101. */
   @Test
-  @DisplayName("R10 concurrent acquires of one hold share one attempt")
+  @DisplayName("R10 Concurrent acquires of one hold share one attempt and result")
   default void concurrentAcquiresShareOneAttempt() {
     Scene scene = scene();
     Lease lease = scene.lease(N1, "a");
@@ -192,7 +192,7 @@ public interface AcquireRules {
 
   /** cases.md, 101. */
   @Test
-  @DisplayName("R11 two handles of one provider with the same name and owner are one hold")
+  @DisplayName("R11 Handles with the same provider, name and owner share one hold")
   default void twoHandlesAreOneHold() {
     Scene scene = scene();
     Lease first = scene.lease(N1, "a");
@@ -210,7 +210,7 @@ public interface AcquireRules {
 
   /** cases.md, 100. */
   @Test
-  @DisplayName("R12 a hold is not tied to the thread that acquired it")
+  @DisplayName("R12 Any thread may acquire, check and release a hold")
   default void holdIsNotTiedToAThread() {
     Scene scene = scene();
     Lease lease = scene.lease(N1);

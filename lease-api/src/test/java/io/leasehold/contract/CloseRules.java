@@ -26,7 +26,7 @@ public interface CloseRules {
 
   /** cases.md, 11: exactly one of released and lost. */
   @Test
-  @DisplayName("R64 closing a provider frees all its leases at once, and is not a loss")
+  @DisplayName("R64 Closing a provider frees its leases without reporting losses")
   default void closeFreesAllLeases() {
     Scene scene = scene();
     List<String> names = IntStream.range(0, 3).mapToObj(i -> scene.name() + "/" + i).toList();
@@ -49,7 +49,7 @@ public interface CloseRules {
 
   /** cases.md, 77: work is drained before its lease is free, not after. */
   @Test
-  @DisplayName("R95 closing a provider stops the work under its leases first, while they are held")
+  @DisplayName("R95 Closing stops registered work before it releases leases")
   default void closeStopsWorkFirst() {
     Scene scene = scene();
     Lease lease = scene.held(N3);
@@ -77,7 +77,7 @@ public interface CloseRules {
 
   /** A worker that is told to end by an interrupt closes with the interrupt still pending. */
   @Test
-  @DisplayName("R94 closing on a thread that is interrupted frees all its leases, too")
+  @DisplayName("R94 Closing works on an interrupted thread")
   default void closeOnAnInterruptedThreadFreesAllLeases() {
     Scene scene = scene();
     Lease lease = scene.held(N3);
@@ -92,7 +92,7 @@ public interface CloseRules {
   }
 
   @Test
-  @DisplayName("R65 a closed provider gives out nothing, and its handles hold nothing")
+  @DisplayName("R65 A closed provider grants and holds nothing")
   default void closedProviderGivesOutNothing() {
     Scene scene = scene();
     LeaseProvider provider = scene.cluster().node(N3);
@@ -114,7 +114,7 @@ public interface CloseRules {
   }
 
   @Test
-  @DisplayName("R66 closing again does nothing")
+  @DisplayName("R66 Closing is idempotent")
   default void closeIsIdempotent() {
     Scene scene = scene();
     LeaseProvider provider = scene.cluster().node(N3);
@@ -129,7 +129,7 @@ public interface CloseRules {
 
   /** cases.md, 61, 23. */
   @Test
-  @DisplayName("R67 closing ends the acquires under way, and leaves no place in a queue behind")
+  @DisplayName("R67 Closing fails pending acquires and leaves their queues")
   default void closeEndsAcquiresUnderWay() {
     Scene scene = scene();
     Lease holder = scene.held(N1);
@@ -151,8 +151,7 @@ public interface CloseRules {
 
   /** cases.md, 65: bounded, and the handlers learn that the hold was not given back. */
   @Test
-  @DisplayName(
-      "R68 closing a node that is cut off ends its holds as lost; they run out in the store")
+  @DisplayName("R68 Closing during a partition reports the holds as lost, and they expire")
   default void closeWhileCutOffLosesTheHolds() {
     Scene scene = scene();
     scene.require(Capability.DISCONNECT);
@@ -173,7 +172,7 @@ public interface CloseRules {
 
   /** cases.md, 79: an orderly restart costs no ttl. */
   @Test
-  @DisplayName("R69 a node that was closed starts again, and the same owner need not wait")
+  @DisplayName("R69 After a close and restart, the same owner need not wait")
   default void restartedOwnerNeedNotWait() {
     Scene scene = scene();
     long before = scene.token(scene.held(N3, "a"));

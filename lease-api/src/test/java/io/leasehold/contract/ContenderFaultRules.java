@@ -19,7 +19,7 @@ public interface ContenderFaultRules {
 
   /** cases.md, 13, 57, 121. */
   @Test
-  @DisplayName("R57 an acquire by a node that is cut off fails, and leaves nothing behind")
+  @DisplayName("R57 A partitioned node's acquire fails and leaves no grant")
   default void cutOffAcquireFails() {
     Scene scene = scene();
     scene.require(Capability.DISCONNECT);
@@ -40,7 +40,7 @@ public interface ContenderFaultRules {
 
   /** cases.md, 1, 58, 64. */
   @Test
-  @DisplayName("R59 a waiter that was cut off for its ttl is skipped, and not told that it holds")
+  @DisplayName("R59 A waiter that is partitioned for its TTL is skipped")
   default void cutOffWaiterIsSkipped() {
     Scene scene = scene();
     scene.require(Capability.DISCONNECT);
@@ -64,7 +64,7 @@ public interface ContenderFaultRules {
 
   /** cases.md, 68: a dead waiter does not block the queue for ever. */
   @Test
-  @DisplayName("R60 the queue goes on past a waiter that has crashed")
+  @DisplayName("R60 A crashed waiter blocks the queue for at most its TTL")
   default void crashedWaiterIsSkipped() {
     Scene scene = scene();
     scene.require(Capability.CRASH);
@@ -82,7 +82,7 @@ public interface ContenderFaultRules {
 
   /** cases.md, 1, 2. */
   @Test
-  @DisplayName("R61 a waiter that was paused for its ttl is skipped, and not told that it holds")
+  @DisplayName("R61 A waiter that is paused for its TTL is skipped")
   default void pausedWaiterIsSkipped() {
     Scene scene = scene();
     scene.require(Capability.PAUSE);
@@ -106,7 +106,7 @@ public interface ContenderFaultRules {
   }
 
   @Test
-  @DisplayName("R62 a waiter that is cut off for a moment hears of its grant afterwards")
+  @DisplayName("R62 A briefly partitioned waiter receives its grant afterwards")
   default void briefDisconnectionKeepsThePlace() {
     Scene scene = scene();
     scene.require(Capability.DISCONNECT);
@@ -125,7 +125,7 @@ public interface ContenderFaultRules {
 
   /** cases.md, 2, 62. */
   @Test
-  @DisplayName("R63 a grant that comes after the deadline it would give is none, and is given back")
+  @DisplayName("R63 A grant that arrives after its deadline is released")
   default void lateGrantIsNone() {
     Scene scene = scene();
     scene.require(Capability.DEAFEN);

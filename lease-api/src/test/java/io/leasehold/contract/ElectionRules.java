@@ -41,7 +41,7 @@ public interface ElectionRules {
   }
 
   @Test
-  @DisplayName("R97 observers receive the holder's value with its token")
+  @DisplayName("R97 Observers receive the holder's value with its token")
   default void valueComesWithTheToken() {
     Scene scene = scene();
     scene.require(Capability.VALUES);
@@ -74,7 +74,7 @@ public interface ElectionRules {
   }
 
   @Test
-  @DisplayName("R98 a value is fixed for its grant")
+  @DisplayName("R98 A value is fixed for its grant")
   default void valueIsFixedForItsGrant() {
     Scene scene = scene();
     scene.require(Capability.VALUES);
@@ -89,7 +89,7 @@ public interface ElectionRules {
   }
 
   @Test
-  @DisplayName("R99 a hand-over publishes the waiter's value")
+  @DisplayName("R99 A hand-over publishes the waiter's value")
   default void handOverPublishesTheValue() {
     Scene scene = scene();
     scene.require(Capability.VALUES);
@@ -115,7 +115,7 @@ public interface ElectionRules {
   }
 
   @Test
-  @DisplayName("R100 a reclaim publishes the newer process's value")
+  @DisplayName("R100 A reclaim publishes the newer process's value")
   default void reclaimPublishesTheValue() {
     Scene scene = scene();
     scene.require(Capability.VALUES);
@@ -130,7 +130,7 @@ public interface ElectionRules {
   }
 
   @Test
-  @DisplayName("R101 a prefix lists exactly its leases, in pages")
+  @DisplayName("R101 A prefix listing returns exactly the matching leases, in pages")
   default void prefixListsInPages() {
     Scene scene = scene();
     scene.require(Capability.INSPECTOR);
@@ -151,7 +151,7 @@ public interface ElectionRules {
   }
 
   @Test
-  @DisplayName("R102 a prefix watch reports its leases and no others")
+  @DisplayName("R102 A prefix watch reports exactly the matching leases")
   default void prefixWatchReportsItsLeases() {
     Scene scene = scene();
     scene.require(Capability.INSPECTOR);

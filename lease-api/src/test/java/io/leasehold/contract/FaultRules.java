@@ -23,7 +23,8 @@ public interface FaultRules {
   Scene scene();
 
   @Test
-  @DisplayName("R49 the lease of a crashed holder is granted after its ttl and not before")
+  @DisplayName(
+      "R49 A crashed holder's lease is free one TTL after its last renewal, and not before")
   default void crashedHolderRunsOut() {
     Scene scene = scene();
     scene.require(Capability.CRASH);
@@ -48,7 +49,7 @@ public interface FaultRules {
    * counts.
    */
   @Test
-  @DisplayName("R50 a holder that is cut off is not alive any more when another one is granted")
+  @DisplayName("R50 A partitioned holder stops being alive before the next grant")
   default void cutOffHolderEndsBeforeTheNextBegins() {
     Scene scene = scene();
     scene.require(Capability.DISCONNECT);
@@ -90,7 +91,7 @@ public interface FaultRules {
   }
 
   @Test
-  @DisplayName("R51 after a pause longer than the ttl the first check says that the lease is lost")
+  @DisplayName("R51 The first check after a pause longer than the TTL returns false")
   default void pausedHolderFindsItsLeaseLost() {
     Scene scene = scene();
     scene.require(Capability.PAUSE);
@@ -121,7 +122,7 @@ public interface FaultRules {
 
   /** cases.md, 44, 49: one lost renewal is repeated in time. */
   @Test
-  @DisplayName("R52 a short disconnection loses nothing")
+  @DisplayName("R52 A short partition loses no lease")
   default void shortDisconnectionLosesNothing() {
     Scene scene = scene();
     scene.require(Capability.DISCONNECT);
@@ -138,7 +139,7 @@ public interface FaultRules {
   }
 
   @Test
-  @DisplayName("R53 a short pause loses nothing")
+  @DisplayName("R53 A short pause loses no lease")
   default void shortPauseLosesNothing() {
     Scene scene = scene();
     scene.require(Capability.PAUSE);
@@ -156,7 +157,7 @@ public interface FaultRules {
 
   /** cases.md, 5, 20. */
   @Test
-  @DisplayName("R54 what was lost does not come back by itself, though nobody else wanted it")
+  @DisplayName("R54 A loss is final for its token")
   default void lostHoldDoesNotComeBack() {
     Scene scene = scene();
     scene.require(Capability.DISCONNECT);
@@ -179,7 +180,7 @@ public interface FaultRules {
    * cases.md, 47: the session is renewed on behalf of the other lease, and must not keep this one.
    */
   @Test
-  @DisplayName("R92 a node gives back what it has lost, though its session lives on")
+  @DisplayName("R92 A node releases a lost lease even if its session continues")
   default void lostHoldIsGivenBack() {
     Scene scene = scene();
     scene.require(Capability.DISCONNECT);
@@ -204,7 +205,7 @@ public interface FaultRules {
 
   /** cases.md, 7, 8, 17: within the ttl, not when TCP gives up. */
   @Test
-  @DisplayName("R55 a holder that is cut off is told so within the ttl, while it is cut off")
+  @DisplayName("R55 A partitioned holder is notified within the TTL")
   default void cutOffHolderIsToldInTime() {
     Scene scene = scene();
     scene.require(Capability.DISCONNECT);
@@ -225,7 +226,7 @@ public interface FaultRules {
 
   /** cases.md, 86. */
   @Test
-  @DisplayName("R56 a short lease runs out in time beside a long one of the same node")
+  @DisplayName("R56 Each lease of a node expires by its own TTL")
   default void shortLeaseRunsOutBesideALongOne() {
     Scene scene = scene();
     scene.require(Capability.CRASH);
@@ -248,8 +249,7 @@ public interface FaultRules {
 
   /** cases.md, 73, 74. */
   @Test
-  @DisplayName(
-      "R58 a release by a node that is cut off takes effect locally, and later in the store")
+  @DisplayName("R58 A partitioned node's release takes effect locally, and later in the store")
   default void cutOffReleaseTakesEffectLater() {
     Scene scene = scene();
     scene.require(Capability.DISCONNECT);

@@ -23,7 +23,7 @@ public interface HoldRules {
 
   /** cases.md, 52. */
   @Test
-  @DisplayName("R45 a hold is renewed for as long as its node lives")
+  @DisplayName("R45 A hold is renewed, with the same token, while its node runs")
   default void holdIsRenewed() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
@@ -39,7 +39,7 @@ public interface HoldRules {
 
   /** cases.md, 43. */
   @Test
-  @DisplayName("R46 what was lost and acquired again is renewed as well")
+  @DisplayName("R46 A lease acquired after a loss is renewed too")
   default void holdAfterALossIsRenewed() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
@@ -55,7 +55,7 @@ public interface HoldRules {
   }
 
   @Test
-  @DisplayName("R47 what remains of a hold is positive and under its ttl")
+  @DisplayName("R47 The remaining time of a hold is positive and below its TTL")
   default void remainingIsWithinTheTtl() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
@@ -71,7 +71,7 @@ public interface HoldRules {
 
   /** One renewal, at the smallest interval, serves all. */
   @Test
-  @DisplayName("R48 a node keeps leases of different ttls and intervals side by side")
+  @DisplayName("R48 A node renews leases with different TTLs and intervals")
   default void leasesOfDifferentTtlsAreKept() {
     Scene scene = scene();
     LeaseSettings base = scene.settings(N1);

@@ -48,7 +48,7 @@ public interface InputRules {
 
   /** cases.md, 91, 92, 94: each just past its limit. */
   @Test
-  @DisplayName("R87 settings past a limit are refused, by the name of the field")
+  @DisplayName("R87 Settings beyond a limit are rejected with the field's name")
   default void badSettingsAreRefused() {
     LeaseSettings base = LeaseSettings.of("printer", "a", Duration.ofSeconds(10));
 
@@ -114,7 +114,7 @@ public interface InputRules {
   }
 
   @Test
-  @DisplayName("R88 bad arguments are refused by the call itself")
+  @DisplayName("R88 Invalid arguments throw instead of failing the stage")
   default void badArgumentsAreRefused() {
     Scene scene = scene();
     Lease lease = scene.lease(N1);
@@ -137,7 +137,7 @@ public interface InputRules {
   }
 
   @Test
-  @DisplayName("R89 values at their limits work")
+  @DisplayName("R89 Values at their limits work")
   default void valuesAtTheirLimitsWork() {
     Scene scene = scene();
     String padding = "é".repeat(256);
@@ -163,7 +163,7 @@ public interface InputRules {
   }
 
   @Test
-  @DisplayName("R90 names are taken as they are: no folding of case, accents or blanks")
+  @DisplayName("R90 Names are compared exactly")
   default void namesAreTakenAsTheyAre() {
     Scene scene = scene();
     List<String> names =
@@ -190,7 +190,7 @@ public interface InputRules {
 
   /** cases.md, 91: no sum of now and a wait overflows. */
   @Test
-  @DisplayName("R91 a wait may be endless")
+  @DisplayName("R91 A wait may be unbounded")
   default void waitMayBeEndless() {
     Scene scene = scene();
     Lease holder = scene.held(N1);

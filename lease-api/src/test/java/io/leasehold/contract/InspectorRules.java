@@ -21,7 +21,7 @@ public interface InspectorRules {
   Scene scene();
 
   @Test
-  @DisplayName("R75 find tells who holds a lease, and nothing of a free one")
+  @DisplayName("R75 find returns the holder, or nothing for a free lease")
   default void findTellsTheHolder() {
     Scene scene = scene();
     assertThat(scene.find(N1)).isEmpty();
@@ -40,7 +40,7 @@ public interface InspectorRules {
   }
 
   @Test
-  @DisplayName("R76 list has every lease that is held, in the order of their names")
+  @DisplayName("R76 list returns all held leases, ordered by name")
   default void listIsInOrder() {
     Scene scene = scene();
     for (String suffix : List.of("c", "a", "b")) {
@@ -63,7 +63,7 @@ public interface InspectorRules {
 
   /** cases.md, 116. */
   @Test
-  @DisplayName("R77 every node reads what any node has completed before")
+  @DisplayName("R77 A read on any node sees all completed changes")
   default void readsAreLinearizable() {
     Scene scene = scene();
 
@@ -82,7 +82,7 @@ public interface InspectorRules {
   }
 
   @Test
-  @DisplayName("R78 a watch begins with the state and follows each change in order")
+  @DisplayName("R78 A watch reports the current state and then each change, in order")
   default void watchFollowsEachChange() {
     Scene scene = scene();
     String name = scene.name();
@@ -110,7 +110,7 @@ public interface InspectorRules {
   }
 
   @Test
-  @DisplayName("R79 a watch of a held lease begins with its holder, and of all leases with theirs")
+  @DisplayName("R79 A watch starts with the current holders")
   default void watchBeginsWithTheHolder() {
     Scene scene = scene();
     String name = scene.name();
@@ -133,7 +133,8 @@ public interface InspectorRules {
   }
 
   @Test
-  @DisplayName("R80 an observer that throws disturbs nobody, and one that was closed sees no more")
+  @DisplayName(
+      "R80 An observer that throws does not affect others, and a closed one gets no events")
   default void observersAreIndependent() {
     Scene scene = scene();
     Events closed = Events.of(scene.inspector(N2), scene.name());
@@ -161,7 +162,7 @@ public interface InspectorRules {
 
   /** cases.md, 56: the last state always arrives. */
   @Test
-  @DisplayName("R81 a watch that was cut off tells the state when it is back")
+  @DisplayName("R81 A watch reports the current state after a partition")
   default void watchCatchesUp() {
     Scene scene = scene();
     scene.require(Capability.DISCONNECT);

@@ -24,7 +24,7 @@ public interface LockRecipeRules {
   Scene scene();
 
   @Test
-  @DisplayName("R110 a semaphore has at most one holder per permit")
+  @DisplayName("R110 A semaphore has at most one holder per permit")
   default void semaphoreLimitsItsHolders() {
     Scene scene = scene();
     LockRecipes recipes = new LockRecipes(scene);
@@ -46,7 +46,7 @@ public interface LockRecipeRules {
   }
 
   @Test
-  @DisplayName("R111 permits are granted in FIFO order")
+  @DisplayName("R111 Permits are granted in FIFO order")
   default void permitsAreGrantedInOrder() {
     Scene scene = scene();
     LockRecipes recipes = new LockRecipes(scene);
@@ -71,7 +71,7 @@ public interface LockRecipeRules {
   }
 
   @Test
-  @DisplayName("R112 readers share access, and a writer is alone")
+  @DisplayName("R112 Readers share access, and a writer excludes all others")
   default void writerIsAlone() {
     Scene scene = scene();
     LockRecipes recipes = new LockRecipes(scene);
@@ -90,7 +90,7 @@ public interface LockRecipeRules {
   }
 
   @Test
-  @DisplayName("R113 readers and writers are served in FIFO order")
+  @DisplayName("R113 Readers and writers are served in FIFO order")
   default void readersAndWritersAreServedInOrder() {
     Scene scene = scene();
     LockRecipes recipes = new LockRecipes(scene);
@@ -137,7 +137,7 @@ public interface LockRecipeRules {
   }
 
   @Test
-  @DisplayName("R115 a crashed holder's permit and read access expire")
+  @DisplayName("R115 A crashed holder's permit and read access expire")
   default void crashedHoldersGrantsExpire() {
     Scene scene = scene();
     scene.require(Capability.CRASH);
@@ -157,7 +157,7 @@ public interface LockRecipeRules {
   }
 
   @Test
-  @DisplayName("R116 a writer or scope that loses a lease while waiting is not granted")
+  @DisplayName("R116 A writer or scope that loses a lease while waiting is not granted")
   default void lossWhileWaitingFailsTheAcquire() {
     Scene scene = scene();
     LockRecipes recipes = new LockRecipes(scene);
@@ -181,7 +181,7 @@ public interface LockRecipeRules {
   }
 
   @Test
-  @DisplayName("R117 a timeout or cancellation releases everything that the acquire took")
+  @DisplayName("R117 A timeout or cancellation releases everything that the acquire took")
   default void withdrawalReleasesEverything() {
     Scene scene = scene();
     LockRecipes recipes = new LockRecipes(scene);

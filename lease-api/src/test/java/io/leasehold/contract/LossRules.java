@@ -26,7 +26,7 @@ public interface LossRules {
   Scene scene();
 
   @Test
-  @DisplayName("R21 each handler is told once of a loss, and the lease is not alive by then")
+  @DisplayName("R21 Each handler is notified once, after the lease has stopped being alive")
   default void eachHandlerIsToldOnce() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
@@ -44,7 +44,7 @@ public interface LossRules {
 
   /** cases.md, 23. */
   @Test
-  @DisplayName("R22 nobody is told of a loss of what was never held")
+  @DisplayName("R22 A lease that was never held is never reported lost")
   default void nothingIsToldOfAHoldThatNeverWas() {
     Scene scene = scene();
     Lease holder = scene.held(N1);
@@ -59,7 +59,7 @@ public interface LossRules {
   }
 
   @Test
-  @DisplayName("R23 a handler that throws disturbs no other, and is told of the next loss, too")
+  @DisplayName("R23 A handler that throws stays registered and does not affect others")
   default void throwingHandlerDisturbsNoOther() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
@@ -82,7 +82,7 @@ public interface LossRules {
 
   /** cases.md, 34: the set of handlers changes while they are called. */
   @Test
-  @DisplayName("R24 a handler may unsubscribe itself and others and add new ones")
+  @DisplayName("R24 A handler may add and remove handlers")
   default void handlerMayChangeTheHandlers() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
@@ -109,7 +109,7 @@ public interface LossRules {
   }
 
   @Test
-  @DisplayName("R25 a handler may acquire the lease again")
+  @DisplayName("R25 A handler may acquire the lease again")
   default void handlerMayAcquire() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
@@ -128,7 +128,7 @@ public interface LossRules {
 
   /** cases.md, 28. */
   @Test
-  @DisplayName("R26 a handler may release: it is a no-op and not a second loss")
+  @DisplayName("R26 A release inside a handler does nothing")
   default void handlerMayRelease() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
@@ -148,7 +148,7 @@ public interface LossRules {
 
   /** cases.md, 37. If it hangs, handlers run on a thread that the answer needs. */
   @Test
-  @DisplayName("R27 a handler may wait for an acquire")
+  @DisplayName("R27 A handler may block on an acquire")
   default void handlerMayBlock() {
     Scene scene = scene();
     scene.require(Capability.BLOCKING_CALLBACKS);
@@ -168,7 +168,7 @@ public interface LossRules {
 
   /** cases.md, 37. If it hangs, stages complete on a thread that the next answer needs. */
   @Test
-  @DisplayName("R28 what depends on an acquire may wait for another one")
+  @DisplayName("R28 A dependent stage may block on another acquire")
   default void completionMayBlock() {
     Scene scene = scene();
     scene.require(Capability.BLOCKING_CALLBACKS);
@@ -186,7 +186,7 @@ public interface LossRules {
 
   /** cases.md, 32: whoever comes late asks {@link Lease#checkAlive}. */
   @Test
-  @DisplayName("R29 a handler is not told of a loss before its registration")
+  @DisplayName("R29 A handler is not notified of earlier losses")
   default void lateHandlerIsNotTold() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
@@ -202,7 +202,7 @@ public interface LossRules {
   }
 
   @Test
-  @DisplayName("R30 a handler that was unsubscribed is not told; unsubscribing twice is nothing")
+  @DisplayName("R30 A removed handler is not called, and removal is idempotent")
   default void unsubscribedHandlerIsNotTold() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
@@ -219,7 +219,7 @@ public interface LossRules {
   }
 
   @Test
-  @DisplayName("R31 a handler stays registered for the holds to come")
+  @DisplayName("R31 A handler stays registered for later grants")
   default void handlerStaysRegistered() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
@@ -242,7 +242,7 @@ public interface LossRules {
 
   /** cases.md, 101. */
   @Test
-  @DisplayName("R32 the handlers of all handles of a hold are told, and no others")
+  @DisplayName("R32 A loss notifies the handlers of all its handles, and no others")
   default void handlersBelongToTheHold() {
     Scene scene = scene();
     Lease lease = scene.held(N1, "a");
@@ -262,7 +262,7 @@ public interface LossRules {
 
   /** cases.md, 29: a handler that waits for a thread which uses the lease must not deadlock. */
   @Test
-  @DisplayName("R33 handlers run under no lock: other threads use the lease meanwhile")
+  @DisplayName("R33 Handlers run without any of the provider's locks")
   default void handlersRunUnderNoLock() {
     Scene scene = scene();
     scene.require(Capability.BLOCKING_CALLBACKS);

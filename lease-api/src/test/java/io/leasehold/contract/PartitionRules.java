@@ -37,7 +37,7 @@ public interface PartitionRules {
   }
 
   @Test
-  @DisplayName("R103 a partition's task stops before the next one starts, with a greater token")
+  @DisplayName("R103 A partition's task stops before the next one starts, with a greater token")
   default void taskStopsBeforeItsSuccessorStarts() {
     Scene scene = scene();
     try (PartitionGroup group = new PartitionGroup(scene, 4)) {
@@ -60,7 +60,7 @@ public interface PartitionRules {
   }
 
   @Test
-  @DisplayName("R104 all partitions are assigned, and loads differ by at most one")
+  @DisplayName("R104 All partitions are assigned, and loads differ by at most one")
   default void loadsDifferByAtMostOne() {
     try (PartitionGroup group = new PartitionGroup(scene(), 11)) {
       group.join(N1);
@@ -74,7 +74,7 @@ public interface PartitionRules {
   }
 
   @Test
-  @DisplayName("R105 a join or a leave moves the fewest partitions that restore the balance")
+  @DisplayName("R105 A join or leave moves the fewest partitions that restore the balance")
   default void joinAndLeaveMoveTheMinimum() {
     try (PartitionGroup group = new PartitionGroup(scene(), 10)) {
       group.join(N1);
@@ -97,7 +97,7 @@ public interface PartitionRules {
   }
 
   @Test
-  @DisplayName("R106 the other workers take over the partitions of a crashed worker")
+  @DisplayName("R106 A crashed worker's partitions move once its leases have expired")
   default void survivorsTakeOverAfterACrash() {
     Scene scene = scene();
     scene.require(Capability.CRASH);
@@ -115,7 +115,7 @@ public interface PartitionRules {
   }
 
   @Test
-  @DisplayName("R107 no worker exceeds its cap, and a higher priority is served first")
+  @DisplayName("R107 No worker exceeds its cap, and higher priorities are served first")
   default void capLimitsAndPriorityOrders() {
     Scene scene = scene();
     try (PartitionGroup group = new PartitionGroup(scene, 5)) {
@@ -133,7 +133,7 @@ public interface PartitionRules {
   }
 
   @Test
-  @DisplayName("R108 every worker learns the owner, value and token of each partition")
+  @DisplayName("R108 Every worker learns the owner, value and token of each partition")
   default void workersLearnTheOwners() {
     Scene scene = scene();
     try (PartitionGroup group = new PartitionGroup(scene, 4)) {
@@ -156,7 +156,7 @@ public interface PartitionRules {
   }
 
   @Test
-  @DisplayName("R109 closing a provider stops its partitions' tasks first, and then frees them")
+  @DisplayName("R109 Closing a provider stops its partitions' tasks and then frees them")
   default void closeStopsTasksAndFreesPartitions() {
     Scene scene = scene();
     try (PartitionGroup group = new PartitionGroup(scene, 4)) {

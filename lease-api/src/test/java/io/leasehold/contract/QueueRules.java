@@ -19,7 +19,7 @@ public interface QueueRules {
   Scene scene();
 
   @Test
-  @DisplayName("R34 a free lease is granted to the waiting form at once")
+  @DisplayName("R34 A waiting acquire gets a free lease immediately")
   default void waitingFormTakesAFreeLease() {
     Scene scene = scene();
     Lease lease = scene.lease(N1);
@@ -31,7 +31,7 @@ public interface QueueRules {
   }
 
   @Test
-  @DisplayName("R35 a release hands the lease to the waiter, with a greater token, and it is kept")
+  @DisplayName("R35 A release hands the lease to the first waiter, with a greater token")
   default void releaseHandsOver() {
     Scene scene = scene();
     Lease holder = scene.held(N1);
@@ -51,7 +51,7 @@ public interface QueueRules {
   }
 
   @Test
-  @DisplayName("R36 waiters are served first come, first served")
+  @DisplayName("R36 Waiters are served in FIFO order")
   default void waitersAreServedInOrder() {
     Scene scene = scene();
     Lease holder = scene.held(N1);
@@ -74,7 +74,7 @@ public interface QueueRules {
   }
 
   @Test
-  @DisplayName("R37 a wait that takes too long ends with false, and leaves the queue")
+  @DisplayName("R37 A wait that times out leaves the queue and returns false")
   default void waitEndsWithFalse() {
     Scene scene = scene();
     Lease holder = scene.held(N1);
@@ -93,7 +93,7 @@ public interface QueueRules {
   }
 
   @Test
-  @DisplayName("R38 a wait of zero does not queue")
+  @DisplayName("R38 A wait of zero does not queue")
   default void zeroWaitDoesNotQueue() {
     Scene scene = scene();
     Lease holder = scene.held(N1);
@@ -106,7 +106,7 @@ public interface QueueRules {
   }
 
   @Test
-  @DisplayName("R39 cancelling the future leaves the queue")
+  @DisplayName("R39 Cancelling a wait leaves the queue")
   default void cancelLeavesTheQueue() {
     Scene scene = scene();
     Lease holder = scene.held(N1);
@@ -124,7 +124,7 @@ public interface QueueRules {
 
   /** cases.md, 41, 57: whichever comes first, the grant or the cancellation. */
   @Test
-  @DisplayName("R40 a lease that is granted to a cancelled acquire is given back")
+  @DisplayName("R40 A grant to a cancelled acquire is released")
   default void cancelledGrantIsGivenBack() {
     Scene scene = scene();
     Lease lease = scene.lease(N1);
@@ -143,7 +143,7 @@ public interface QueueRules {
 
   /** cases.md, 59: a second acquire confirms what the first has left, and may be left as well. */
   @Test
-  @DisplayName("R96 a grant is given back once all who asked for it have left, and not before")
+  @DisplayName("R96 A shared grant is released only after all its callers have cancelled")
   default void grantIsGivenBackOnceAllHaveLeft() {
     Scene scene = scene();
     Lease lease = scene.lease(N1);
@@ -166,7 +166,7 @@ public interface QueueRules {
   }
 
   @Test
-  @DisplayName("R41 a shared wait goes on until the last caller cancels")
+  @DisplayName("R41 A shared wait continues until its last caller cancels")
   default void sharedWaitGoesOnUntilTheLastCancels() {
     Scene scene = scene();
     Lease holder = scene.held(N1);
@@ -189,7 +189,7 @@ public interface QueueRules {
   }
 
   @Test
-  @DisplayName("R42 a release ends a wait: the queue is left, and the acquire says false")
+  @DisplayName("R42 A release ends a wait, which returns false")
   default void releaseEndsAWait() {
     Scene scene = scene();
     Lease holder = scene.held(N1);
@@ -206,7 +206,7 @@ public interface QueueRules {
   }
 
   @Test
-  @DisplayName("R43 a revocation hands the lease to the waiter")
+  @DisplayName("R43 A revocation hands the lease to the first waiter")
   default void revocationHandsOver() {
     Scene scene = scene();
     Lease holder = scene.held(N1);
@@ -222,7 +222,7 @@ public interface QueueRules {
 
   /** cases.md, 67, 109: what was given up leaves nothing behind. */
   @Test
-  @DisplayName("R44 waits that were given up leave nothing in the store")
+  @DisplayName("R44 Abandoned waits leave no state in the store")
   default void givenUpWaitsLeaveNothing() {
     Scene scene = scene();
     Lease holder = scene.held(N1);

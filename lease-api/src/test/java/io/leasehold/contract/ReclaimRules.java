@@ -23,7 +23,7 @@ public interface ReclaimRules {
 
   /** cases.md, 31, 98: the older process may only be paused. */
   @Test
-  @DisplayName("R70 without reclaim an owner waits for the expiry of its former process")
+  @DisplayName("R70 Without reclaim, a restarted owner waits for its old lease to expire")
   default void withoutReclaimTheOwnerWaits() {
     Scene scene = scene();
     scene.require(Capability.CRASH);
@@ -45,7 +45,7 @@ public interface ReclaimRules {
 
   /** cases.md, 31: the new incarnation gets a new token, and the old one is told. */
   @Test
-  @DisplayName("R71 with reclaim the owner takes over from its older process at once")
+  @DisplayName("R71 With reclaim, a restarted owner takes over immediately")
   default void reclaimTakesOverAtOnce() {
     Scene scene = scene();
     scene.require(Capability.RECLAIM);
@@ -66,7 +66,7 @@ public interface ReclaimRules {
   }
 
   @Test
-  @DisplayName("R72 reclaim takes nothing from other owners")
+  @DisplayName("R72 Reclaim does not affect other owners")
   default void reclaimTakesNothingFromOthers() {
     Scene scene = scene();
     scene.require(Capability.RECLAIM);
@@ -80,7 +80,7 @@ public interface ReclaimRules {
   }
 
   @Test
-  @DisplayName("R73 an older process reclaims nothing from a newer one")
+  @DisplayName("R73 An older process cannot reclaim from a newer one")
   default void olderProcessReclaimsNothing() {
     Scene scene = scene();
     scene.require(Capability.RECLAIM);
@@ -97,7 +97,7 @@ public interface ReclaimRules {
   }
 
   @Test
-  @DisplayName("R74 a reclaim passes the queue by, and the waiters go on waiting")
+  @DisplayName("R74 A reclaim bypasses the queue and preserves it")
   default void reclaimPassesTheQueueBy() {
     Scene scene = scene();
     scene.require(Capability.RECLAIM);

@@ -20,7 +20,7 @@ public interface ReleaseRules {
   Scene scene();
 
   @Test
-  @DisplayName("R13 a released lease is not alive when release returns, and free when it completes")
+  @DisplayName("R13 A release ends the hold immediately, and frees the lease on completion")
   default void releaseFreesTheLease() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
@@ -38,7 +38,7 @@ public interface ReleaseRules {
 
   /** cases.md, 70: a release in a finally block, though nothing was acquired. */
   @Test
-  @DisplayName("R14 releasing a lease that is not held does nothing")
+  @DisplayName("R14 Releasing a lease that is not held does nothing")
   default void releaseOfWhatIsNotHeldDoesNothing() {
     Scene scene = scene();
     Lease never = scene.lease(N1);
@@ -54,7 +54,7 @@ public interface ReleaseRules {
 
   /** cases.md, 76, 103: a release is conditional on the token. */
   @Test
-  @DisplayName("R15 a second release leaves the next holder alone")
+  @DisplayName("R15 A second release does not affect the next holder, even with the same owner")
   default void secondReleaseLeavesTheNextHolderAlone() {
     Scene scene = scene();
     Lease first = scene.held(N1, "a");
@@ -71,7 +71,7 @@ public interface ReleaseRules {
   }
 
   @Test
-  @DisplayName("R16 a voluntary release is not a loss")
+  @DisplayName("R16 A release does not call loss handlers")
   default void releaseIsNotALoss() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
@@ -86,7 +86,7 @@ public interface ReleaseRules {
 
   /** cases.md, 80: release and acquire of one hold are serialised. */
   @Test
-  @DisplayName("R17 a release during an acquire undoes it")
+  @DisplayName("R17 A release during an acquire undoes it")
   default void releaseUndoesAnAcquireUnderWay() {
     Scene scene = scene();
     Lease lease = scene.lease(N1);
@@ -104,7 +104,7 @@ public interface ReleaseRules {
 
   /** cases.md, 80. */
   @Test
-  @DisplayName("R18 an acquire right after a release is not undone by it, and gets a new token")
+  @DisplayName("R18 An acquire during a release gets a new token")
   default void acquireAfterReleaseIsNotUndone() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
@@ -123,7 +123,7 @@ public interface ReleaseRules {
   }
 
   @Test
-  @DisplayName("R93 acquires and releases of one hold take effect in the order of their calls")
+  @DisplayName("R93 Calls on one hold take effect in order")
   default void callsTakeEffectInOrder() {
     Scene scene = scene();
     Lease lease = scene.lease(N1);
@@ -146,7 +146,7 @@ public interface ReleaseRules {
 
   /** cases.md, 40: the renewals of a node's other leases do not resurrect one that was released. */
   @Test
-  @DisplayName("R19 renewals do not bring a released lease back")
+  @DisplayName("R19 Renewals do not restore a released lease")
   default void renewalsDoNotResurrect() {
     Scene scene = scene();
     Lease released = scene.held(N1);
@@ -164,7 +164,7 @@ public interface ReleaseRules {
 
   /** cases.md, 38, 41, 59: at whichever step a call is cancelled. If it fails, replay the seed. */
   @Test
-  @DisplayName("R20 whatever the order of acquires, releases and cancellations, nothing stays held")
+  @DisplayName("R20 No order of acquires, releases and cancellations leaks a grant")
   default void nothingStaysHeldAfterRandomCalls() {
     Scene scene = scene();
     long seed = Long.getLong("seed", 1);

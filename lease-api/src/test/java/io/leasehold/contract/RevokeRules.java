@@ -22,7 +22,7 @@ public interface RevokeRules {
 
   /** cases.md, 14, 53, 104: no silent re-creation by a renewal. */
   @Test
-  @DisplayName("R82 a revoked holder is told at once, and then the lease is free")
+  @DisplayName("R82 A revoked holder is notified and releases the lease")
   default void revokedHolderIsTold() {
     Scene scene = scene();
     Lease holder = scene.held(N1);
@@ -42,7 +42,7 @@ public interface RevokeRules {
   }
 
   @Test
-  @DisplayName("R83 after a revocation the same handle acquires anew, with a greater token")
+  @DisplayName("R83 A revoked holder can acquire again, with a greater token")
   default void revokedHolderAcquiresAnew() {
     Scene scene = scene();
     Lease holder = scene.held(N1);
@@ -56,7 +56,7 @@ public interface RevokeRules {
 
   /** cases.md, 103. */
   @Test
-  @DisplayName("R84 a revocation with another token does nothing")
+  @DisplayName("R84 A revocation with another token does nothing")
   default void wrongTokenRevokesNothing() {
     Scene scene = scene();
     Lease holder = scene.held(N1);
@@ -81,7 +81,7 @@ public interface RevokeRules {
   }
 
   @Test
-  @DisplayName("R85 a holder that cannot be told keeps a revoked lease until its expiry")
+  @DisplayName("R85 An unreachable holder keeps a revoked lease until it expires")
   default void revocationIsSafe() {
     Scene scene = scene();
     scene.require(Capability.DISCONNECT);
@@ -112,7 +112,7 @@ public interface RevokeRules {
   }
 
   @Test
-  @DisplayName("R86 the unsafe revocation frees the lease at once, whoever still believes in it")
+  @DisplayName("R86 An unsafe revocation frees the lease immediately")
   default void unsafeRevocationFreesAtOnce() {
     Scene scene = scene();
     Lease holder = scene.held(N1);

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.leasehold.servers.Programs;
 import io.leasehold.servers.ServerProcess;
+import io.leasehold.testing.FreePorts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -34,7 +35,7 @@ public record EtcdProcess(ServerProcess process, String name, int port) implemen
   }
 
   static List<EtcdProcess> startCluster(Path directory, int size) {
-    List<Integer> peerPorts = Stream.generate(ServerProcess::freePort).limit(size).toList();
+    List<Integer> peerPorts = Stream.generate(FreePorts::next).limit(size).toList();
     String cluster =
         peerPorts.stream().map(port -> nameFor(port) + "=" + urlFor(port)).collect(joining(","));
     List<EtcdProcess> members =
@@ -44,7 +45,7 @@ public record EtcdProcess(ServerProcess process, String name, int port) implemen
   }
 
   private static EtcdProcess startMember(Path directory, int peerPort, String cluster) {
-    int port = ServerProcess.freePort();
+    int port = FreePorts.next();
     String name = nameFor(peerPort);
     ServerProcess process =
         ServerProcess.start(

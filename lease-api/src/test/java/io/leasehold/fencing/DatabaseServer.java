@@ -2,6 +2,7 @@ package io.leasehold.fencing;
 
 import io.leasehold.servers.Programs;
 import io.leasehold.servers.ServerProcess;
+import io.leasehold.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -14,7 +15,7 @@ record DatabaseServer(ServerProcess process, String url) implements AutoCloseabl
 
   static DatabaseServer postgres(Path directory) throws IOException {
     Path initdb = Path.of(Programs.path("initdb")).toRealPath();
-    int port = ServerProcess.freePort();
+    int port = FreePorts.next();
     ServerProcess.startUnprivileged(
             directory,
             initdb.toString(),
@@ -37,7 +38,7 @@ record DatabaseServer(ServerProcess process, String url) implements AutoCloseabl
   }
 
   static DatabaseServer mariaDb(Path directory) throws IOException {
-    int port = ServerProcess.freePort();
+    int port = FreePorts.next();
     return ready(
         ServerProcess.startUnprivileged(
             directory,

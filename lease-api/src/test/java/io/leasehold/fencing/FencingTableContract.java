@@ -151,7 +151,10 @@ abstract class FencingTableContract {
   }
 
   void executeDocumented(String sql) throws IOException, SQLException {
-    assertThat(Files.readString(Path.of("../docs/fencing.md"))).containsIgnoringWhitespaces(sql);
+    assertThat(
+            Files.readString(Path.of("../docs/fencing.md"))
+                + Files.readString(Path.of("../docs/upgrading.md")))
+        .containsIgnoringWhitespaces(sql);
     server.execute(sql);
   }
 

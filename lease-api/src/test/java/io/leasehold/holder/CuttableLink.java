@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -45,6 +46,10 @@ public final class CuttableLink implements AutoCloseable {
     return "http://127.0.0.1:" + door.getLocalPort();
   }
 
+  public int port() {
+    return door.getLocalPort();
+  }
+
   /** Nothing passes any more, in either direction. */
   public void cut() {
     toServer.set(false);
@@ -77,9 +82,13 @@ public final class CuttableLink implements AutoCloseable {
   private void acceptAll() throws IOException {
     while (true) {
       Socket client = kept(door.accept());
-      Socket server = kept(new Socket(InetAddress.getLoopbackAddress(), target));
-      start("link-to-server", () -> pump(client, server, toServer));
-      start("link-to-client", () -> pump(server, client, toClient));
+      try {
+        Socket server = kept(new Socket(InetAddress.getLoopbackAddress(), target));
+        start("link-to-server", () -> pump(client, server, toServer));
+        start("link-to-client", () -> pump(server, client, toClient));
+      } catch (ConnectException serverIsDown) {
+        closed(client);
+      }
     }
   }
 

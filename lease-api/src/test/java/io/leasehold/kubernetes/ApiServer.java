@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.leasehold.etcd.EtcdProcess;
 import io.leasehold.servers.Programs;
 import io.leasehold.servers.ServerProcess;
+import io.leasehold.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -42,7 +43,7 @@ public final class ApiServer implements AutoCloseable {
   }
 
   private final String secret = UUID.randomUUID().toString();
-  private final int port = ServerProcess.freePort();
+  private final int port = FreePorts.next();
   private final Path directory;
   private final EtcdProcess etcd;
   private final ServerProcess process;

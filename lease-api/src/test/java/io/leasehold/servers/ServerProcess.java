@@ -5,14 +5,11 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
@@ -21,10 +18,6 @@ public final class ServerProcess implements AutoCloseable {
 
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
   private static final int NOBODY = 65_534;
-
-  /** Below the ephemeral range, so that no outgoing connection takes a port before its server. */
-  private static final AtomicInteger NEXT_PORT =
-      new AtomicInteger(20_000 + (int) (ProcessHandle.current().pid() % 100) * 100);
 
   private final Process process;
   private final Path log;
@@ -63,19 +56,6 @@ public final class ServerProcess implements AutoCloseable {
     Stream<String> asNobody =
         Stream.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups");
     return start(directory, Stream.concat(asNobody, Stream.of(command)).toArray(String[]::new));
-  }
-
-  public static int freePort() {
-    for (int attempt = 1; ; attempt++) {
-      try (ServerSocket probe =
-          new ServerSocket(NEXT_PORT.getAndIncrement(), 1, InetAddress.getLoopbackAddress())) {
-        return probe.getLocalPort();
-      } catch (IOException inUse) {
-        if (attempt == 100) {
-          throw new UncheckedIOException("no free port", inUse);
-        }
-      }
-    }
   }
 
   /** Waits until the probe returns true; otherwise ends the process and fails with its output. */

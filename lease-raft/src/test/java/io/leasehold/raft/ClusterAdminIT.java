@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.Lease;
 import io.leasehold.LeaseException;
@@ -19,6 +15,7 @@ import io.leasehold.store.Member;
 import io.leasehold.store.TableDigest;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
+import io.leasehold.testing.RecordedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,11 +33,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** Three real members with mutual TLS, administered through each kind of {@link ClusterAdmin}. */
 final class ClusterAdminIT {
@@ -54,15 +51,7 @@ final class ClusterAdminIT {
   private final List<Member> members = FreeMembers.three();
   private final Map<String, Integer> clientPorts = new TreeMap<>();
   private final Map<String, RaftLeases> running = new TreeMap<>();
-  private final List<String> audit = new CopyOnWriteArrayList<>();
-  private final Logger auditLogger = (Logger) LoggerFactory.getLogger("io.leasehold.audit");
-  private final AppenderBase<ILoggingEvent> auditAppender =
-      new AppenderBase<>() {
-        @Override
-        protected void append(ILoggingEvent event) {
-          audit.add(event.getFormattedMessage());
-        }
-      };
+  @AutoClose private final RecordedLog audit = RecordedLog.of("io.leasehold.audit");
 
   @BeforeAll
   static void issueCertificates(@TempDir Path directory) {
@@ -79,10 +68,6 @@ final class ClusterAdminIT {
 
   @BeforeEach
   void startMembers() {
-    auditAppender.start();
-    auditLogger.setLevel(Level.INFO);
-    auditLogger.setAdditive(false);
-    auditLogger.addAppender(auditAppender);
     IDS.forEach(id -> start(id, id));
     awaitServing();
   }
@@ -90,9 +75,6 @@ final class ClusterAdminIT {
   @AfterEach
   void stopMembers() {
     running.values().forEach(RaftLeases::close);
-    auditLogger.detachAppender(auditAppender);
-    auditLogger.setAdditive(true);
-    auditLogger.setLevel(null);
   }
 
   @Test
@@ -116,7 +98,7 @@ final class ClusterAdminIT {
       assertThat(status.member("n3").orElseThrow().health().orElseThrow().reason())
           .contains("majority");
     }
-    assertThat(audit).isEmpty();
+    assertThat(audit.messages()).isEmpty();
   }
 
   private void assertAllServe(ClusterStatus status) {
@@ -164,7 +146,7 @@ final class ClusterAdminIT {
         LeaseUnavailableException.class,
         "expired");
 
-    assertThat(audit).isEmpty();
+    assertThat(audit.messages()).isEmpty();
     assertThat(lease.checkAlive()).isTrue();
     assertThat(running.get("n1").status().members()).isEqualTo(members);
     assertThat(directory.resolve("backups")).isEmptyDirectory();
@@ -201,7 +183,7 @@ final class ClusterAdminIT {
     await().atMost(LIMIT).until(() -> running.get("n1").status().members().size() == 2);
     assertThat(lease.checkAlive()).isTrue();
     String caller = "client ops/laptop at 127.0.0.1";
-    assertThat(String.join("\n", audit))
+    assertThat(String.join("\n", audit.messages()))
         .contains(
             caller + " requests a leadership transfer to n1",
             caller + " requests the addition of member n3 at " + members.get(2).address(),
@@ -224,7 +206,7 @@ final class ClusterAdminIT {
     assertThat(join(running.get("n3").inspector().revokeUnsafely("b", second, "gone"))).isTrue();
     join(running.get("n3").snapshot());
 
-    assertThat(audit)
+    assertThat(audit.messages())
         .containsExactly(
             "node n2: client ops/cli requests the revocation of lease 'a' with token %s, reason: 'stuck job'"
                 .formatted(first),
@@ -306,7 +288,9 @@ final class ClusterAdminIT {
 
     assertFails(added, LeaseException.class, "The request");
     assertFails(addedDirectly, LeaseException.class, "the request");
-    assertThat(audit).filteredOn(line -> line.contains("this process failed")).hasSize(2);
+    assertThat(audit.messages())
+        .filteredOn(line -> line.contains("this process failed"))
+        .hasSize(2);
   }
 
   @Test

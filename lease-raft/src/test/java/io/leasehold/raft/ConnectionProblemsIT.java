@@ -7,16 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
+import io.leasehold.testing.RecordedLog;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -32,28 +29,18 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** Error messages for expiring certificates and wrong ports, on real sockets. */
 final class ConnectionProblemsIT {
 
-  private static final Logger GUARD = (Logger) LoggerFactory.getLogger("io.leasehold.store.guard");
-  private static final List<String> LOGGED = new CopyOnWriteArrayList<>();
-  private static final AppenderBase<ILoggingEvent> APPENDER =
-      new AppenderBase<>() {
-        @Override
-        protected void append(ILoggingEvent event) {
-          LOGGED.add(event.getFormattedMessage());
-        }
-      };
+  @AutoClose private final RecordedLog log = RecordedLog.of("io.leasehold.store.guard");
 
   private static TestCertificates certificates;
   private static TlsFiles ofMember;
@@ -70,20 +57,11 @@ final class ConnectionProblemsIT {
     certificates = new TestCertificates(issued).authority("ca", "-validity", "365");
     ofMember = certificates.certificate("n1", "ca", "leasehold:dev/n1", "-validity", "30");
     valid = certificates.certificate("valid", "ca", "leasehold-client:dev/billing");
-    APPENDER.start();
-    GUARD.setLevel(Level.WARN);
-    GUARD.addAppender(APPENDER);
   }
 
   @AfterEach
   void closeMembers() {
     started.forEach(RaftLeases::close);
-  }
-
-  @AfterAll
-  static void stopRecording() {
-    GUARD.detachAppender(APPENDER);
-    GUARD.setLevel(null);
   }
 
   @Test
@@ -242,12 +220,13 @@ final class ConnectionProblemsIT {
     }
   }
 
-  private static void awaitLog(String start, String part) {
+  private void awaitLog(String start, String part) {
     await()
         .atMost(LIMIT)
         .untilAsserted(
             () ->
-                assertThat(LOGGED).anyMatch(line -> line.startsWith(start) && line.contains(part)));
+                assertThat(log.messages())
+                    .anyMatch(line -> line.startsWith(start) && line.contains(part)));
   }
 
   private long daysLeft(String node) {

@@ -2,10 +2,6 @@ package io.leasehold.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseLost;
@@ -14,13 +10,13 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Reply;
+import io.leasehold.testing.RecordedLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Messages, entries and log output stay bounded for a session with thousands of leases. */
 final class LargeSessionTest {
@@ -136,21 +132,18 @@ final class LargeSessionTest {
   @Test
   void massLossLogsTwentyWarningsAndACount() {
     hold(HELD);
-    Logger logger = (Logger) LoggerFactory.getLogger("io.leasehold.raft.Claimant");
-    ListAppender<ILoggingEvent> logged = new ListAppender<>();
-    logged.start();
-    logger.setLevel(Level.WARN);
-    logger.addAppender(logged);
-    try {
+    RecordedLog log = RecordedLog.of("io.leasehold.raft.Claimant");
+    try (log) {
       stage.store.holdBack();
       stage.advance(Duration.ofSeconds(15));
-    } finally {
-      logger.detachAppender(logged);
-      logger.setLevel(null);
     }
 
     assertThat(stage.losses).hasSize(HELD);
-    assertThat(logged.list).hasSize(21).last().asString().contains("Lost 2180 more leases");
+    assertThat(log.warningsWith(""))
+        .hasSize(21)
+        .last()
+        .asString()
+        .contains("Lost 2180 more leases");
   }
 
   @Test

@@ -7,11 +7,19 @@ import static org.awaitility.Awaitility.await;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseStatus;
 import io.leasehold.pekko.LeaseholdSetup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
@@ -29,9 +37,22 @@ import org.apache.pekko.cluster.singleton.ClusterSingletonManager;
 import org.apache.pekko.cluster.singleton.ClusterSingletonManagerSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Shards, singletons and the split brain resolver keep their leases through a shutdown. */
-final class PekkoOnRaftIT extends SharedCluster {
+/**
+ * Shards, singletons and the split brain resolver keep their leases through a shutdown, on members
+ * and on remote clients.
+ */
+@ParameterizedClass
+@EnumSource(Deployment.Kind.class)
+final class PekkoOnRaftIT {
+
+  private static final Duration LIMIT = Duration.ofMinutes(1);
 
   private static final String CONFIG =
       """
@@ -63,6 +84,11 @@ final class PekkoOnRaftIT extends SharedCluster {
       }
       """;
 
+  private static ServingCluster members;
+
+  @Parameter private Deployment.Kind kind;
+
+  private final Map<String, LeaseProvider> providers = new HashMap<>();
   private final List<ActorSystem> systems = new ArrayList<>();
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private final CompletableFuture<Void> stopping = new CompletableFuture<>();
@@ -87,10 +113,52 @@ final class PekkoOnRaftIT extends SharedCluster {
     }
   }
 
+  /** A cluster per kind, because the resolver's lease outlasts its test. */
+  @BeforeParameterizedClassInvocation(injectArguments = false)
+  static void startCluster(@TempDir Path directory) throws IOException {
+    members = new ServingCluster(Files.createTempDirectory(directory, "cluster"), port -> port);
+  }
+
+  @AfterParameterizedClassInvocation(injectArguments = false)
+  static void stopCluster() {
+    members.close();
+  }
+
   @AfterEach
   void terminateSystems() {
     mayStop.complete(null);
     systems.forEach(PekkoOnRaftIT::terminate);
+    if (kind == Deployment.Kind.REMOTE) {
+      providers.values().forEach(LeaseProvider::close);
+    } else if (members.member("n1").isClosed()) {
+      members.start("n1");
+    }
+  }
+
+  /** Tests may close the provider of n1. */
+  private LeaseProvider provider(String node) {
+    return providers.computeIfAbsent(node, this::connect);
+  }
+
+  private LeaseProvider connect(String node) {
+    LeaseProvider leases =
+        kind == Deployment.Kind.EMBEDDED
+            ? members.member(node)
+            : RemoteLeases.connect(RemoteLeasesConfig.of(ServingCluster.NAME, members.seed(node)));
+    var unused = stored(leases, "ready");
+    return leases;
+  }
+
+  private static Optional<LeaseStatus> stored(String name) {
+    return stored(members.member("n3"), name);
+  }
+
+  private static Optional<LeaseStatus> stored(LeaseProvider leases, String name) {
+    return await()
+        .pollDelay(Duration.ZERO)
+        .atMost(LIMIT)
+        .ignoreException(CompletionException.class)
+        .until(() -> leases.inspector().find(name).toCompletableFuture().join(), found -> true);
   }
 
   private static void terminate(ActorSystem system) {
@@ -102,7 +170,7 @@ final class PekkoOnRaftIT extends SharedCluster {
     Config config = ConfigFactory.load(ConfigFactory.parseString(CONFIG));
     ActorSystem system =
         ActorSystem.create(
-            "shop", BootstrapSetup.create(config).and(LeaseholdSetup.of(cluster.node(node))));
+            "shop", BootstrapSetup.create(config).and(LeaseholdSetup.of(provider(node))));
     systems.add(system);
     Cluster member = Cluster.get(system);
     member.join(Cluster.get(systems.get(0)).selfAddress());
@@ -122,12 +190,12 @@ final class PekkoOnRaftIT extends SharedCluster {
         .until(() -> stored(lease).isPresent());
 
     mayStop.complete(null);
-    awaitFree(lease);
+    await().atMost(LIMIT).until(() -> stored(lease).isEmpty());
   }
 
   @Test
   void shardLeaseOutlastsItsEntitiesThoughTheProviderIsClosedEarly() {
-    LeaseProvider leases = cluster.node("n1");
+    LeaseProvider leases = provider("n1");
     ActorSystem system = join("n1");
     CompletableFuture<Done> closed = new CompletableFuture<>();
     CoordinatedShutdown.get(system)
@@ -173,7 +241,7 @@ final class PekkoOnRaftIT extends SharedCluster {
   @Test
   void resolverDecisionOutlastsItsSystemAndProvider() {
     ActorSystem survivor = join("n1");
-    survivor.registerOnTermination(cluster.node("n1")::close);
+    survivor.registerOnTermination(provider("n1")::close);
     terminate(join("n2"));
     await().atMost(LIMIT).until(() -> Cluster.get(survivor).state().members().size() == 1);
     assertThat(stored("shop-pekko-sbr")).isPresent();

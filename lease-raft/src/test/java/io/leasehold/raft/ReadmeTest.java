@@ -2,67 +2,80 @@ package io.leasehold.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.testing.DocumentedJava;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
-import java.util.spi.ToolProvider;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles the examples of the README and the guide, and checks the documented versions. */
+/** Compiles the Java examples of the README and the manual, and checks the documented versions. */
 final class ReadmeTest {
 
-  @TempDir Path directory;
+  /** Compiled where their libraries are: in lease-api, and in the example application. */
+  private static final Set<String> ELSEWHERE = Set.of("backends.md", "quickstart.md");
+
+  private static final String CONTEXT =
+      """
+      import static org.assertj.core.api.Assertions.assertThat;
+      import io.leasehold.*;
+      import io.leasehold.LeaseEvent.Kind;
+      import io.leasehold.fencing.*;
+      import io.leasehold.lock.*;
+      import io.leasehold.memory.*;
+      import io.leasehold.pekko.*;
+      import io.leasehold.raft.*;
+      import io.leasehold.shedlock.*;
+      import io.leasehold.singleton.*;
+      import io.leasehold.spring.*;
+      import io.leasehold.store.*;
+      import io.leasehold.time.*;
+      import io.leasehold.vertx.*;
+      import java.nio.file.Path;
+      import java.sql.*;
+      import java.time.Duration;
+      import java.util.*;
+      import java.util.concurrent.*;
+      import java.util.concurrent.atomic.*;
+      import java.util.function.*;
+      import net.javacrumbs.shedlock.core.*;
+      import org.apache.pekko.actor.*;
+      import org.springframework.beans.factory.annotation.Value;
+      import org.springframework.context.annotation.Bean;
+      class Context {
+        interface Work { boolean remains(); void doNext(long token); }
+        interface Report { io.vertx.core.Future<Void> write(long token); }
+        RaftLeases leases;
+        MemberConfig config;
+        List<Member> members;
+        Properties properties;
+        Connection connection;
+        LeaseLockRegistry locks;
+        io.micrometer.core.instrument.MeterRegistry registry;
+        io.vertx.core.Vertx vertx;
+        com.typesafe.config.Config pekkoConfig;
+        LockProvider oldLocks;
+        Work work;
+        Report report;
+        long token;
+        abstract void serveOrders(SingletonContext context);
+        abstract void writeInvoices(Connection connection) throws SQLException;
+      """;
 
   @Test
-  void readmeProgramCompilesAsPasted() throws IOException {
-    assertCompiles("Invoices", example("README.md", "import "));
-  }
+  void everyJavaExampleCompiles(@TempDir Path directory) throws IOException {
+    try (Stream<Path> manual = Files.list(Path.of("../docs"))) {
+      List<Path> pages =
+          Stream.concat(Stream.of(Path.of("../README.md")), manual)
+              .filter(page -> page.toString().endsWith(".md"))
+              .filter(page -> !ELSEWHERE.contains(page.getFileName().toString()))
+              .toList();
 
-  @Test
-  void guideProgramCompilesAsPasted() throws IOException {
-    assertCompiles("Poller", example("docs/guide.md", "import "));
-  }
-
-  @Test
-  void guideLeaseExampleCompiles() throws IOException {
-    assertCompiles(
-        "Example",
-        """
-        import io.leasehold.*;
-        import java.time.Duration;
-        class Example {
-          interface Work { boolean remains(); void doNext(long token); }
-          void run(LeaseProvider leases, Work work) { %s }
-        }
-        """
-            .formatted(example("docs/guide.md", "Lease invoices")));
-  }
-
-  @Test
-  void securityExamplesCompile() throws IOException {
-    List<String> blocks =
-        Pattern.compile("(?s)```java\n(.*?)```")
-            .matcher(read("docs/security.md"))
-            .results()
-            .map(block -> "{ " + block.group(1) + " }")
-            .toList();
-
-    assertThat(blocks).isNotEmpty();
-    assertCompiles(
-        "Example",
-        """
-        import io.leasehold.raft.*;
-        import io.leasehold.store.*;
-        import java.nio.file.Path;
-        import java.util.*;
-        class Example { void run(List<Member> members) { %s } }
-        """
-            .formatted(String.join("\n", blocks)));
+      assertThat(DocumentedJava.assertCompiles(pages, CONTEXT, directory)).isGreaterThan(20);
+    }
   }
 
   @Test
@@ -77,24 +90,6 @@ final class ReadmeTest {
 
     assertThat(read("docs/embedding.md"))
         .contains("<artifactId>rocksdbjni</artifactId>\n  <version>%s</version>\n".formatted(used));
-  }
-
-  private void assertCompiles(String name, String source) throws IOException {
-    Path file = Files.writeString(directory.resolve(name + ".java"), source);
-    String classPath = System.getProperty("java.class.path");
-    StringWriter output = new StringWriter();
-    PrintWriter writer = new PrintWriter(output, true);
-
-    int status =
-        ToolProvider.findFirst("javac")
-            .orElseThrow()
-            .run(writer, writer, "-proc:none", "-implicit:none", "-cp", classPath, file.toString());
-
-    assertThat(status).as("%s", output).isZero();
-  }
-
-  private static String example(String page, String start) throws IOException {
-    return start + between(read(page), "```java\n" + start, "```");
   }
 
   private static String read(String file) throws IOException {

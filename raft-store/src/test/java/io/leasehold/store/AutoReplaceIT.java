@@ -10,6 +10,7 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.testing.RecordedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

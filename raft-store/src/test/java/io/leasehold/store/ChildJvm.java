@@ -34,6 +34,11 @@ public final class ChildJvm {
     return this;
   }
 
+  public ChildJvm options(String... options) {
+    command.addAll(List.of(options));
+    return this;
+  }
+
   public ChildJvm environment(String name, String value) {
     process.environment().put(name, value);
     return this;

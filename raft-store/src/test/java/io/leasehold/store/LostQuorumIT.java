@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.members.Watchdog;
+import io.leasehold.testing.RecordedLog;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

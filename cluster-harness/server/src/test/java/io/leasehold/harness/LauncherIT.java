@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.harness.client.NodeClient;
-import io.leasehold.servers.ServerProcess;
 import io.leasehold.store.BackupReport;
+import io.leasehold.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,8 +117,8 @@ final class LauncherIT {
 
   @Test
   void nodeWithoutATemporaryDirectoryServesABackupAndRun() throws Exception {
-    HostPort http = new HostPort(HostPort.LOOPBACK, ServerProcess.freePort());
-    int clientPort = ServerProcess.freePort();
+    HostPort http = new HostPort(HostPort.LOOPBACK, FreePorts.next());
+    int clientPort = FreePorts.next();
     Path notADirectory = Files.createFile(directory.resolve("tmp"));
     environment.put(OPTIONS, "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + notADirectory);
     Process node =
@@ -127,7 +127,7 @@ final class LauncherIT {
             LAUNCHER,
             "node",
             "--id=n1",
-            "--members=n1=127.0.0.1:" + ServerProcess.freePort(),
+            "--members=n1=127.0.0.1:" + FreePorts.next(),
             "--dir=data",
             "--http=" + http,
             "--client-port=" + clientPort,

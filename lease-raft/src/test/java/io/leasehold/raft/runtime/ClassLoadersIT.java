@@ -22,10 +22,10 @@ final class ClassLoadersIT {
 
   @Test
   void classLoadersOfClosedNodesAreCollected(@TempDir Path root) throws Exception {
-    ChildJvm.run(Container.class, root, "-XX:SoftRefLRUPolicyMSPerMB=0");
+    Scenario.runInChild(Container.class, root, "-XX:SoftRefLRUPolicyMSPerMB=0");
   }
 
-  static final class Container implements ChildJvm.Scenario {
+  static final class Container implements Scenario {
 
     @Override
     public void run(Path root) throws Exception {

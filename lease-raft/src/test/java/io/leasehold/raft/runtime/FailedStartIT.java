@@ -22,10 +22,10 @@ final class FailedStartIT {
 
   @Test
   void failedStartLeavesNoThreadOrMeterAndCanBeRetried(@TempDir Path root) throws Exception {
-    ChildJvm.run(Failures.class, root);
+    Scenario.runInChild(Failures.class, root);
   }
 
-  static final class Failures implements ChildJvm.Scenario, MeterFilter {
+  static final class Failures implements Scenario, MeterFilter {
 
     private volatile String failing = "none";
 

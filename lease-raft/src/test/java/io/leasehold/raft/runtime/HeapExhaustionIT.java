@@ -31,7 +31,7 @@ final class HeapExhaustionIT {
       nodes.add(Nodes.start(root, "n2", members));
       nodes.add(Nodes.start(root, "n3", members));
 
-      ChildJvm.run(Application.class, root, "-Xmx96m", "-Dmembers=" + list);
+      Scenario.runInChild(Application.class, root, "-Xmx96m", "-Dmembers=" + list);
 
       nodes.add(Nodes.start(root, "n1", members));
       nodes.forEach(Nodes::awaitServing);
@@ -40,7 +40,7 @@ final class HeapExhaustionIT {
     }
   }
 
-  static final class Application implements ChildJvm.Scenario {
+  static final class Application implements Scenario {
 
     private volatile Object[] ballast;
 

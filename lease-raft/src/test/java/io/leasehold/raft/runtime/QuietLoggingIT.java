@@ -23,7 +23,7 @@ final class QuietLoggingIT {
   @Test
   void documentedLevelsKeepANodeQuietButReportFaults(@TempDir Path root) throws Exception {
     List<String> output =
-        ChildJvm.run(
+        Scenario.runInChild(
             Life.class,
             root,
             "-Dlogback.configurationFile=" + configuration(root),
@@ -74,7 +74,7 @@ final class QuietLoggingIT {
         .toList();
   }
 
-  static final class Life implements ChildJvm.Scenario {
+  static final class Life implements Scenario {
 
     @Override
     public void run(Path root) {

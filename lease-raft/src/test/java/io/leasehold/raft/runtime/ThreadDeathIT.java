@@ -21,10 +21,10 @@ final class ThreadDeathIT {
 
   @Test
   void nodeThatLosesAnEssentialThreadNeedsARestart(@TempDir Path root) throws Exception {
-    ChildJvm.run(Deaths.class, root);
+    Scenario.runInChild(Deaths.class, root);
   }
 
-  static final class Deaths implements ChildJvm.Scenario {
+  static final class Deaths implements Scenario {
 
     @Override
     public void run(Path root) throws Exception {

@@ -5,15 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import io.leasehold.Subscription;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
+import io.leasehold.testing.RecordedLog;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,20 +21,16 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** The expiry warnings of members and clients, on a wall clock that the test sets. */
 final class CertificateExpiryTest {
 
   private static final Duration DAY = Duration.ofDays(1);
   private static final Duration WEEK = Duration.ofDays(7);
-  private static final Logger GUARD = (Logger) LoggerFactory.getLogger("io.leasehold.store.guard");
 
   private static TestCertificates certificates;
   private static TlsFiles tenDays;
@@ -50,16 +43,7 @@ final class CertificateExpiryTest {
   private volatile Instant now = Instant.now();
   private final InstantSource wallClock = () -> now;
   private final VirtualTime time = new VirtualTime();
-  private final List<String> warnings = new CopyOnWriteArrayList<>();
-  private final AppenderBase<ILoggingEvent> appender =
-      new AppenderBase<>() {
-        @Override
-        protected void append(ILoggingEvent event) {
-          if (event.getFormattedMessage().contains("expiry-test")) {
-            warnings.add(event.getFormattedMessage());
-          }
-        }
-      };
+  @AutoClose private final RecordedLog log = RecordedLog.of("io.leasehold.store.guard");
 
   @BeforeAll
   static void issue(@TempDir Path issued) {
@@ -75,17 +59,8 @@ final class CertificateExpiryTest {
     behindIntermediate = certificates.certificate("leaf", "middle", name, "-validity", "365");
   }
 
-  @BeforeEach
-  void recordWarnings() {
-    appender.start();
-    GUARD.setLevel(Level.WARN);
-    GUARD.addAppender(appender);
-  }
-
-  @AfterEach
-  void stopRecording() {
-    GUARD.detachAppender(appender);
-    GUARD.setLevel(null);
+  private List<String> warnings() {
+    return log.warningsWith("expiry-test");
   }
 
   @Test
@@ -152,7 +127,7 @@ final class CertificateExpiryTest {
     assertThat(client.refresh()).isEqualTo(Duration.ofMinutes(1));
     assertThat(client.warning()).isEmpty();
     assertThat(client.timeToExpiry()).isGreaterThan(Duration.ofDays(90));
-    assertThat(warnings).hasSize(2);
+    assertThat(warnings()).hasSize(2);
   }
 
   @Test
@@ -170,15 +145,15 @@ final class CertificateExpiryTest {
 
   private void assertLogsDaily(Runnable check) throws IOException {
     check.run();
-    assertThat(warnings).isEmpty();
+    assertThat(warnings()).isEmpty();
     now = validity(tenDays).until().minus(WEEK);
     check.run();
     now = now.plus(DAY).minusSeconds(1);
     check.run();
-    assertThat(warnings).singleElement().asString().contains("tls.crt is valid until");
+    assertThat(warnings()).singleElement().asString().contains("tls.crt is valid until");
     now = now.plusSeconds(1);
     check.run();
-    assertThat(warnings).hasSize(2);
+    assertThat(warnings()).hasSize(2);
   }
 
   @Test
@@ -190,7 +165,7 @@ final class CertificateExpiryTest {
     install(future);
     assertThat(client.context()).isSameAs(before);
     assertThat(client.context()).isSameAs(before);
-    assertThat(warnings).singleElement().asString().contains("tls.crt is not valid before");
+    assertThat(warnings()).singleElement().asString().contains("tls.crt is not valid before");
 
     now = now.plus(Duration.ofDays(2));
     assertThat(client.context()).isNotSameAs(before);
@@ -220,7 +195,8 @@ final class CertificateExpiryTest {
     try (MemberTls member = member(install(old))) {
       member.start();
       install(renewed);
-      await().until(() -> warnings.stream().anyMatch(line -> line.contains("is not valid before")));
+      await()
+          .until(() -> warnings().stream().anyMatch(line -> line.contains("is not valid before")));
 
       now = Instant.now();
       time.advance(Duration.ofSeconds(5));
@@ -252,16 +228,16 @@ final class CertificateExpiryTest {
     leaving.close();
 
     clients.tick(first.minus(DAY));
-    assertThat(warnings).isEmpty();
+    assertThat(warnings()).isEmpty();
     clients.tick(first);
     clients.tick(first.plus(Duration.ofHours(23)));
-    assertThat(warnings)
+    assertThat(warnings())
         .singleElement()
         .asString()
         .contains("client billing is connected", "is valid until " + validity.until());
     clients.tick(first.plus(DAY));
     clients.tick(validity.until().plusSeconds(1));
-    assertThat(warnings).hasSize(2);
+    assertThat(warnings()).hasSize(2);
   }
 
   @Test
@@ -273,7 +249,7 @@ final class CertificateExpiryTest {
       clients.connected("client-" + i, validity, validity.until()).close();
     }
 
-    assertThat(warnings).hasSize(ExpiringClients.IDENTITIES_MAX);
+    assertThat(warnings()).hasSize(ExpiringClients.IDENTITIES_MAX);
   }
 
   private MemberTls member(TlsFiles files) {

@@ -2,37 +2,21 @@ package io.leasehold.store.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.leasehold.testing.RecordedLog;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
 import org.apache.ratis.thirdparty.io.netty.channel.embedded.EmbeddedChannel;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** What is said when there is no memory to read a connection. */
 final class OutOfMemoryLogTest {
 
-  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+  @AutoClose private final RecordedLog logged = RecordedLog.of(OutOfMemoryLog.class);
   private final VirtualTime time = new VirtualTime();
   private final OutOfMemoryLog news = new OutOfMemoryLog("n1", time);
-
-  @BeforeEach
-  void listen() {
-    logged.start();
-    ((Logger) LoggerFactory.getLogger(OutOfMemoryLog.class)).addAppender(logged);
-  }
-
-  @AfterEach
-  void stop() {
-    ((Logger) LoggerFactory.getLogger(OutOfMemoryLog.class)).detachAppender(logged);
-  }
 
   @Test
   void itIsSaidWhatItMeansAndOnceInAMinute() {
@@ -42,18 +26,14 @@ final class OutOfMemoryLogTest {
     time.advance(Duration.ofSeconds(59));
     news.isOut(failure);
 
-    assertThat(logged.list)
+    assertThat(logged.linesWith(""))
         .singleElement()
-        .satisfies(
-            line -> {
-              assertThat(line.getLevel()).isEqualTo(Level.ERROR);
-              assertThat(line.getFormattedMessage())
-                  .startsWith("node n1 is out of memory")
-                  .contains("(Cannot reserve 2097152 bytes)", "-XX:MaxDirectMemorySize");
-            });
+        .asString()
+        .startsWith("ERROR node n1 is out of memory")
+        .contains("(Cannot reserve 2097152 bytes)", "-XX:MaxDirectMemorySize");
     time.advance(Duration.ofSeconds(1));
     news.isOut(failure);
-    assertThat(logged.list).hasSize(2);
+    assertThat(logged.messages()).hasSize(2);
   }
 
   @Test
@@ -68,10 +48,10 @@ final class OutOfMemoryLogTest {
         new EmbeddedChannel(new ConnectionTagger(connection, news), swallowed);
 
     channel.pipeline().fireExceptionCaught(new IllegalStateException("something else"));
-    assertThat(logged.list).isEmpty();
+    assertThat(logged.messages()).isEmpty();
     channel.pipeline().fireExceptionCaught(new OutOfMemoryError("Cannot reserve"));
 
-    assertThat(logged.list).hasSize(1);
+    assertThat(logged.messages()).hasSize(1);
     assertThat(swallowed.failures).isEqualTo(2);
   }
 

@@ -2,39 +2,24 @@ package io.leasehold.store.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.leasehold.store.PeerRefusal;
+import io.leasehold.testing.RecordedLog;
 import io.leasehold.time.VirtualTime;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** What is counted of refused peers, and what is logged. */
 final class RefusalLogTest {
 
   private final VirtualTime time = new VirtualTime();
   private final RefusalLog log = new RefusalLog("n1", time);
-  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
-
-  @BeforeEach
-  void listen() {
-    logged.start();
-    ((Logger) LoggerFactory.getLogger(RefusalLog.class)).addAppender(logged);
-  }
-
-  @AfterEach
-  void stop() {
-    ((Logger) LoggerFactory.getLogger(RefusalLog.class)).detachAppender(logged);
-  }
+  @AutoClose private final RecordedLog logged = RecordedLog.of(RefusalLog.class);
 
   private List<String> lines() {
-    return logged.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    return logged.messages();
   }
 
   @Test

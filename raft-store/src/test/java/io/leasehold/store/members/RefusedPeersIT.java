@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
@@ -21,6 +18,7 @@ import io.leasehold.store.core.SessionId;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.guard.CallerGuard;
 import io.leasehold.store.guard.RefusalLog;
+import io.leasehold.testing.RecordedLog;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,7 +33,6 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -77,11 +74,11 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /**
  * Who may come to a member's port and be refused: each is counted, logged once, and nobody who
@@ -104,7 +101,7 @@ final class RefusedPeersIT {
   private static TlsFiles second;
 
   @TempDir Path root;
-  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+  @AutoClose private final RecordedLog logged = RecordedLog.of(RefusalLog.class);
   private Member member;
   private StoreNode node;
   private long sequence;
@@ -119,14 +116,10 @@ final class RefusedPeersIT {
   @BeforeEach
   void listen() {
     member = FreeMembers.named(NODE);
-    logged.list = new CopyOnWriteArrayList<>();
-    logged.start();
-    ((Logger) LoggerFactory.getLogger(RefusalLog.class)).addAppender(logged);
   }
 
   @AfterEach
   void stop() {
-    ((Logger) LoggerFactory.getLogger(RefusalLog.class)).detachAppender(logged);
     node.close();
   }
 
@@ -176,8 +169,7 @@ final class RefusedPeersIT {
   }
 
   private List<String> refusals() {
-    return logged.list.stream()
-        .map(ILoggingEvent::getFormattedMessage)
+    return logged.messages().stream()
         .filter(message -> message.startsWith("node " + NODE + " "))
         .toList();
   }

@@ -2,42 +2,23 @@ package io.leasehold.store.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Holder;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.testing.RecordedLog;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Which expiries are news. */
 final class ExpiryLogTest {
 
   private final VirtualTime time = new VirtualTime();
   private final ExpiryLog log = new ExpiryLog("n1", time);
-  private final Logger logger = (Logger) LoggerFactory.getLogger(ExpiryLog.class);
-  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
-
-  @BeforeEach
-  void listen() {
-    logged.start();
-    logger.setLevel(Level.INFO);
-    logger.addAppender(logged);
-  }
-
-  @AfterEach
-  void stopListening() {
-    logger.detachAppender(logged);
-    logger.setLevel(null);
-  }
+  @AutoClose private final RecordedLog logged = RecordedLog.of(ExpiryLog.class);
 
   @Test
   void whatExpiredWhileTheNodeWasAwayIsNotTold() {
@@ -45,7 +26,7 @@ final class ExpiryLogTest {
     log.beginAfter(() -> 5);
     expire(5);
 
-    assertThat(logged.list).isEmpty();
+    assertThat(logged.messages()).isEmpty();
   }
 
   @Test
@@ -54,7 +35,10 @@ final class ExpiryLogTest {
     log.beginAfter(() -> 7);
     expire(6);
 
-    assertThat(logged.list).singleElement().asString().contains("lease 'job' of 'first' expired");
+    assertThat(logged.messages())
+        .singleElement()
+        .asString()
+        .contains("lease 'job' of 'first' expired");
   }
 
   @Test
@@ -65,7 +49,7 @@ final class ExpiryLogTest {
     time.advance(Duration.ofMinutes(1));
     log.applied(201, List.of());
 
-    assertThat(logged.list).hasSize(11).last().asString().contains("190 more leases expired");
+    assertThat(logged.messages()).hasSize(11).last().asString().contains("190 more leases expired");
   }
 
   private void expire(long index) {

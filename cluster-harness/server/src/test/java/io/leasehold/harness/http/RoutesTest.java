@@ -3,17 +3,12 @@ package io.leasehold.harness.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import io.leasehold.raft.NodeHealth;
+import io.leasehold.testing.RecordedLog;
 import java.net.http.HttpResponse;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 final class RoutesTest {
 
@@ -47,19 +42,8 @@ final class RoutesTest {
 
   @Test
   void administrativeRequestsAreLoggedWithTheirRemoteAddress() {
-    List<String> lines = new CopyOnWriteArrayList<>();
-    AppenderBase<ILoggingEvent> appender =
-        new AppenderBase<>() {
-          @Override
-          protected void append(ILoggingEvent event) {
-            lines.add(event.getFormattedMessage());
-          }
-        };
-    appender.start();
-    Logger logger = (Logger) LoggerFactory.getLogger(Routes.class);
-    logger.setLevel(Level.INFO);
-    logger.addAppender(appender);
-    try {
+    RecordedLog log = RecordedLog.of(Routes.class);
+    try (log) {
       nodes.send("n1", "GET", "/status", "");
       nodes.send("n1", "POST", "/leases/a/release", "{\"owner\":\"me\"}");
       nodes.send("n1", "DELETE", "/leases/a%0Ab", "");
@@ -68,12 +52,9 @@ final class RoutesTest {
       nodes.send("n1", "DELETE", "/members/n2", "");
       nodes.send("n1", "POST", "/snapshot", "");
       nodes.send("n1", "GET", "/backup", "");
-    } finally {
-      logger.detachAppender(appender);
-      logger.setLevel(null);
     }
 
-    assertThat(lines)
+    assertThat(log.messages())
         .map(line -> line.replaceFirst("^Administrative HTTP request from 127.0.0.1:\\d+: ", ""))
         .containsExactly(
             "DELETE /leases/a\\u000ab",

@@ -7,8 +7,8 @@ import io.leasehold.harness.HostPort;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RemoteLeasesConfig;
-import io.leasehold.servers.ServerProcess;
 import io.leasehold.store.Member;
+import io.leasehold.testing.FreePorts;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -33,10 +33,10 @@ final class ServerNodeIT {
 
   @BeforeEach
   void configure() {
-    Member n1 = new Member("n1", HostPort.LOOPBACK, ServerProcess.freePort());
+    Member n1 = new Member("n1", HostPort.LOOPBACK, FreePorts.next());
     config =
         MemberConfig.of("test", "n1", List.of(n1), NodeOptions.storeIn(directory))
-            .withClientPort(ServerProcess.freePort());
+            .withClientPort(FreePorts.next());
   }
 
   @Test

@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.leasehold.testing.RecordedLog;
 import io.leasehold.time.Timer;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
@@ -25,7 +22,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** No callback is forgotten, whatever those before it did and however few threads there are. */
 final class CallbackExecutorTest {
@@ -129,11 +125,7 @@ final class CallbackExecutorTest {
 
   @Test
   void fullPoolIsLoggedAndGrowsUntilItsCallbacksCanFinish() {
-    Logger logger = (Logger) LoggerFactory.getLogger(CallbackExecutor.class);
-    ListAppender<ILoggingEvent> logged = new ListAppender<>();
-    logged.start();
-    logger.setLevel(Level.WARN);
-    logger.addAppender(logged);
+    RecordedLog log = RecordedLog.of(CallbackExecutor.class);
     Queue<Runnable> ticks = new ConcurrentLinkedQueue<>();
     Timer timer =
         (delay, tick) -> {
@@ -154,13 +146,9 @@ final class CallbackExecutorTest {
                 return last.isDone();
               });
     } finally {
-      logger.detachAppender(logged);
-      logger.setLevel(null);
+      log.close();
     }
-    assertThat(List.copyOf(logged.list))
-        .extracting(ILoggingEvent::getFormattedMessage)
-        .filteredOn(message -> message.contains("threads of full are busy"))
-        .hasSize(1);
+    assertThat(log.warningsWith("threads of full are busy")).hasSize(1);
   }
 
   @Test
