@@ -18,6 +18,7 @@
     <module>boot-3.4</module>
     <module>boot-3.5</module>
     <module>boot-4.1</module>
+    <module>quickstart</module>
   </modules>
 
   <properties>

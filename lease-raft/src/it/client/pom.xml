@@ -9,7 +9,7 @@
   </parent>
 
   <artifactId>client</artifactId>
-  <description>An application that depends only on lease-client</description>
+  <description>An application that depends only on lease-client, and starts members in its tests</description>
 
   <dependencies>
     <dependency>
@@ -18,18 +18,17 @@
       <version>${leasehold.version}</version>
     </dependency>
     <dependency>
-      <!-- Only orders the build: the test's member process runs on that project's copy of Ratis and RocksDB. -->
-      <groupId>com.example</groupId>
-      <artifactId>modular</artifactId>
-      <version>1</version>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>2.0.20</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.leasehold</groupId>
+      <artifactId>lease-test-member</artifactId>
+      <version>${leasehold.version}</version>
       <type>pom</type>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.example</groupId>

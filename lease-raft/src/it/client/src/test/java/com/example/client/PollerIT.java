@@ -1,12 +1,10 @@
 package com.example.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.example.support.FreePorts;
 import com.example.support.JavaProcess;
-import io.leasehold.store.StoreStartException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,23 +29,31 @@ final class PollerIT {
   }
 
   @Test
-  void startingAMemberNamesTheMissingDependency() {
-    assertThatThrownBy(
-            () -> MemberMain.main(new String[] {"" + FreePorts.next(), "" + FreePorts.next()}))
-        .isInstanceOf(StoreStartException.class)
-        .hasMessageContaining("depend on lease-raft");
+  void startingAMemberInProductionNamesTheMissingDependency(@TempDir Path directory)
+      throws Exception {
+    String classPath = JAR.resolveSibling("test-classes") + jarsIn(LIB);
+    String port = "" + FreePorts.next();
+
+    assertThat(
+            JavaProcess.run(
+                1,
+                directory,
+                "-cp",
+                classPath,
+                MemberMain.class.getName(),
+                port,
+                "" + FreePorts.next()))
+        .contains("StoreStartException", "depend on lease-raft");
   }
 
   @Test
   void theSingletonMovesToTheSecondProcess(@TempDir Path directory) throws Exception {
     int port = FreePorts.next();
-    String memberPath =
-        JavaProcess.CLASS_PATH + jarsIn(JAR.resolveSibling("../../modular/target/lib"));
     try (JavaProcess member =
             JavaProcess.start(
                 directory,
                 "-cp",
-                memberPath,
+                JavaProcess.CLASS_PATH,
                 MemberMain.class.getName(),
                 "" + FreePorts.next(),
                 "" + port);
@@ -59,6 +65,7 @@ final class PollerIT {
 
         first.terminate();
 
+        assertThat(first.output()).containsOnlyOnce("Singleton poller is stopping");
         assertThat(Long.parseLong(awaitOutput(second, TOKEN).group(1))).isGreaterThan(firstToken);
         assertThat(second.output()).doesNotContain("org.apache.ratis", "Exception");
       }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** A child JVM whose output goes to a file. */
@@ -30,6 +31,12 @@ public final class JavaProcess implements AutoCloseable {
 
   /** Runs {@code java} with the given working and temporary directory. */
   public static JavaProcess start(Path directory, String... arguments) throws IOException {
+    return start(directory, Map.of(), arguments);
+  }
+
+  /** The same with further environment variables. */
+  public static JavaProcess start(
+      Path directory, Map<String, String> variables, String... arguments) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(
@@ -41,6 +48,7 @@ public final class JavaProcess implements AutoCloseable {
     command.addAll(List.of(arguments));
     Path log = Files.createTempFile(directory, "java", ".log");
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
+    builder.environment().putAll(variables);
     return new JavaProcess(
         builder.redirectErrorStream(true).redirectOutput(log.toFile()).start(), log);
   }

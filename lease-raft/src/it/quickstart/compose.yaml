@@ -1,0 +1,22 @@
+x-shop: &shop
+  image: eclipse-temurin:17-jre
+  command: [java, -jar, /shop.jar]
+  restart: unless-stopped
+x-cluster: &cluster
+  LEASEHOLD_MEMBERS: n1=n1:7101, n2=n2:7101, n3=n3:7101
+  LEASEHOLD_DIR: /data
+  LEASEHOLD_INSECURE_NETWORK: "true" # no port is published
+services:
+  n1:
+    <<: *shop
+    environment: {<<: *cluster, LEASEHOLD_ID: n1}
+    volumes: ["./target/shop.jar:/shop.jar:ro", "n1:/data"]
+  n2:
+    <<: *shop
+    environment: {<<: *cluster, LEASEHOLD_ID: n2}
+    volumes: ["./target/shop.jar:/shop.jar:ro", "n2:/data"]
+  n3:
+    <<: *shop
+    environment: {<<: *cluster, LEASEHOLD_ID: n3}
+    volumes: ["./target/shop.jar:/shop.jar:ro", "n3:/data"]
+volumes: {n1: {}, n2: {}, n3: {}}

@@ -1,0 +1,125 @@
+package com.example.shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.example.support.FreePorts;
+import com.example.support.JavaProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.yaml.snakeyaml.Yaml;
+
+/** Runs the Compose file's services as local processes, with their host names on loopback. */
+final class QuickStartIT {
+
+  private static final Path DOCS = Path.of("../../../../docs");
+  private static final String JAR = System.getProperty("application.jar");
+  private static final Pattern TASK = Pattern.compile("Consuming (\\d) with token (\\d+)\\R");
+
+  @TempDir Path directory;
+  private final List<JavaProcess> started = new ArrayList<>();
+
+  @AfterEach
+  void killAll() {
+    started.forEach(JavaProcess::kill);
+  }
+
+  @Test
+  void manualPrintsTheseFiles() throws IOException {
+    String page = Files.readString(DOCS.resolve("quickstart.md"));
+
+    for (String file :
+        List.of(
+            "src/main/java/com/example/shop/ShopApplication.java",
+            "src/main/resources/application.yaml",
+            "compose.yaml")) {
+      assertThat(page).contains(Files.readString(Path.of(file)));
+    }
+  }
+
+  @Test
+  void threeMembersAndARemoteClientShareTheWork() throws Exception {
+    int clientPort = FreePorts.next();
+    startServices(clientPort);
+    await()
+        .atMost(JavaProcess.TIMEOUT)
+        .untilAsserted(
+            () -> {
+              assertThat(owners()).hasSize(6).containsValues(started.toArray(JavaProcess[]::new));
+              assertThat(started).anyMatch(service -> service.output().contains("Sent the report"));
+            });
+
+    JavaProcess client = startDocumentedClient(clientPort);
+    await()
+        .atMost(JavaProcess.TIMEOUT)
+        .untilAsserted(() -> assertThat(owners()).containsValue(client));
+
+    JavaProcess stopped = started.get(2);
+    stopped.terminate();
+    await()
+        .atMost(JavaProcess.TIMEOUT)
+        .untilAsserted(() -> assertThat(owners()).hasSize(6).doesNotContainValue(stopped));
+  }
+
+  @SuppressWarnings({"unchecked", "NullAway"}) // the Compose format fixes these keys and types
+  private void startServices(int clientPort) throws IOException {
+    String compose = Files.readString(Path.of("compose.yaml"));
+    Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost n1 n2 n3\n");
+    for (String host : List.of("n1", "n2", "n3")) {
+      compose = compose.replace(host + ":7101", host + ":" + FreePorts.next());
+    }
+    Map<String, Map<String, Map<String, Object>>> file = new Yaml().load(compose);
+    for (var service : file.get("services").entrySet()) {
+      var variables = new HashMap<>((Map<String, String>) service.getValue().get("environment"));
+      variables.replaceAll((name, value) -> value.replace("/data", service.getKey()));
+      if (service.getKey().equals("n1")) {
+        variables.put("LEASEHOLD_CLIENT_PORT", "" + clientPort);
+      }
+      var command = new ArrayList<>((List<String>) service.getValue().get("command"));
+      command.replaceAll(word -> word.replace("/shop.jar", JAR));
+      command.set(0, "-Djdk.net.hosts.file=" + hosts); // in place of "java"
+      started.add(JavaProcess.start(directory, variables, command.toArray(String[]::new)));
+    }
+  }
+
+  /** Its only configuration is the remote client's YAML in spring.md. */
+  private JavaProcess startDocumentedClient(int port) throws IOException {
+    String yaml =
+        Pattern.compile("(?s)## Remote client.*?```yaml\n(.*?)```")
+            .matcher(Files.readString(DOCS.resolve("spring.md")))
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group(1);
+    Path file =
+        Files.writeString(directory.resolve("client.yaml"), yaml.replaceAll(":720\\d", ":" + port));
+    JavaProcess client =
+        JavaProcess.start(directory, "-jar", JAR, "--spring.config.location=" + file);
+    started.add(client);
+    return client;
+  }
+
+  /** Returns the process that has had the greatest token of each partition. */
+  private Map<String, JavaProcess> owners() {
+    Map<Long, Map.Entry<String, JavaProcess>> byToken = new TreeMap<>();
+    for (JavaProcess process : started) {
+      for (MatchResult task : TASK.matcher(process.output()).results().toList()) {
+        byToken.put(Long.valueOf(task.group(2)), Map.entry(task.group(1), process));
+      }
+    }
+    Map<String, JavaProcess> owners = new TreeMap<>();
+    byToken.values().forEach(task -> owners.put(task.getKey(), task.getValue()));
+    return owners;
+  }
+}
