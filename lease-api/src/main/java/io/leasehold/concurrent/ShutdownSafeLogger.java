@@ -75,7 +75,9 @@ public final class ShutdownSafeLogger implements System.Logger {
     }
   }
 
-  /** Uses reflection, because this module depends on no library. Returns false without SLF4J. */
+  /**
+   * Uses reflection, because this module depends on no library. Returns false without a provider.
+   */
   private boolean logToSlf4j(Level level, String text, @Nullable Throwable cause) {
     String method =
         switch (level) {
@@ -88,6 +90,9 @@ public final class ShutdownSafeLogger implements System.Logger {
           Class.forName("org.slf4j.LoggerFactory")
               .getMethod("getLogger", String.class)
               .invoke(null, getName());
+      if (logger.getClass().getName().equals("org.slf4j.helpers.NOPLogger")) {
+        return false;
+      }
       Class.forName("org.slf4j.Logger")
           .getMethod(method, String.class, Throwable.class)
           .invoke(logger, text, cause);

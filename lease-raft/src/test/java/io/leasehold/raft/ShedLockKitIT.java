@@ -9,23 +9,25 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.shedlock.LeaseLockProvider;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** ShedLock's provider kit on real Raft, with both kinds of provider and both constructors. */
 @ParameterizedClass(name = "{0}, with a TTL: {1}")
 @CsvSource({"EMBEDDED, false", "EMBEDDED, true", "REMOTE, false", "REMOTE, true"})
-@Execution(ExecutionMode.CONCURRENT)
+@Isolated("its fuzz test takes all the CPU time that it can get")
 final class ShedLockKitIT extends AbstractExtensibleLockProviderIntegrationTest {
 
   private static @Nullable Deployment deployment;
@@ -62,13 +64,23 @@ final class ShedLockKitIT extends AbstractExtensibleLockProviderIntegrationTest 
 
   @Override
   protected ExtensibleLockProvider getLockProvider() {
-    return lock ->
-        locks.lock(
-            new LockConfiguration(
-                lock.getLockAtMostUntil().minus(lock.getLockAtMostFor()),
-                prefix + lock.getName(),
-                lock.getLockAtMostFor(),
-                lock.getLockAtLeastFor()));
+    return this::lock;
+  }
+
+  /** The kit's locks of 2 and 50 ms fail if the response outlasts them, so those are retried. */
+  private Optional<SimpleLock> lock(LockConfiguration lock) {
+    LockConfiguration own =
+        new LockConfiguration(
+            lock.getLockAtMostUntil().minus(lock.getLockAtMostFor()),
+            prefix + lock.getName(),
+            lock.getLockAtMostFor(),
+            lock.getLockAtLeastFor());
+    return lock.getLockAtMostFor().toSeconds() > 0
+        ? locks.lock(own)
+        : await()
+            .dontCatchUncaughtExceptions()
+            .ignoreException(LockException.class)
+            .until(() -> locks.lock(own), Optional::isPresent);
   }
 
   /** The kit's 100 ms are too little for a release through a quorum on a busy machine. */

@@ -24,6 +24,18 @@ final class ServerJarIT {
   }
 
   @Test
+  void keepsItsLicenceAndTheMetadataOfBothNettyVersions() throws IOException {
+    try (JarFile jar = new JarFile(JAR)) {
+      assertThat(jar.stream().map(JarEntry::getName))
+          .contains(
+              "META-INF/LICENSE",
+              "META-INF/maven/io.vertx/vertx-core/pom.properties",
+              "META-INF/maven/io.netty/netty-handler/pom.properties",
+              "META-INF/ratis-thirdparty/META-INF/maven/io.netty/netty-handler/pom.properties");
+    }
+  }
+
+  @Test
   void manifestOpensThePackagesThatRunNeeds() throws IOException {
     try (JarFile jar = new JarFile(JAR)) {
       assertThat(jar.getManifest().getMainAttributes().getValue("Add-Opens"))

@@ -1,6 +1,5 @@
 /**
- * Workarounds for defects and gaps in Apache Ratis. docs/ratis.md lists each one with its test and
- * the condition for removing it.
+ * Workarounds for defects and gaps in Apache Ratis. docs/ratis.md lists each one with its test.
  */
 @Internal
 @NullMarked
