@@ -1,6 +1,4 @@
-/**
- * Workarounds for defects and gaps in Apache Ratis. docs/ratis.md lists each one with its test.
- */
+/** Workarounds for defects and gaps in Apache Ratis. docs/ratis.md lists each one with its test. */
 @Internal
 @NullMarked
 package io.leasehold.store.workaround;

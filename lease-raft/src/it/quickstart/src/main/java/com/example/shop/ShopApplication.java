@@ -37,8 +37,12 @@ public class ShopApplication {
 
   static void consume(PartitionContext work) throws InterruptedException {
     System.out.println("Consuming " + work.partition() + " with token " + work.fencingToken());
-    while (work.checkAlive()) {
-      Thread.sleep(500); // Process this partition's next messages here.
+    try {
+      while (work.checkAlive()) {
+        Thread.sleep(500); // Process this partition's next messages here.
+      }
+    } finally {
+      System.out.println("Stopped " + work.partition());
     }
   }
 }
