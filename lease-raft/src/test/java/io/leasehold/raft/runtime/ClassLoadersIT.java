@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.util.TimeoutTimer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -90,6 +92,8 @@ final class ClassLoadersIT {
       List<RaftLeases> nodes = Nodes.cluster(root, "n1", "n2");
       serving.complete(true);
       Nodes.close(nodes);
+      // A request that outlives its server can do this.
+      TimeoutTimer.getInstance().onTimeout(TimeDuration.ZERO, () -> {}, e -> {});
     }
   }
 }

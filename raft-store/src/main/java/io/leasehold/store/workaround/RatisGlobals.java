@@ -5,8 +5,10 @@ import java.lang.reflect.Field;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.MemoizedSupplier;
+import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.TimeoutTimer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +20,9 @@ import org.slf4j.LoggerFactory;
 public final class RatisGlobals {
 
   private static final Logger LOG = LoggerFactory.getLogger(RatisGlobals.class);
+
+  private static final TimeDuration SECOND_RELEASE_DELAY =
+      TimeDuration.valueOf(5, TimeUnit.SECONDS);
 
   private static final Set<Object> OPEN_NODES = new HashSet<>();
 
@@ -44,7 +49,29 @@ public final class RatisGlobals {
   private static synchronized void close(Object node) {
     if (OPEN_NODES.remove(node) && OPEN_NODES.isEmpty()) {
       UnreadableMessages.restoreLog();
-      releaseTimers();
+      if (releaseTimers()) {
+        scheduleSecondRelease();
+      }
+    }
+  }
+
+  /** A request that was in flight during the close can create a timer after the first release. */
+  private static void scheduleSecondRelease() {
+    try {
+      TimeoutTimer.getInstance()
+          .onTimeout(
+              SECOND_RELEASE_DELAY,
+              RatisGlobals::releaseTimersIfClosed,
+              e -> LOG.debug("Cannot release Ratis' timers again", e));
+    } catch (RuntimeException e) {
+      LOG.debug("Cannot schedule the second release of Ratis' timers", e);
+    }
+    var unused = releaseTimers(); // the one that was just created
+  }
+
+  private static synchronized void releaseTimersIfClosed() {
+    if (OPEN_NODES.isEmpty()) {
+      var unused = releaseTimers();
     }
   }
 
@@ -52,8 +79,11 @@ public final class RatisGlobals {
    * Ratis never stops its request timers. Dropping its references is safe for other Ratis servers
    * in the JVM: a collected timer runs its pending tasks before its thread ends, and Ratis creates
    * new timers on demand.
+   *
+   * @return whether there was a timer
    */
-  private static void releaseTimers() {
+  private static boolean releaseTimers() {
+    boolean found = false;
     try {
       Field timers = TimeoutTimer.class.getDeclaredField("timers");
       Field value = MemoizedSupplier.class.getSuperclass().getDeclaredField("value");
@@ -61,11 +91,13 @@ public final class RatisGlobals {
       value.setAccessible(true);
       for (Object supplier : (List<?>) timers.get(TimeoutTimer.getInstance())) {
         synchronized (supplier) {
+          found |= value.get(supplier) != null;
           value.set(supplier, null);
         }
       }
     } catch (ReflectiveOperationException | RuntimeException e) {
       LOG.debug("Cannot release Ratis' timers; their daemon threads keep running", e);
     }
+    return found;
   }
 }
