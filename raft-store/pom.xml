@@ -169,11 +169,7 @@
                 <filter>
                   <artifact>org.bouncycastle:*</artifact>
                   <excludes>
-                    <!-- Leaves its licence, META-INF/LICENSE.md. -->
-                    <exclude>META-INF/*.MF</exclude>
-                    <exclude>META-INF/*.SF</exclude>
-                    <exclude>META-INF/*.?SA</exclude>
-                    <exclude>META-INF/*/**/*</exclude>
+                    <exclude>META-INF/**</exclude>
                     <exclude>**/*.properties</exclude>
                     <exclude>org/bouncycastle/jcajce/**</exclude>
                     <exclude>org/bouncycastle/jce/**</exclude>

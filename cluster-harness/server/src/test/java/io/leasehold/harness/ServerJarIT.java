@@ -29,7 +29,7 @@ final class ServerJarIT {
       assertThat(jar.stream().map(JarEntry::getName))
           .contains(
               "META-INF/LICENSE",
-              "META-INF/maven/io.vertx/vertx-core/pom.properties",
+              "META-INF/maven/ch.qos.logback/logback-core/pom.properties",
               "META-INF/maven/io.netty/netty-handler/pom.properties",
               "META-INF/ratis-thirdparty/META-INF/maven/io.netty/netty-handler/pom.properties");
     }
