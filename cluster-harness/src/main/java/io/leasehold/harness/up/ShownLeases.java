@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * The leases that one page lists: the newest that match its filter, so that whoever acquires a
- * lease sees it. Their number is limited, because a page receives them several times a second.
+ * The newest leases that match the filter of one page. Their number is limited, because a page
+ * receives them several times a second.
  *
  * @param rows by name, without the leases of the partition workers
  * @param matching the number of such leases that match the filter, listed or not
