@@ -98,17 +98,18 @@ final class UnknownProperties implements ApplicationListener<ApplicationPrepared
     if (ELSEWHERE.matcher(name.toString()).matches()) {
       return true;
     }
-    if (!(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)) {
-      return KNOWN.stream().map(ConfigurationPropertyName::of).anyMatch(name::equals);
+    if (KNOWN.stream().map(ConfigurationPropertyName::of).anyMatch(name::equals)) {
+      return true;
     }
-    // A variable's underscore stands for a dot or a dash.
+    if (!(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)) {
+      return false;
+    }
     ConfigurationProperty variable = source.getConfigurationProperty(name);
-    return SERVICE_LINK
+    // Spring also binds a variable with an underscore for every dash, but not for only some.
+    return KNOWN.stream().map(known -> known.replace('-', '.')).anyMatch(name.toString()::equals)
+        || SERVICE_LINK
             .matcher(name + "=" + (variable == null ? "" : variable.getValue()))
-            .matches()
-        || KNOWN.stream()
-            .map(UnknownProperties::letters)
-            .anyMatch(letters(name.toString())::equals);
+            .matches();
   }
 
   private static String nearest(String name) {

@@ -26,7 +26,8 @@ final class UnknownPropertiesTest {
     "leasehold.ssl.key, leasehold.tls.key",
     "leasehold.tls-key, leasehold.tls.key",
     "leasehold.member, leasehold.members",
-    "LEASEHOLD_TLS_PASWORD, leasehold.tls.password"
+    "LEASEHOLD_TLS_PASWORD, leasehold.tls.password",
+    "LEASEHOLD_TLS_TRUSTED_PASSWORDFILE, leasehold.tls.trusted-password-file"
   })
   void mistypedKeyIsReportedWithTheNearestOneAndWithoutItsValue(String key, String nearest) {
     assertThat(warnings(key + "=hunter2"))
@@ -46,6 +47,8 @@ final class UnknownPropertiesTest {
         "leasehold.tls=",
         "other.leasehold.key=1",
         "LEASEHOLD_REQUEST_TIMEOUT=1s",
+        "LEASEHOLD_TLS_TRUSTEDPASSWORDFILE=secret",
+        "LEASEHOLD_TLS_TRUSTED_PASSWORD_FILE=secret",
         "LEASEHOLD_MEMBERS_N2=a:1",
         "LEASEHOLD_CLIENT_ADMINS_0=ops",
         "LEASEHOLD_FENCING_TOKEN=7",
