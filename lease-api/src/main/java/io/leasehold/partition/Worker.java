@@ -265,6 +265,7 @@ final class Worker implements PartitionStatistics {
 
   /** Releases the worker's lease first, so that successors queue while the tasks stop. */
   private void leave() {
+    log.leaving(plan);
     subscriptions.forEach(Subscription::close);
     CompletionStage<Void> released =
         membership == null ? CompletableFuture.completedFuture(null) : membership.shutdown();

@@ -66,6 +66,11 @@ final class WorkerLog {
     problem = current;
   }
 
+  void leaving(Plan plan) {
+    LOGGER.log(
+        Level.INFO, prefix + "leaving the group; " + plan.own().length + " to be handed over");
+  }
+
   void unregistered() {
     LOGGER.log(
         Level.WARNING,

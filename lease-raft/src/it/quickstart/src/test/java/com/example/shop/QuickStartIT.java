@@ -67,6 +67,7 @@ final class QuickStartIT {
 
     JavaProcess stopped = started.get(2);
     stopped.terminate();
+    assertThat(stopped.output()).containsOnlyOnce("leaving the group");
     await()
         .atMost(JavaProcess.TIMEOUT)
         .untilAsserted(() -> assertThat(owners()).hasSize(6).doesNotContainValue(stopped));
