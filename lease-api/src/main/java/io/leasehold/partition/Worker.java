@@ -265,7 +265,7 @@ final class Worker implements PartitionStatistics {
 
   /** Releases the worker's lease first, so that successors queue while the tasks stop. */
   private void leave() {
-    log.leaving(plan);
+    Plan last = plan;
     subscriptions.forEach(Subscription::close);
     CompletionStage<Void> released =
         membership == null ? CompletableFuture.completedFuture(null) : membership.shutdown();
@@ -278,6 +278,7 @@ final class Worker implements PartitionStatistics {
                       finishIfStopped();
                     }));
     withdraw();
+    log.leaving(last); // Last, so that a failing log handler cannot prevent the handover.
   }
 
   private void finishIfStopped() {
