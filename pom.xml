@@ -111,7 +111,7 @@
 
     <!-- Options of the JVM that runs the tests; JaCoCo puts its agent into argLine. Tests are over before C2 has paid. -->
     <argLine></argLine>
-    <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.options>
+    <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC</test.jvm.options>
     <!-- Two in the modules whose unit tests keep only one core busy. -->
     <unit.test.jvms>1</unit.test.jvms>
 
@@ -1049,7 +1049,7 @@
       </activation>
       <properties>
         <compiler.strictness>-Xlint:-this-escape</compiler.strictness>
-        <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm.options>
+        <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm.options>
       </properties>
     </profile>
     <profile>
