@@ -44,8 +44,6 @@ public record NodePlan(
           // Above what a node loads, so that starting does not end in a full collection.
           "-XX:MetaspaceSize=96m",
           "-XX:TieredStopAtLevel=1",
-          // Most code that runs during a start is never hot enough to repay its compilation.
-          "-XX:CompileThresholdScaling=5",
           "-XX:+ExitOnOutOfMemoryError");
 
   public NodePlan {
