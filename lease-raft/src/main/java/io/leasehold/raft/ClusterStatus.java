@@ -9,11 +9,14 @@ public final class ClusterStatus {
   private final String cluster;
   private final String reportedBy;
   private final List<MemberStatus> members;
+  private final int failureTolerance;
 
-  ClusterStatus(String cluster, String reportedBy, List<MemberStatus> members) {
+  ClusterStatus(
+      String cluster, String reportedBy, List<MemberStatus> members, int failureTolerance) {
     this.cluster = cluster;
     this.reportedBy = reportedBy;
     this.members = List.copyOf(members);
+    this.failureTolerance = failureTolerance;
   }
 
   /** Returns the cluster name. */
@@ -44,6 +47,17 @@ public final class ClusterStatus {
   /** Returns whether any member reaches a quorum, so that leases can be acquired. */
   public boolean serves() {
     return members.stream().anyMatch(each -> each.health().filter(NodeHealth::serves).isPresent());
+  }
+
+  /**
+   * Returns how many more voters can fail without ending the quorum, or -1 if there is no quorum.
+   *
+   * <p>A voter counts only if it committed and applied an entry of this cluster for this status,
+   * and the other serving voters reach it. Listeners never count. Three healthy voters tolerate one
+   * failure, and five tolerate two.
+   */
+  public int failureTolerance() {
+    return failureTolerance;
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.leasehold.store.Member;
 import io.leasehold.store.TableDigest;
 import io.leasehold.store.admin.AdminCodec;
 import io.leasehold.store.admin.AdminEndpoint;
+import io.leasehold.store.admin.FailureTolerance;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.AdminProtos.ClusterReport;
@@ -117,7 +118,8 @@ final class EndpointAdmin implements ClusterAdmin {
     return new ClusterStatus(
         report.getCluster(),
         report.getReportedBy(),
-        report.getMembersList().stream().map(EndpointAdmin::toStatus).toList());
+        report.getMembersList().stream().map(EndpointAdmin::toStatus).toList(),
+        FailureTolerance.of(report));
   }
 
   private static MemberStatus toStatus(ClusterReport.Entry entry) {

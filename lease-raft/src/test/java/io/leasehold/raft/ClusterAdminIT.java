@@ -87,11 +87,13 @@ final class ClusterAdminIT {
     }
 
     stop("n1");
+    assertThat(join(local.status()).failureTolerance()).isLessThan(1);
     stop("n2");
 
     for (ClusterAdmin admin : List.of(local, ClusterAdmin.connect(as("ops")))) {
       ClusterStatus status = join(admin.status());
       assertThat(status.serves()).isFalse();
+      assertThat(status.failureTolerance()).isEqualTo(-1);
       assertThat(status.reportedBy()).isEqualTo("n3");
       assertThat(status.member("n1").orElseThrow().unreachable().orElseThrow())
           .contains("member n1 at " + members.get(0).address(), "running and reachable");
@@ -104,6 +106,7 @@ final class ClusterAdminIT {
   private void assertAllServe(ClusterStatus status) {
     assertThat(status.cluster()).isEqualTo("test");
     assertThat(status.leader()).isPresent();
+    assertThat(status.failureTolerance()).isOne();
     assertThat(status.members()).extracting(MemberStatus::member).isEqualTo(members);
     assertThat(status.members())
         .allSatisfy(
@@ -160,9 +163,12 @@ final class ClusterAdminIT {
     await().atMost(LIMIT).until(() -> join(admin.transferLeadership("n1")));
     stop("n3");
     start("n3", "n3-empty");
+    ClusterAdmin local = running.get("n1").admin();
+    await().atMost(LIMIT).until(() -> join(local.status()).failureTolerance() == 0);
 
     join(admin.addMember(members.get(2)));
     awaitServing();
+    await().atMost(LIMIT).until(() -> join(local.status()).failureTolerance() == 1);
 
     assertThat(join(admin.snapshot("n2"))).isPositive();
     await()

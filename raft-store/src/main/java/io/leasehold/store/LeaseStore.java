@@ -93,6 +93,14 @@ public interface LeaseStore {
   }
 
   /**
+   * Estimates how many more voters can fail, from this member's latest poll of the others, which
+   * may be several seconds old. Returns -1 if it knows no leader or is not a member. Does no I/O.
+   */
+  default int failureTolerance() {
+    return status().leader().isPresent() ? 0 : -1;
+  }
+
+  /**
    * Asks the leader to transfer leadership. Takes at most a few seconds, during which batches may
    * be rejected.
    *

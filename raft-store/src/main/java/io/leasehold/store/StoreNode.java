@@ -79,6 +79,11 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
   }
 
   @Override
+  public int failureTolerance() {
+    return replica.failureTolerance();
+  }
+
+  @Override
   public long clientRejections() {
     return replica.clientRejections();
   }

@@ -103,6 +103,13 @@ public enum NodeMeter {
       "",
       "",
       "Other members with a known problem; the node's status has the details"),
+  VOTERS("leasehold.voters", Kind.GAUGE, "", "", "Voters known to this node, running or not"),
+  FAILURE_TOLERANCE(
+      "leasehold.failure.tolerance",
+      Kind.GAUGE,
+      "",
+      "",
+      "How many more voters can fail, as of this member's latest poll; -1 if it knows no leader or is not a member"),
   PEERS_REFUSED(
       "leasehold.peers.refused",
       Kind.COUNTER,

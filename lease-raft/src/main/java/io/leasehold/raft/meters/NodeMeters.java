@@ -79,6 +79,12 @@ public final class NodeMeters implements AutoCloseable {
     status(registrations, NodeMeter.LEADER_KNOWN, store, now -> now.leader().isPresent() ? 1 : 0);
     status(registrations, NodeMeter.MEMBERS, store, now -> now.members().size());
     status(registrations, NodeMeter.MEMBERS_AILING, store, now -> now.memberWarnings().size());
+    status(
+        registrations,
+        NodeMeter.VOTERS,
+        store,
+        now -> now.members().size() - now.listeners().size());
+    registrations.gauge(NodeMeter.FAILURE_TOLERANCE, Tags.empty(), store::failureTolerance);
     for (PeerRefusal kind : PeerRefusal.values()) {
       registrations.counter(
           NodeMeter.PEERS_REFUSED,

@@ -58,6 +58,7 @@ final class LeaseholdEndpoint {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("name", cluster.cluster());
     fields.put("serves", cluster.serves());
+    fields.put("failureTolerance", cluster.failureTolerance());
     cluster.leader().ifPresent(leader -> fields.put("leader", leader));
     fields.put("reportedBy", cluster.reportedBy());
     fields.put("members", cluster.members().stream().map(LeaseholdEndpoint::describe).toList());

@@ -11,6 +11,7 @@ import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.AdminProtos.MemberAddress;
 import io.leasehold.store.codec.proto.AdminProtos.MemberReport;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
+import io.leasehold.store.members.QuorumView;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +27,8 @@ public final class AdminCodec {
     return MemberAddress.newBuilder().setId(member.id()).setAddress(member.address()).build();
   }
 
-  static MemberReport toProto(StoreStatus status, Optional<String> noQuorum) {
+  static MemberReport toProto(
+      StoreStatus status, Optional<String> noQuorum, Optional<QuorumView> view) {
     MemberReport.Builder report =
         MemberReport.newBuilder()
             .setNode(status.node())
@@ -48,7 +50,17 @@ public final class AdminCodec {
     status.warning().ifPresent(report::setWarning);
     status.failure().ifPresent(report::setFailure);
     noQuorum.ifPresent(report::setNoQuorum);
+    view.map(AdminCodec::toProto).ifPresent(report::setQuorum);
     return report.build();
+  }
+
+  private static MemberReport.Quorum toProto(QuorumView view) {
+    return MemberReport.Quorum.newBuilder()
+        .setGroup(view.group())
+        .addAllVoters(view.voters())
+        .addAllPreviousVoters(view.previousVoters())
+        .addAllHealthy(view.healthy())
+        .build();
   }
 
   static AdminResponse.Digest toProto(TableDigest digest) {

@@ -10,6 +10,7 @@ import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.AdminProtos.ClusterReport;
 import io.leasehold.store.codec.proto.AdminProtos.MemberAddress;
+import io.leasehold.store.members.QuorumView;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
 import java.nio.file.Path;
@@ -36,6 +37,7 @@ public final class Administration {
   private final String cluster;
   private final LeaseStore replica;
   private final Peers peers;
+  private final Supplier<CompletableFuture<Optional<QuorumView>>> poll;
   private final QuorumCheck quorum;
   private final PendingChanges changes = new PendingChanges();
 
@@ -49,10 +51,19 @@ public final class Administration {
     CompletableFuture<AdminResponse> call(Member member, AdminRequest request, Duration timeout);
   }
 
-  public Administration(String cluster, LeaseStore replica, Peers peers, Timer timer) {
+  /**
+   * @param poll polls the other members, and never fails
+   */
+  public Administration(
+      String cluster,
+      LeaseStore replica,
+      Peers peers,
+      Supplier<CompletableFuture<Optional<QuorumView>>> poll,
+      Timer timer) {
     this.cluster = cluster;
     this.replica = replica;
     this.peers = peers;
+    this.poll = poll;
     this.quorum = new QuorumCheck(replica, timer);
   }
 
@@ -92,7 +103,7 @@ public final class Administration {
   }
 
   private CompletableFuture<AdminResponse> report() {
-    return checkQuorum(HEALTH_TIMEOUT).thenApply(this::report);
+    return checkQuorum(HEALTH_TIMEOUT).thenCombine(poll.get(), this::report);
   }
 
   private CompletableFuture<Optional<String>> checkQuorum(Duration timeout) {
@@ -102,8 +113,8 @@ public final class Administration {
         .exceptionally(closed -> Optional.of("the node is closed"));
   }
 
-  private AdminResponse report(Optional<String> noQuorum) {
-    return response().setReport(AdminCodec.toProto(replica.status(), noQuorum)).build();
+  private AdminResponse report(Optional<String> noQuorum, Optional<QuorumView> view) {
+    return response().setReport(AdminCodec.toProto(replica.status(), noQuorum, view)).build();
   }
 
   private CompletionStage<AdminResponse> status() {
@@ -209,7 +220,8 @@ public final class Administration {
           () ->
               switch (request.getBodyCase()) {
                 case REPORT -> report();
-                case PING -> CompletableFuture.completedFuture(report(Optional.empty()));
+                case PING ->
+                    CompletableFuture.completedFuture(report(Optional.empty(), Optional.empty()));
                 case STATUS -> status();
                 case ADD -> addMember(member(request.getAdd())).thenApply(added -> done(true));
                 case REMOVE -> removeMember(request.getRemove()).thenApply(removed -> done(true));

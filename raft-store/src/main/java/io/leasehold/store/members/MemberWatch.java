@@ -15,16 +15,25 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Derives health warnings about other members from periodic peer info requests and, on the leader,
+ * Derives the health of the other members from periodic peer info requests and, on the leader,
  * replication lag. Thread-safe.
  */
-final class MemberWatch {
+public final class MemberWatch {
 
   /** Two consecutive polls without a response. */
   static final Duration SILENCE_MAX = Duration.ofSeconds(11);
 
   /** About the number of entries that a member applies in one or two seconds. */
   static final long ENTRIES_BEHIND_MAX = 10_000;
+
+  /** A member lags if it lacks an entry that this node applied so long ago, whatever the load. */
+  static final Duration LAG_MAX = Duration.ofSeconds(5);
+
+  /** A shorter problem, as during a restart or an election, causes no warning. */
+  static final Duration PROBLEM_GRACE = Duration.ofSeconds(1);
+
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(1);
 
   /** A newer leader may not know its followers' progress yet. */
   private static final Duration SETTLING = Duration.ofSeconds(5);
@@ -34,20 +43,45 @@ final class MemberWatch {
   private final Function<String, RaftPeerId> peers;
   private final BiFunction<String, PeerInfo, String> otherDirectory;
   private final Map<String, Heard> heard = new ConcurrentHashMap<>();
+  private final DelayedIndex overdue = new DelayedIndex(LAG_MAX);
+  private volatile Local local = new Local(-1, false, Optional.empty());
+
+  private record Local(long appliedIndex, boolean knowsLeader, Optional<LeaderView> lead) {}
+
+  /**
+   * Why a member responds but does not serve.
+   *
+   * @param sinceNanos the time of the first of the consecutive responses with a problem
+   */
+  private record Problem(String text, long sinceNanos) {}
 
   /**
    * A member's latest response.
    *
    * @param nanos its time, or that of the first request if there was none
    * @param expected the member's peer id at that time, which changes when it is replaced
-   * @param wrong a problem with the response
+   * @param wrong why the responding node is not that member
+   * @param responds whether the latest request succeeded
    * @param obstacle the known cause of later failures, with the remedy
    */
   private record Heard(
-      long nanos, RaftPeerId expected, Optional<String> wrong, Optional<String> obstacle) {
+      long nanos,
+      RaftPeerId expected,
+      Optional<String> wrong,
+      Optional<Problem> problem,
+      boolean responds,
+      Optional<String> obstacle) {
 
-    Heard with(Optional<String> newObstacle) {
-      return new Heard(nanos, expected, wrong, newObstacle);
+    Heard failed(Optional<String> newObstacle) {
+      return new Heard(nanos, expected, wrong, problem, false, newObstacle);
+    }
+
+    Optional<String> warning() {
+      return wrong.or(
+          () ->
+              problem
+                  .filter(known -> nanos - known.sinceNanos() >= PROBLEM_GRACE.toNanos())
+                  .map(Problem::text));
     }
   }
 
@@ -66,29 +100,81 @@ final class MemberWatch {
     this.otherDirectory = otherDirectory;
   }
 
+  /**
+   * Records this node's own state. Call it several times a second.
+   *
+   * @param lead empty unless this node is the leader
+   */
+  public void tick(long appliedIndex, boolean knowsLeader, Optional<LeaderView> lead) {
+    local = new Local(appliedIndex, knowsLeader, lead);
+    overdue.record(ticker.nanos(), appliedIndex);
+  }
+
+  /** Shorter while a responding member has a problem, so that it is soon confirmed or cleared. */
+  Duration pollInterval() {
+    return heard.values().stream().anyMatch(last -> last.responds() && last.problem().isPresent())
+        ? RECHECK_INTERVAL
+        : POLL_INTERVAL;
+  }
+
   /** Starts a poll and forgets former members. */
   void asked(Collection<String> members) {
     heard.keySet().retainAll(members);
     for (String member : members) {
       heard.putIfAbsent(
           member,
-          new Heard(ticker.nanos(), peers.apply(member), Optional.empty(), Optional.empty()));
+          new Heard(
+              ticker.nanos(),
+              peers.apply(member),
+              Optional.empty(),
+              Optional.empty(),
+              false,
+              Optional.empty()));
     }
   }
 
   void answered(String member, PeerInfo answer, RaftGroupId ownGroup) {
-    heard.replace(
+    long now = ticker.nanos();
+    RaftPeerId expected = peers.apply(member);
+    Optional<String> wrong = wrong(member, answer, ownGroup);
+    Optional<String> problem = wrong.isEmpty() ? problem(member, answer) : Optional.empty();
+    heard.computeIfPresent(
         member,
-        new Heard(
-            ticker.nanos(),
-            peers.apply(member),
-            wrong(member, answer, ownGroup),
-            Optional.empty()));
+        (id, last) -> {
+          // Without a leader no member serves, so the grace period starts after the election.
+          long since =
+              local.knowsLeader() ? last.problem().map(Problem::sinceNanos).orElse(now) : now;
+          return new Heard(
+              now,
+              expected,
+              wrong,
+              problem.map(text -> new Problem(text, since)),
+              true,
+              Optional.empty());
+        });
+  }
+
+  private Optional<String> problem(String member, PeerInfo answer) {
+    return answer
+        .condition()
+        .flatMap(ReplicaCondition::problem)
+        .map(problem -> problem + ": see its own health and log")
+        .or(() -> lag(member, answer));
+  }
+
+  /** Older versions do not report their progress, so only the leader knows it. */
+  private Optional<String> lag(String member, PeerInfo answer) {
+    return answer
+        .condition()
+        .map(ReplicaCondition::appliedIndex)
+        .or(() -> local.lead().flatMap(lead -> lead.matchIndex(member)))
+        .filter(index -> index < overdue.get())
+        .map(index -> behind(local.appliedIndex() - index));
   }
 
   void unanswered(String member, Throwable failure) {
     Optional<String> obstacle = MemberFailures.explain(failure);
-    heard.computeIfPresent(member, (id, last) -> last.with(obstacle));
+    heard.computeIfPresent(member, (id, last) -> last.failed(obstacle));
   }
 
   private Optional<String> wrong(String member, PeerInfo answer, RaftGroupId group) {
@@ -102,6 +188,23 @@ final class MemberWatch {
       return Optional.of("is not in the cluster yet: see its own status for the reason");
     }
     return Optional.empty();
+  }
+
+  /** Whether a member responded to the latest poll as itself, caught up and serving. */
+  public boolean isHealthy(String member) {
+    Heard last = heard.get(member);
+    return last != null
+        && last.responds()
+        && !isSilent(member)
+        && last.expected().equals(peers.apply(member))
+        && last.wrong().isEmpty()
+        && last.problem().isEmpty();
+  }
+
+  /** Whether a member has not responded for {@link #SILENCE_MAX}. */
+  public boolean isSilent(String member) {
+    Heard last = heard.get(member);
+    return last != null && pauses.timeSince(last.nanos()).compareTo(SILENCE_MAX) >= 0;
   }
 
   /**
@@ -126,7 +229,7 @@ final class MemberWatch {
           if (silence.compareTo(SILENCE_MAX) >= 0) {
             warnings.put(member, silent(silence, last.obstacle()));
           } else if (last.expected().equals(peers.apply(member))) {
-            last.wrong().ifPresent(wrong -> warnings.put(member, wrong));
+            last.warning().ifPresent(warning -> warnings.put(member, warning));
           }
         });
     return warnings;
@@ -140,7 +243,7 @@ final class MemberWatch {
   }
 
   static String behind(long entries) {
-    return "is %s log entries behind: if the lag does not shrink, check its disk and network"
-        .formatted(entries);
+    return "is %s log %s behind: if the lag does not shrink, check its disk and network"
+        .formatted(entries, entries == 1 ? "entry" : "entries");
   }
 }

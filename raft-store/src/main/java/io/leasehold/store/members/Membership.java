@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
@@ -39,7 +40,6 @@ public final class Membership implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
-  private static final Duration ASK_PAUSE = Duration.ofSeconds(5);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
 
   private final StoreConfig config;
@@ -50,6 +50,7 @@ public final class Membership implements AutoCloseable {
   private final Ticker ticker;
   private final PeerDiscovery search;
   private final MemberWatch watch;
+  private final Supplier<ReplicaCondition> condition;
   private final boolean mayBootstrap;
   private final ReplacementLimit replacementLimit;
   private final ReplacementAdvice advice;
@@ -98,11 +99,13 @@ public final class Membership implements AutoCloseable {
       PauseDetector pauses,
       Ticker ticker,
       Timer timer,
+      Supplier<ReplicaCondition> condition,
       Listener listener) {
     this.config = config;
     this.directory = directory;
     this.local = local;
     this.roster = roster;
+    this.condition = condition;
     this.listener = listener;
     this.ticker = ticker;
     this.askedNanos = ticker.nanos();
@@ -153,7 +156,8 @@ public final class Membership implements AutoCloseable {
         ownClientAddress(),
         mayBootstrap,
         group.isPresent() && predecessor().isPresent(),
-        replacementLimit.ages());
+        replacementLimit.ages(),
+        Optional.of(condition.get()));
   }
 
   /**
@@ -323,7 +327,7 @@ public final class Membership implements AutoCloseable {
     formatsFile.save(formats.upgraded());
     wasLeader = isLeader;
     askNewClientAddresses();
-    if (ticker.nanos() - askedNanos < ASK_PAUSE.toNanos()) {
+    if (ticker.nanos() - askedNanos < watch.pollInterval().toNanos()) {
       return;
     }
     var unused = ask();
@@ -430,6 +434,10 @@ public final class Membership implements AutoCloseable {
 
   private String notAMember() {
     return advice.aboutSelf(config.self(), predecessor());
+  }
+
+  public MemberWatch watch() {
+    return watch;
   }
 
   /** Returns health warnings about other members, by name. */

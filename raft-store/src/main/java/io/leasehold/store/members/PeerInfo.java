@@ -20,6 +20,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  * @param newcomer whether its data directory has never been a member's, and its group has another
  *     peer of its name; older versions never report this
  * @param replacements its {@link ReplacementLimit#ages}
+ * @param condition empty from older versions
  */
 record PeerInfo(
     RaftPeerId peer,
@@ -31,7 +32,8 @@ record PeerInfo(
     Optional<String> clientAddress,
     boolean mayBootstrap,
     boolean newcomer,
-    Map<String, Duration> replacements) {
+    Map<String, Duration> replacements,
+    Optional<ReplicaCondition> condition) {
 
   PeerInfo(
       RaftPeerId peer,
@@ -49,7 +51,8 @@ record PeerInfo(
         Optional.empty(),
         true,
         false,
-        Map.of());
+        Map.of(),
+        Optional.empty());
   }
 
   Optional<RaftGroupId> groupId() {

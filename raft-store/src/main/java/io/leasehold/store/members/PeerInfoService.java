@@ -6,6 +6,7 @@ import io.leasehold.store.codec.proto.IntroductionQuestionProto;
 import io.leasehold.store.codec.proto.MemberProto;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.guard.CallerGuard;
+import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -134,6 +135,8 @@ final class PeerInfoService {
               }
             });
     peerInfo.clientAddress().ifPresent(proto::setClientAddress);
+    peerInfo.condition().map(ReplicaCondition::appliedIndex).ifPresent(proto::setAppliedIndex);
+    peerInfo.condition().flatMap(ReplicaCondition::problem).ifPresent(proto::setProblem);
     return proto.build();
   }
 
@@ -184,7 +187,14 @@ final class PeerInfoService {
             : Optional.empty(),
         !proto.getRefusesBootstrap(),
         proto.getNewcomer(),
-        ages(proto.getReplacementAgesMap()));
+        ages(proto.getReplacementAgesMap()),
+        proto.hasAppliedIndex() ? Optional.of(condition(proto)) : Optional.empty());
+  }
+
+  private static ReplicaCondition condition(IntroductionProto proto) {
+    return new ReplicaCondition(
+        proto.getAppliedIndex(),
+        proto.hasProblem() ? Optional.of(Quoted.line(proto.getProblem())) : Optional.empty());
   }
 
   /** Rejects invalid member names, so that they never reach a log or terminal. */

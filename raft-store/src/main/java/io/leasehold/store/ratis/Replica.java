@@ -89,6 +89,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
             wallClock,
             supervisor,
             this::stop,
+            closing::get,
             closed::get,
             opened);
     this.backups = parts.newBackups(wallClock);
@@ -99,6 +100,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
             config.cluster(),
             this,
             new MemberCalls(parts.channels, parts.membership::clientAddress),
+            parts.report::pollQuorum,
             parts.timer);
     // After every step that can fail, because only a started server can be closed.
     this.server =
@@ -217,6 +219,11 @@ public final class Replica implements LeaseStore, AutoCloseable {
   @Override
   public Optional<Duration> timeToCertificateExpiry() {
     return parts.tls.map(MemberTls::timeToExpiry);
+  }
+
+  @Override
+  public int failureTolerance() {
+    return parts.report.failureTolerance();
   }
 
   @Override

@@ -28,6 +28,7 @@ import io.leasehold.store.members.MemberLink;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.members.MembershipChange;
 import io.leasehold.store.members.PauseDetector;
+import io.leasehold.store.members.ReplicaCondition;
 import io.leasehold.store.members.Roster;
 import io.leasehold.store.members.Watchdog;
 import io.leasehold.store.meters.MicrometerRegistries;
@@ -109,6 +110,7 @@ final class ReplicaParts {
       Clock wallClock,
       Supervisor supervisor,
       Consumer<String> stop,
+      BooleanSupplier closing,
       BooleanSupplier closed,
       Deque<Runnable> opened) {
     this.config = config;
@@ -143,7 +145,16 @@ final class ReplicaParts {
     PauseDetector pauses = new PauseDetector(config.nodeId(), ticker);
     this.membership =
         new Membership(
-            config, options, directory, local, roster, pauses, ticker, timer, new MemberEvents());
+            config,
+            options,
+            directory,
+            local,
+            roster,
+            pauses,
+            ticker,
+            timer,
+            this::condition,
+            new MemberEvents());
     Limits limits = Limits.DEFAULT;
     BatchCodec batches = new BatchCodec(limits);
     this.stateMachine =
@@ -226,6 +237,7 @@ final class ReplicaParts {
             snapshots,
             new DiskMeasure(config.nodeId(), directory, ticker),
             supervisor,
+            closing,
             closed);
     Watchdog watchdog = new Watchdog(config, local, roster, pauses, ticker, timer);
     String node = config.nodeId();
@@ -263,6 +275,7 @@ final class ReplicaParts {
                 watchdog::tick,
                 diskStalls::tick,
                 corruptionStepDown::tick,
+                this::watchMembers,
                 membership::tick,
                 () -> autoReplacement.ifPresent(AutoReplacement::tick),
                 snapshots::tick),
@@ -272,6 +285,14 @@ final class ReplicaParts {
   /** The state machine exists before its listener, and has no event until the server starts. */
   private LeaseStateMachine.Listener events() {
     return events;
+  }
+
+  private ReplicaCondition condition() {
+    return report.condition();
+  }
+
+  private void watchMembers() {
+    membership.watch().tick(stateMachine.appliedIndex(), local.leader().isPresent(), local.lead());
   }
 
   void startChecks() {

@@ -5,15 +5,25 @@ import io.leasehold.store.StoreFigures;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.core.StoreState;
 import io.leasehold.store.folder.DiskMeasure;
+import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.folder.SnapshotSchedule;
 import io.leasehold.store.folder.SnapshotTaker;
 import io.leasehold.store.guard.MemberTls;
 import io.leasehold.store.members.Membership;
+import io.leasehold.store.members.QuorumView;
+import io.leasehold.store.members.ReplicaCondition;
 import io.leasehold.store.members.Roster;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftConfiguration;
 
 /** Assembles a replica's status and metrics from local state. Thread-safe. */
 record ReplicaReport(
@@ -28,6 +38,7 @@ record ReplicaReport(
     SnapshotTaker snapshots,
     DiskMeasure diskMeasure,
     Supervisor supervisor,
+    BooleanSupplier closing,
     BooleanSupplier closed) {
 
   /** Returns the known leader; always empty once the replica has stopped. */
@@ -87,6 +98,71 @@ record ReplicaReport(
         .or(diskMeasure::warning)
         .or(() -> tls.flatMap(MemberTls::warning))
         .or(() -> Membership.warning(behind));
+  }
+
+  /** Takes no lock that a stalled disk could hold. Omits details, because non-members may ask. */
+  ReplicaCondition condition() {
+    return new ReplicaCondition(stateMachine.appliedIndex(), problem());
+  }
+
+  private Optional<String> problem() {
+    Optional<String> leader = leader();
+    if (closing.getAsBoolean()) {
+      return Optional.of("is shutting down");
+    } else if (isOver()) {
+      return Optional.of("has stopped serving");
+    } else if (diskStalls.warning().isPresent()) {
+      return Optional.of("has a stalled disk");
+    } else if (!local.isBound() || waitsFor().isPresent()) {
+      return Optional.of("is not serving yet");
+    } else if (leader.isEmpty()) {
+      return Optional.of("knows no leader");
+    }
+    return leader.filter(membership.watch()::isSilent).map(silent -> "cannot reach the leader");
+  }
+
+  /** Returns the view as of the latest poll; empty unless the replica is running in a group. */
+  Optional<QuorumView> quorum() {
+    if (!local.isBound() || isOver()) {
+      return Optional.empty();
+    }
+    Set<String> healthy = new HashSet<>();
+    roster.others().stream().filter(membership.watch()::isHealthy).forEach(healthy::add);
+    if (problem().isEmpty()) {
+      healthy.add(config.nodeId());
+    }
+    RaftConfiguration members = local.division().getRaftConf();
+    return Optional.of(
+        new QuorumView(
+            local.division().getMemberId().getGroupId().getUuid().toString(),
+            names(members.getCurrentPeers(RaftPeerRole.FOLLOWER)),
+            names(members.getPreviousPeers(RaftPeerRole.FOLLOWER)),
+            healthy));
+  }
+
+  /** A replaced voter gets another name, so that its successor is not counted for it. */
+  private Set<String> names(Collection<RaftPeer> voters) {
+    Set<String> names = new HashSet<>();
+    for (RaftPeer voter : voters) {
+      String name = PeerIdentity.nameOf(voter.getId());
+      names.add(roster.peer(name).equals(voter.getId()) ? name : "former " + voter.getId());
+    }
+    return names;
+  }
+
+  /** Like {@link #quorum}, but polls the other members first. Never fails. */
+  CompletableFuture<Optional<QuorumView>> pollQuorum() {
+    return quorum().isEmpty()
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : membership.ask().handle((polled, failure) -> quorum());
+  }
+
+  /** See {@link io.leasehold.store.LeaseStore#failureTolerance}. */
+  int failureTolerance() {
+    return quorum()
+        .filter(view -> leader().isPresent() && waitsFor().isEmpty())
+        .map(view -> view.failureTolerance(view.healthy()))
+        .orElse(QuorumView.NO_QUORUM);
   }
 
   private long entriesBehind() {

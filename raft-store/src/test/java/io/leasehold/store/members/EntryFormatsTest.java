@@ -84,7 +84,8 @@ final class EntryFormatsTest {
             Optional.empty(),
             true,
             false,
-            Map.of());
+            Map.of(),
+            Optional.empty());
     formats.record(relaying);
     assertThat(formats.shared()).isEqualTo(2);
 

@@ -42,7 +42,8 @@ final class PeerInfoServiceTest {
         Optional.empty(),
         mayBootstrap,
         true,
-        AGES);
+        AGES,
+        Optional.of(new ReplicaCondition(7, Optional.of("has a stalled disk"))));
   }
 
   private PeerInfo ask(PeerInfo node, PeerQuestion question) throws IOException {

@@ -72,7 +72,8 @@ final class ReplacementPolicyTest {
         Optional.empty(),
         true,
         newcomer,
-        Map.of());
+        Map.of(),
+        Optional.empty());
   }
 
   private void configure(String name, int directory, boolean votes) {

@@ -1,0 +1,88 @@
+package io.leasehold.store.admin;
+
+import io.leasehold.store.codec.proto.AdminProtos.ClusterReport;
+import io.leasehold.store.codec.proto.AdminProtos.MemberReport;
+import io.leasehold.store.members.QuorumView;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Derives a cluster's failure tolerance from its members' reports. The caller of a status request
+ * does this, so the members may run an older version.
+ *
+ * <p>A serving member has just committed and applied an entry. That shows that it is caught up,
+ * that its disk works and that it has the configured data directory: a member applies only what it
+ * has flushed, and rejects entries addressed to another directory.
+ */
+public final class FailureTolerance {
+
+  private FailureTolerance() {}
+
+  /** Returns how many more voters can fail, or {@link QuorumView#NO_QUORUM}. */
+  public static int of(ClusterReport cluster) {
+    List<MemberReport> reports =
+        cluster.getMembersList().stream()
+            .filter(ClusterReport.Entry::hasReport)
+            .map(ClusterReport.Entry::getReport)
+            .toList();
+    List<MemberReport> serving =
+        reports.stream()
+            .filter(FailureTolerance::serves)
+            .filter(report -> belongsTo(cluster, report))
+            .toList();
+    Set<String> counted = new HashSet<>(serving.stream().map(MemberReport::getNode).toList());
+    for (MemberReport report : serving) {
+      QuorumView view = view(report);
+      if (view.isVoter(report.getNode())) {
+        // Voters that reach only the leader could not elect its successor.
+        counted.retainAll(view.healthy());
+      }
+    }
+    // The members' configurations differ during a membership change.
+    return serving.stream()
+        .mapToInt(report -> view(report).failureTolerance(counted))
+        .min()
+        .orElse(QuorumView.NO_QUORUM);
+  }
+
+  private static boolean serves(MemberReport report) {
+    return report.hasLeader()
+        && !report.hasNoQuorum()
+        && !report.hasWaitsFor()
+        && !report.hasFailure();
+  }
+
+  /** Compares a member's group with the collecting member's or, lacking one, their member lists. */
+  private static boolean belongsTo(ClusterReport cluster, MemberReport report) {
+    for (ClusterReport.Entry entry : cluster.getMembersList()) {
+      MemberReport collector = entry.getReport();
+      if (collector.getNode().equals(cluster.getReportedBy())
+          && collector.hasQuorum()
+          && report.hasQuorum()) {
+        return collector.getQuorum().getGroup().equals(report.getQuorum().getGroup());
+      }
+    }
+    return report
+        .getMembersList()
+        .equals(cluster.getMembersList().stream().map(ClusterReport.Entry::getMember).toList());
+  }
+
+  private static QuorumView view(MemberReport report) {
+    if (report.hasQuorum()) {
+      MemberReport.Quorum quorum = report.getQuorum();
+      return new QuorumView(
+          quorum.getGroup(),
+          Set.copyOf(quorum.getVotersList()),
+          Set.copyOf(quorum.getPreviousVotersList()),
+          Set.copyOf(quorum.getHealthyList()));
+    }
+    // An older version reports only its members and its warnings about them.
+    Set<String> voters = new HashSet<>();
+    report.getMembersList().forEach(member -> voters.add(member.getId()));
+    report.getListenersList().forEach(voters::remove);
+    Set<String> healthy = new HashSet<>(voters);
+    report.getMemberWarningsList().forEach(warning -> healthy.remove(warning.getMember()));
+    return new QuorumView("", voters, Set.of(), healthy);
+  }
+}
