@@ -11,11 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLEngine;
-import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.grpc.util.AdvancedTlsX509KeyManager;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +54,7 @@ public final class ClientTls {
     this.cluster = cluster;
     this.files = files;
     this.wallClock = wallClock;
-    this.loaded = load(cluster, files);
+    this.loaded = load();
   }
 
   /**
@@ -102,7 +99,7 @@ public final class ClientTls {
    */
   private Optional<String> reload() {
     try {
-      Loaded next = load(cluster, files);
+      Loaded next = load();
       Optional<String> invalid = next.validity().problem(wallClock.instant());
       if (invalid.isPresent()
           && problem().isEmpty()
@@ -135,7 +132,7 @@ public final class ClientTls {
     return Duration.between(wallClock.instant(), loaded.validity().until());
   }
 
-  private static Loaded load(String cluster, TlsFiles files) throws IOException {
+  private Loaded load() throws IOException {
     List<Object> stamps = FileWatch.stamps(MemberTls.watched(files));
     PemFiles pem = PemFiles.read(files);
     AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
@@ -149,11 +146,9 @@ public final class ClientTls {
             NodeNames.requireMember(chain[0], cluster, files.identity());
           }
         };
-    SslContextBuilder builder =
-        SslContextBuilder.forClient().keyManager(keys).trustManager(members);
     return new Loaded(
         stamps,
-        GrpcSslContexts.configure(builder, SslProvider.JDK).protocols("TLSv1.3").build(),
+        RotatingContext.outgoing(keys, members, wallClock),
         Validity.of(pem, files),
         Set.copyOf(List.of(pem.authorities().getAcceptedIssuers())));
   }

@@ -23,13 +23,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509TrustManager;
-import org.apache.ratis.grpc.GrpcTlsConfig;
-import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.grpc.util.AdvancedTlsX509KeyManager;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,10 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class MemberTls implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
-  private static final String TLS_1_3 = "TLSv1.3";
-
-  /** Kept short because a resumed session skips certificate verification. */
-  private static final int RESUMED_SECONDS_MAX = 60;
 
   /** Unchanged files become usable when their permissions are fixed or their validity begins. */
   private static final long RELOAD_RETRY_NANOS = Duration.ofSeconds(5).toNanos();
@@ -48,7 +39,9 @@ public final class MemberTls implements AutoCloseable {
   private final StoreConfig config;
   private final TlsFiles files;
   private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
-  private final MemberTrust trust;
+  private final RotatingContext outgoing;
+  private final RotatingContext raftPort;
+  private final RotatingContext clientPort;
   private final Ticker ticker;
   private final Clock wallClock;
   private final FileWatch watch;
@@ -76,9 +69,12 @@ public final class MemberTls implements AutoCloseable {
     PemFiles pem = PemFiles.read(files);
     TlsCheck.requireOwn(pem, config, files, wallClock.instant());
     this.authorities = pem.authorities();
-    this.trust = new MemberTrust(config, addresses, refusals, () -> authorities);
+    MemberTrust trust = new MemberTrust(config, addresses, refusals, () -> authorities);
     keys.updateIdentityCredentials(pem.chain().toArray(X509Certificate[]::new), pem.key());
     this.validity = Validity.of(pem, files);
+    this.outgoing = RotatingContext.outgoing(keys, trust, wallClock);
+    this.raftPort = RotatingContext.incoming(keys, trust, wallClock);
+    this.clientPort = RotatingContext.incoming(keys, clientTrust(), wallClock);
   }
 
   static List<Path> watched(TlsFiles files) {
@@ -91,7 +87,8 @@ public final class MemberTls implements AutoCloseable {
   /**
    * Loads the TLS files.
    *
-   * @param wallClock for the dates of this node's certificates and for expiry warnings
+   * @param wallClock for the dates of this node's certificates, session resumption and expiry
+   *     warnings
    * @throws StoreStartException if the files are unusable
    */
   public static MemberTls open(
@@ -122,6 +119,7 @@ public final class MemberTls implements AutoCloseable {
       TlsCheck.requireOwn(pem, config, files, wallClock.instant());
       authorities = pem.authorities();
       keys.updateIdentityCredentials(pem.chain().toArray(X509Certificate[]::new), pem.key());
+      List.of(outgoing, raftPort, clientPort).forEach(RotatingContext::rotate);
       validity = Validity.of(pem, files);
       LOG.info(
           "node {} reloaded its TLS files: its certificate is valid until {}",
@@ -186,55 +184,31 @@ public final class MemberTls implements AutoCloseable {
     watch.close();
   }
 
-  /** For Ratis' own connections to the other members. */
-  public GrpcTlsConfig forRatis() {
-    return GrpcTlsConfig.newBuilder()
-        .setKeyManager(keys)
-        .setTrustManager(trust)
-        .setMutualTls(true)
-        .setSslProvider(SslProvider.JDK)
-        .setProtocols(TLS_1_3)
-        .build();
-  }
-
-  /** For this node's other connections to the other members. */
+  /** For connections to the other members, including those of Ratis. */
   public SslContext forCalling() {
-    return built(SslContextBuilder.forClient().keyManager(keys).trustManager(trust));
+    return outgoing;
   }
 
   /** For incoming connections. */
   SslContext forBeingCalled() {
-    return server(trust);
+    return raftPort;
   }
 
   /**
    * For the client port. Its own context keeps a client from resuming a session on the Raft port.
    */
   SslContext forClients() {
-    return server(
-        new EngineTrust(() -> authorities) {
-          @Override
-          public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-              throws CertificateException {
-            requireTrustedClient(chain, authType);
-            String unused = NodeNames.requireClient(chain[0], config);
-          }
-        });
+    return clientPort;
   }
 
-  private SslContext server(EngineTrust callers) {
-    return built(
-        SslContextBuilder.forServer(keys)
-            .trustManager(callers)
-            .clientAuth(ClientAuth.REQUIRE)
-            .sessionTimeout(RESUMED_SECONDS_MAX));
-  }
-
-  private static SslContext built(SslContextBuilder builder) {
-    try {
-      return GrpcSslContexts.configure(builder, SslProvider.JDK).protocols(TLS_1_3).build();
-    } catch (SSLException e) {
-      throw new IllegalStateException("this JVM does not support " + TLS_1_3, e);
-    }
+  private EngineTrust clientTrust() {
+    return new EngineTrust(() -> authorities) {
+      @Override
+      public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+          throws CertificateException {
+        requireTrustedClient(chain, authType);
+        String unused = NodeNames.requireClient(chain[0], config);
+      }
+    };
   }
 }

@@ -7,6 +7,7 @@ import io.leasehold.store.guard.ConnectionFilter;
 import io.leasehold.store.guard.MemberTls;
 import io.leasehold.store.workaround.AtomicAppends;
 import io.leasehold.store.workaround.LiteralProperties;
+import io.leasehold.store.workaround.OutgoingTlsFactory;
 import io.leasehold.store.workaround.SentVotes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +54,7 @@ final class RatisSettings {
       Optional<MemberTls> tls) {
     AtomicAppends guard = new AtomicAppends(server);
     Parameters parameters = new Parameters();
-    tls.ifPresent(own -> GrpcConfigKeys.Server.setTlsConf(parameters, own.forRatis()));
+    tls.ifPresent(own -> OutgoingTlsFactory.setContext(parameters, own.forCalling()));
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (builder, types) ->

@@ -10,7 +10,6 @@ import java.util.function.Predicate;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -96,7 +95,7 @@ public final class LogAppenders {
     @Override
     public RpcFactory newFactory(Parameters parameters) {
       LogAppenders all = parameters.getNonNull(KEY, LogAppenders.class);
-      return new GrpcFactory(parameters) {
+      return new OutgoingTlsFactory(parameters) {
         @Override
         public LogAppender newLogAppender(
             RaftServer.Division server, LeaderState state, FollowerInfo follower) {
