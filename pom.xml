@@ -538,6 +538,20 @@
           <executions>
             <!-- One per release, newest first. The classes are committed, so a shallow clone is checked too. -->
             <execution>
+              <id>compatible-with-f9b15d6</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <phase>package</phase>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/src/test/api/f9b15d6.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
+            <execution>
               <id>compatible-with-9e6e8d9</id>
               <goals>
                 <goal>cmp</goal>

@@ -30,8 +30,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Data written by earlier releases still opens. {@link #leave} produced the fixtures: {@code
  * node-folder-1.zip} at 2b73c7e, {@code node-folder-2.zip} and {@code backup-1.zip} at b6c38a8.
- * {@link #leaveCluster} produced {@code cluster-9e6e8d9.zip} and {@code backup-9e6e8d9.zip}. Never
- * change a fixture; add one for each new format.
+ * {@link #leaveCluster} produced {@code cluster-9e6e8d9.zip} and {@code backup-9e6e8d9.zip}, and
+ * {@link #leaveMovedCluster} the two of f9b15d6. Never change a fixture; add one for each new
+ * format.
  */
 final class OldFolderIT {
 
@@ -67,26 +68,50 @@ final class OldFolderIT {
    */
   static void leaveCluster(Path root, Path backup) throws Exception {
     try (StoreCluster cluster = StoreCluster.start("fixture", root, FreeMembers.three())) {
-      for (String id : List.of("n1", "n2")) {
-        Path formats = cluster.folder(id).resolve("node.formats");
-        await().until(() -> Files.exists(formats) && Files.readAllLines(formats).size() == 2);
-      }
-      StoreNode node = cluster.node("n1");
-      HOLDER.open(node, TTL);
-      WAITER.open(node, TTL);
-      contend(node, "in the snapshot", 1);
-      for (StoreNode each : cluster.nodes()) {
-        cluster.awaitSameIndex(each, node);
-        get(each.snapshot(), LIMIT);
-      }
-      contend(node, "in the log", 2);
-      HOLDER.call(node, acquire("no value", TTL, 3));
-      Client abandoned = new Client(3);
-      abandoned.open(node, TTL);
-      abandoned.call(node, new Command.AbandonSession());
-      get(node.backupConfirmed(backup), LIMIT);
-      cluster.awaitSameIndex(cluster.node("n2"), node);
+      fill(cluster, backup);
     }
+  }
+
+  /** Like {@link #leaveCluster}, after growing from one member and moving to new addresses. */
+  static void leaveMovedCluster(Path root, Path backup) throws Exception {
+    List<Member> first = FreeMembers.three();
+    try (StoreNode n1 =
+            StoreNode.start(
+                StoreConfig.of("fixture", "n1", first.subList(0, 1), root.resolve("n1")));
+        StoreNode n2 = StoreNode.start(StoreConfig.of("fixture", "n2", first, root.resolve("n2")));
+        StoreNode n3 =
+            StoreNode.start(StoreConfig.of("fixture", "n3", first, root.resolve("n3")))) {
+      new Client(4).open(n1, TTL);
+      get(n1.addMember(first.get(1)), LIMIT);
+      get(n1.addMember(first.get(2)), LIMIT);
+      new Client(5).open(n2, TTL);
+      new Client(6).open(n3, TTL);
+    }
+    try (StoreCluster cluster = StoreCluster.start("fixture", root, FreeMembers.three())) {
+      fill(cluster, backup);
+    }
+  }
+
+  private static void fill(StoreCluster cluster, Path backup) throws Exception {
+    for (String id : List.of("n1", "n2")) {
+      Path formats = cluster.folder(id).resolve("node.formats");
+      await().until(() -> Files.exists(formats) && Files.readAllLines(formats).size() == 2);
+    }
+    StoreNode node = cluster.node("n1");
+    HOLDER.open(node, TTL);
+    WAITER.open(node, TTL);
+    contend(node, "in the snapshot", 1);
+    for (StoreNode each : cluster.nodes()) {
+      cluster.awaitSameIndex(each, node);
+      get(each.snapshot(), LIMIT);
+    }
+    contend(node, "in the log", 2);
+    HOLDER.call(node, acquire("no value", TTL, 3));
+    Client abandoned = new Client(3);
+    abandoned.open(node, TTL);
+    abandoned.call(node, new Command.AbandonSession());
+    get(node.backupConfirmed(backup), LIMIT);
+    cluster.awaitSameIndex(cluster.node("n2"), node);
   }
 
   /** Grants a lease and queues a waiter in one combined entry. */
@@ -139,9 +164,10 @@ final class OldFolderIT {
     assertThat(scratch).isEmptyDirectory();
   }
 
-  @Test
-  void clusterWithValuesAndCombinedEntriesStartsWithoutOneMember() throws Exception {
-    unpack("cluster-9e6e8d9.zip", root);
+  @ParameterizedTest
+  @ValueSource(strings = {"9e6e8d9", "f9b15d6"})
+  void clusterWithValuesAndCombinedEntriesStartsWithoutOneMember(String release) throws Exception {
+    unpack("cluster-" + release + ".zip", root);
     StoreCluster.delete(root.resolve("n2/table")); // n2 has to replay its snapshot and log
     List<Member> members = FreeMembers.three();
 
@@ -161,9 +187,10 @@ final class OldFolderIT {
     }
   }
 
-  @Test
-  void flushedIndexOfAnEarlierReleaseRevealsALostLog() throws Exception {
-    unpack("cluster-9e6e8d9.zip", root);
+  @ParameterizedTest
+  @ValueSource(strings = {"9e6e8d9", "f9b15d6"})
+  void flushedIndexOfAnEarlierReleaseRevealsALostLog(String release) throws Exception {
+    unpack("cluster-" + release + ".zip", root);
     // Only node.flushed still knows of the entries after the snapshot.
     StoreCluster.delete(root.resolve("n1/table"));
     Files.delete(root.resolve("n1/node.applied"));
@@ -174,9 +201,10 @@ final class OldFolderIT {
         .hasMessageContaining("it had entry");
   }
 
-  @Test
-  void backupWithValuesIsRestored() throws Exception {
-    Path backup = copy("backup-9e6e8d9.zip");
+  @ParameterizedTest
+  @ValueSource(strings = {"9e6e8d9", "f9b15d6"})
+  void backupWithValuesIsRestored(String release) throws Exception {
+    Path backup = copy("backup-" + release + ".zip");
     StoreConfig config = restoredConfig();
 
     BackupContents contents = StoreNode.restore(backup, config);

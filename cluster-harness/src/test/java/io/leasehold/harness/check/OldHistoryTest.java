@@ -5,26 +5,46 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A history recorded by b6c38a8 gets the verdict and totals that b6c38a8 printed for it. */
+/**
+ * A history gets the verdict and totals that its release printed: b6c38a8 for format 1, and f9b15d6
+ * for format 2.
+ */
 final class OldHistoryTest {
 
-  @Test
-  void formatOneIsReadWhole(@TempDir Path directory) throws Exception {
+  @ParameterizedTest(name = "format {0}")
+  @CsvSource({"1, 203, 37084, 3, 0, 0, 0, 0", "2, 605, 130387, 7, 43, 83, 25, 63"})
+  void releasedFormatIsReadWhole(
+      int format,
+      long calls,
+      long samples,
+      int faults,
+      long tasks,
+      long permits,
+      long writers,
+      long scopes,
+      @TempDir Path directory)
+      throws Exception {
     Path history = directory.resolve("history.jsonl");
     try (InputStream in =
-        new GZIPInputStream(getClass().getResourceAsStream("history-1.jsonl.gz"))) {
+        new GZIPInputStream(getClass().getResourceAsStream("history-" + format + ".jsonl.gz"))) {
       Files.copy(in, history);
     }
 
     Verdict verdict = HistoryChecker.check(history).verdict();
 
     assertThat(verdict.violations()).isEmpty();
-    assertThat(verdict.totals().calls()).isEqualTo(203);
-    assertThat(verdict.totals().samples()).isEqualTo(37_084);
-    assertThat(verdict.totals().injectedFaults()).isEqualTo(3);
+    assertThat(verdict.totals().calls()).isEqualTo(calls);
+    assertThat(verdict.totals().samples()).isEqualTo(samples);
+    assertThat(verdict.totals().injectedFaults()).isEqualTo(faults);
+    assertThat(
+            Stream.of(Rule.S19, Rule.S20, Rule.S21, Rule.S22)
+                .map(rule -> verdict.rules().get(rule).judged()))
+        .containsExactly(tasks, permits, writers, scopes);
   }
 }

@@ -3,11 +3,13 @@ package io.leasehold.store.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.LeaseReading;
+import io.leasehold.store.admin.AdminProtocol;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.ClientCodec;
 import io.leasehold.store.codec.Fixtures;
 import io.leasehold.store.codec.ReplyCodec;
 import io.leasehold.store.codec.RowCodec;
+import io.leasehold.store.codec.proto.AdminProtos;
 import io.leasehold.store.codec.proto.ClientProtos;
 import io.leasehold.store.codec.proto.ClientProtos.ClaimCursor;
 import io.leasehold.store.codec.proto.ClientProtos.ClaimList;
@@ -51,10 +53,13 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Descriptors.EnumDescripto
 import org.apache.ratis.thirdparty.com.google.protobuf.Descriptors.FieldDescriptor;
 import org.apache.ratis.thirdparty.com.google.protobuf.Descriptors.OneofDescriptor;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Released clients and members still understand this version. 9e6e8d9 wrote the fixtures from
- * {@link #schema}, {@link #requests} and {@link #responses}. New fields need no change here.
+ * {@link #schema}, {@link #requests} and {@link #responses}, and f9b15d6 the second schema. New
+ * fields need no change here.
  */
 final class ClientProtocolFixturesTest {
 
@@ -71,9 +76,10 @@ final class ClientProtocolFixturesTest {
   private static final ClaimCursor CURSOR =
       ClaimCursor.newBuilder().setTtlNanos(TTL).setName("jobs/a").setAcquisitionId(3).build();
 
-  @Test
-  void releasedFieldsKeepTheirNamesNumbersAndTypes() throws IOException {
-    try (InputStream in = getClass().getResourceAsStream("schema-1.txt")) {
+  @ParameterizedTest
+  @ValueSource(strings = {"schema-1.txt", "schema-f9b15d6.txt"})
+  void releasedFieldsKeepTheirNamesNumbersAndTypes(String fixture) throws IOException {
+    try (InputStream in = getClass().getResourceAsStream(fixture)) {
       List<String> released =
           new String(in.readAllBytes(), StandardCharsets.UTF_8)
               .lines()
@@ -112,11 +118,13 @@ final class ClientProtocolFixturesTest {
             new Reply.Held(List.of(new Reply.Hold("jobs/a", "grüße", TOKEN, 3)), List.of(4L)));
   }
 
-  /** Returns a line for the gRPC method and for each field and enum value. */
+  /** Returns a line for each gRPC method, field and enum value of the client port. */
   static List<String> schema() {
     List<String> lines = new ArrayList<>();
     lines.add(ClientProtocol.CONNECT.getFullMethodName() + " " + ClientProtocol.CONNECT.getType());
     ClientProtos.getDescriptor().getMessageTypes().forEach(message -> describe(message, lines));
+    lines.add(AdminProtocol.CALL.getFullMethodName() + " " + AdminProtocol.CALL.getType());
+    AdminProtos.getDescriptor().getMessageTypes().forEach(message -> describe(message, lines));
     return lines;
   }
 
