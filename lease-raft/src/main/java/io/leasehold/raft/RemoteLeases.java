@@ -118,7 +118,8 @@ public final class RemoteLeases implements LeaseProvider {
 
   /**
    * Returns a problem that needs attention even if this client serves: its certificate, an
-   * intermediate or the CA expires within seven days, or is invalid. Does no I/O.
+   * intermediate or the CA is invalid, or has at most a quarter of its lifetime and at most seven
+   * days left. Does no I/O.
    */
   public Optional<String> warning() {
     return tls.flatMap(ClientTls::warning);
@@ -238,6 +239,7 @@ public final class RemoteLeases implements LeaseProvider {
           () -> transport.status().member().isPresent(),
           transport::connections,
           () -> tls.map(ClientTls::timeToExpiry),
+          () -> tls.flatMap(ClientTls::warning).isPresent(),
           metersByLease);
     }
   }

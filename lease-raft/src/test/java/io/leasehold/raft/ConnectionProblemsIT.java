@@ -66,7 +66,7 @@ final class ConnectionProblemsIT {
 
   @Test
   void expiringClientWarnsWhileItServesAndIsRenewedInPlace() throws Exception {
-    TlsFiles soon = install(client("soon", "-validity", "3"));
+    TlsFiles soon = install(client("soon", "-startdate", "-27d", "-validity", "30"));
     String until = "is valid until " + read(soon).getNotAfter().toInstant();
     RaftLeases member = start(member().withTls(ofMember));
     try (RemoteLeases client =
@@ -80,11 +80,14 @@ final class ConnectionProblemsIT {
       awaitLog("node n1: client billing is connected", until);
       assertThat(daysLeft("c1")).isEqualTo(2);
       assertThat(daysLeft("n1")).isEqualTo(29);
+      assertThat(warningGauge("c1")).isOne();
+      assertThat(warningGauge("n1")).isZero();
       assertThat(member.status().warning()).isEmpty();
 
       install(valid);
       await().atMost(LIMIT).until(() -> client.warning().isEmpty());
       assertThat(daysLeft("c1")).isEqualTo(89);
+      assertThat(warningGauge("c1")).isZero();
       assertThat(lease.checkAlive()).isTrue();
     }
   }
@@ -227,6 +230,10 @@ final class ConnectionProblemsIT {
             () ->
                 assertThat(log.messages())
                     .anyMatch(line -> line.startsWith(start) && line.contains(part)));
+  }
+
+  private double warningGauge(String node) {
+    return meters.get("leasehold.certificate.warning").tag("node", node).gauge().value();
   }
 
   private long daysLeft(String node) {

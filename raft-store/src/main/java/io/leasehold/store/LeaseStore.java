@@ -93,6 +93,14 @@ public interface LeaseStore {
   }
 
   /**
+   * Returns whether this node's certificate, an intermediate or its CA is about to expire or
+   * invalid. Does no I/O.
+   */
+  default boolean hasCertificateWarning() {
+    return false;
+  }
+
+  /**
    * Estimates how many more voters can fail, from this member's latest poll of the others, which
    * may be several seconds old. Returns -1 if it knows no leader or is not a member. Does no I/O.
    */

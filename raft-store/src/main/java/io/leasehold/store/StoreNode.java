@@ -79,6 +79,11 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
   }
 
   @Override
+  public boolean hasCertificateWarning() {
+    return replica.hasCertificateWarning();
+  }
+
+  @Override
   public int failureTolerance() {
     return replica.failureTolerance();
   }

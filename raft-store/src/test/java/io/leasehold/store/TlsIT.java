@@ -145,13 +145,16 @@ final class TlsIT {
 
   @Test
   void aCertificateThatExpiresSoonIsWarnedOf() {
-    TlsFiles soon = certificates.certificate("soon", "ca", "leasehold:test/n1", "-validity", "1");
+    TlsFiles soon =
+        certificates.certificate(
+            "soon", "ca", "leasehold:test/n1", "-startdate", "-9d", "-validity", "10");
     Member member = FreeMembers.named("n1");
     StoreConfig config = StoreConfig.of("test", "n1", List.of(member), root.resolve("n1"));
     try (StoreNode node = StoreNode.start(config.withTls(soon))) {
       assertThat(node.status().warning())
           .hasValueSatisfying(
               warning -> assertThat(warning).contains("is valid until").endsWith("renew it"));
+      assertThat(node.hasCertificateWarning()).isTrue();
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -97,8 +98,9 @@ final class MeterRegistrations implements AutoCloseable {
             (meter.unit().isEmpty() ? builder : builder.baseUnit(meter.unit())).register(registry));
   }
 
-  /** Registers the gauge even without TLS, so that all nodes export the same meters. */
-  void certificateExpiry(Supplier<Optional<Duration>> timeLeft) {
+  /** Registers the gauges even without TLS, so that all nodes export the same meters. */
+  void certificate(Supplier<Optional<Duration>> timeLeft, BooleanSupplier warning) {
+    gauge(NodeMeter.CERTIFICATE_WARNING, Tags.empty(), () -> warning.getAsBoolean() ? 1 : 0);
     gauge(
         NodeMeter.CERTIFICATE_EXPIRY,
         Tags.empty(),

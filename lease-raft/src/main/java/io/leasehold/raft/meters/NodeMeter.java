@@ -157,7 +157,13 @@ public enum NodeMeter {
       Kind.GAUGE,
       "seconds",
       "",
-      "Time until the certificate, an intermediate or the CA expires; negative afterwards, and NaN without TLS");
+      "Time until the certificate, an intermediate or the CA expires; negative afterwards, and NaN without TLS"),
+  CERTIFICATE_WARNING(
+      "leasehold.certificate.warning",
+      Kind.GAUGE,
+      "",
+      "",
+      "1 while the certificate, an intermediate or the CA is about to expire or invalid, otherwise 0");
 
   private final String meterName;
   private final Kind kind;

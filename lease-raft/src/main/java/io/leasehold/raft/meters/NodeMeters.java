@@ -132,7 +132,7 @@ public final class NodeMeters implements AutoCloseable {
         Tags.empty(),
         store,
         now -> seconds(now.diskStoodStill()));
-    registrations.certificateExpiry(store::timeToCertificateExpiry);
+    registrations.certificate(store::timeToCertificateExpiry, store::hasCertificateWarning);
   }
 
   private static void status(

@@ -28,6 +28,7 @@ public final class RemoteMeters implements AutoCloseable {
       BooleanSupplier connected,
       DoubleSupplier connections,
       Supplier<Optional<Duration>> timeToCertificateExpiry,
+      BooleanSupplier certificateWarning,
       boolean taggedWithLease) {
     registrations.add(
         Gauge.builder(
@@ -43,7 +44,7 @@ public final class RemoteMeters implements AutoCloseable {
             .tags(tags)
             .register(registry),
         connections);
-    registrations.certificateExpiry(timeToCertificateExpiry);
+    registrations.certificate(timeToCertificateExpiry, certificateWarning);
     return new MicrometerClientMetrics(registrations, taggedWithLease);
   }
 

@@ -69,7 +69,8 @@ final class LeaseholdHealthIndicatorTest {
     TlsFiles files =
         new TestCertificates(directory)
             .authority("ca")
-            .certificate("a", "ca", "leasehold-client:shop/a", "-validity", "1");
+            .certificate(
+                "a", "ca", "leasehold-client:shop/a", "-startdate", "-9d", "-validity", "10");
     try (RemoteLeases client =
         RemoteLeases.connect(
             RemoteLeasesConfig.of("shop", FreeMembers.named("none").address()).withTls(files))) {

@@ -149,6 +149,11 @@ public final class MemberTls implements AutoCloseable {
     return validity.warning(wallClock.instant());
   }
 
+  /** Returns whether a certificate or the CA is expiring or invalid. Does no I/O. */
+  public boolean hasCertificateWarning() {
+    return validity.warning(wallClock.instant()).isPresent();
+  }
+
   /** Returns the time to the first expiry of the certificate and its issuers. Does no I/O. */
   public Duration timeToExpiry() {
     return Duration.between(wallClock.instant(), validity.until());

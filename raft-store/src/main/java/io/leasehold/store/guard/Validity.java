@@ -19,10 +19,15 @@ import java.util.stream.Stream;
  */
 final class Validity {
 
-  private static final Duration WARNED_BEFORE = Duration.ofDays(7);
+  private static final Duration WARNED_BEFORE_MAX = Duration.ofDays(7);
+
+  /** The last quarter, so that a routine renewal after two thirds causes no warning. */
+  private static final int WARNED_LIFETIME_DIVISOR = 4;
 
   private final List<Period> chain;
-  private final Period firstToEnd;
+
+  /** The chain and its CA. */
+  private final List<Period> byExpiry;
 
   /**
    * One certificate's validity.
@@ -45,6 +50,11 @@ final class Validity {
           .formatted(name, from);
     }
 
+    private boolean isLate(Instant now) {
+      Duration share = Duration.between(from, until).dividedBy(WARNED_LIFETIME_DIVISOR);
+      return !now.isBefore(until.minus(Collections.min(List.of(share, WARNED_BEFORE_MAX))));
+    }
+
     private Optional<String> problem(Instant now) {
       if (now.isAfter(until)) {
         return Optional.of(expired());
@@ -55,10 +65,10 @@ final class Validity {
 
   private Validity(List<Period> chain, Period authority) {
     this.chain = List.copyOf(chain);
-    this.firstToEnd =
+    this.byExpiry =
         Stream.concat(chain.stream(), Stream.of(authority))
-            .min(comparing(Period::until))
-            .orElseThrow();
+            .sorted(comparing(Period::until))
+            .toList();
   }
 
   /** Returns the validity of this process' own files. */
@@ -125,7 +135,7 @@ final class Validity {
 
   /** Returns the first expiry. */
   Instant until() {
-    return firstToEnd.until();
+    return byExpiry.get(0).until();
   }
 
   /** Returns why peers reject the certificate. The JDK ignores the dates of a trusted CA. */
@@ -133,16 +143,20 @@ final class Validity {
     return chain.stream().flatMap(period -> period.problem(now).stream()).findFirst();
   }
 
-  /** Returns the problem, or a warning from seven days before the first expiry. */
+  /** Returns the problem, or a warning about an expired CA or an {@link #upcoming} expiry. */
   Optional<String> warning(Instant now) {
     return problem(now)
-        .or(() -> now.isAfter(until()) ? Optional.of(firstToEnd.expired()) : upcoming(now));
+        .or(() -> now.isAfter(until()) ? Optional.of(byExpiry.get(0).expired()) : upcoming(now));
   }
 
-  /** Returns a warning only during the seven days before the first expiry. */
+  /**
+   * Names a certificate that is within both the last quarter of its lifetime and its last seven
+   * days. Empty after the first expiry.
+   */
   Optional<String> upcoming(Instant now) {
-    return now.isBefore(until().minus(WARNED_BEFORE)) || now.isAfter(until())
-        ? Optional.empty()
-        : Optional.of("%s is valid until %s: renew it".formatted(firstToEnd.name(), until()));
+    return byExpiry.stream()
+        .filter(period -> period.isLate(now) && !now.isAfter(until()))
+        .findFirst()
+        .map(period -> "%s is valid until %s: renew it".formatted(period.name(), period.until()));
   }
 }

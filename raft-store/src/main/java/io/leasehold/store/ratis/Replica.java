@@ -221,6 +221,10 @@ public final class Replica implements LeaseStore, AutoCloseable {
     return parts.tls.map(MemberTls::timeToExpiry);
   }
 
+  public boolean hasCertificateWarning() {
+    return parts.tls.filter(MemberTls::hasCertificateWarning).isPresent();
+  }
+
   @Override
   public int failureTolerance() {
     return parts.report.failureTolerance();

@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -50,9 +51,10 @@ final class CertificateExpiryTest {
     certificates =
         new TestCertificates(issued)
             .authority("ca", "-validity", "100")
-            .authority("middle", "-signer", "ca", "-validity", "20");
+            .authority("middle", "-signer", "ca", "-startdate", "-30d", "-validity", "50");
     String name = "leasehold:test/expiry-test";
-    tenDays = certificates.certificate("short", "ca", name, "-validity", "10");
+    tenDays =
+        certificates.certificate("short", "ca", name, "-startdate", "-30d", "-validity", "40");
     renewed = certificates.certificate("renewed", "ca", name, "-validity", "365");
     future =
         certificates.certificate("future", "ca", "leasehold-client:test/a", "-startdate", "+1d");
@@ -76,6 +78,38 @@ final class CertificateExpiryTest {
     assertThat(validity.warning(end.plusSeconds(1)))
         .isEqualTo(validity.problem(end.plusSeconds(1)))
         .hasValue(subject + " expired at " + end + ": renew it");
+  }
+
+  @Test
+  void shortLivedCertificateWarnsOnlyInItsLastQuarter() throws IOException {
+    TlsFiles day =
+        certificates.certificate("day", "ca", "leasehold:test/expiry-test", "-validity", "1");
+    Instant late = validity(day).until().minus(Duration.ofHours(6));
+    now = late.minusSeconds(1);
+    ClientTls client = new ClientTls("expiry-test", "test", day, wallClock);
+    try (MemberTls member = member(day)) {
+      assertThat(List.of(member.warning(), client.warning(), validity(day).upcoming(now)))
+          .allMatch(Optional::isEmpty);
+      assertThat(member.hasCertificateWarning()).isFalse();
+
+      now = late;
+      assertThat(List.of(member.warning(), client.warning(), validity(day).upcoming(now)))
+          .allMatch(Optional::isPresent);
+      assertThat(member.hasCertificateWarning()).isTrue();
+    }
+  }
+
+  @Test
+  void caWarnsByItsOwnLifetimeEvenIfTheCertificateExpiresFirst() throws IOException {
+    certificates.authority("brief", "-validity", "8");
+    Validity validity =
+        validity(
+            certificates.certificate(
+                "late", "brief", "leasehold:test/a", "-startdate", "+5d+12H", "-validity", "1"));
+
+    assertThat(validity.warning(now.plus(Duration.ofDays(6).minusHours(2)))).isEmpty();
+    assertThat(validity.warning(now.plus(Duration.ofDays(6).plusHours(2))).orElseThrow())
+        .startsWith("the CA certificate \"CN=brief\"");
   }
 
   @Test
@@ -158,7 +192,6 @@ final class CertificateExpiryTest {
 
   @Test
   void clientKeepsItsCertificateUntilTheRenewedOneIsValid() throws IOException {
-    now = leaf(tenDays).getNotBefore().toInstant();
     ClientTls client = new ClientTls("expiry-test", "test", install(tenDays), wallClock);
     var before = client.context();
 
@@ -173,7 +206,6 @@ final class CertificateExpiryTest {
 
   @Test
   void clientDropsARemovedCaEvenIfItsNewCertificateIsNotYetValid() throws IOException {
-    now = leaf(tenDays).getNotBefore().toInstant();
     Path trusted = Files.copy(certificates.together("ca", "middle"), directory.resolve("ca.crt"));
     TlsFiles both = new TlsFiles(tenDays.key(), tenDays.certificates(), trusted);
     ClientTls client = new ClientTls("expiry-test", "test", install(both), wallClock);
