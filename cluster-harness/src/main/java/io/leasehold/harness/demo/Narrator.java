@@ -11,6 +11,11 @@ public interface Narrator {
   /** Something happens. */
   void say(String text);
 
+  /** Prints text that must stay on one line, such as a command to copy. */
+  default void verbatim(String text) {
+    say(text);
+  }
+
   /** A promise was put to the test. */
   void promise(boolean held, String text, String detail);
 

@@ -50,6 +50,12 @@ public final class TextNarrator implements Narrator {
   }
 
   @Override
+  public void verbatim(String text) {
+    out.println(INDENT + text);
+    out.flush();
+  }
+
+  @Override
   public void promise(boolean isHeld, String text, String detail) {
     List<String> lines = wrapped((isHeld ? held : broken) + " " + text + suffix(detail));
     lines.replaceAll(line -> painted(isHeld ? "32" : "31;1", line));

@@ -48,6 +48,28 @@ public final class FreePorts {
     return List.copyOf(ports);
   }
 
+  /** Ports that stay reserved until it is closed, however many others are found. Thread-safe. */
+  public static final class Reservation implements AutoCloseable {
+
+    private final List<DatagramSocket> sockets = new ArrayList<>();
+
+    /** Reserves another port. */
+    public int next() {
+      synchronized (FreePorts.class) {
+        int port = find(1).get(0);
+        sockets.add(RESERVED.removeLast());
+        return port;
+      }
+    }
+
+    @Override
+    public void close() {
+      synchronized (FreePorts.class) {
+        sockets.forEach(DatagramSocket::close);
+      }
+    }
+  }
+
   /** UDP first: even a look at a port that another has reserved might keep its node off it. */
   static synchronized boolean reserve(int port) {
     InetAddress loopback = InetAddress.getLoopbackAddress();

@@ -1,0 +1,116 @@
+package io.leasehold.harness.drill;
+
+import io.leasehold.concurrent.Threads;
+import io.leasehold.harness.process.Patience;
+import io.leasehold.store.StoreStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Injects a step's fault while the step runs, and restarts the victim as a supervisor would. */
+final class Injection implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Injection.class);
+  private static final Duration VICTIM_LIMIT = Duration.ofSeconds(3);
+
+  /** Shorter than the three seconds after which a member treats read errors as permanent. */
+  private static final Duration DAMAGE_TIME = Duration.ofMillis(1_500);
+
+  /** Each term closes a segment, and Ratis caches only the newest ones. */
+  private static final int TERMS_TO_EVICT = 8;
+
+  private final Cluster cluster;
+  private final Step step;
+  private CompletableFuture<Boolean> injected = CompletableFuture.completedFuture(false);
+
+  Injection(Cluster cluster, Step step) {
+    this.cluster = cluster;
+    this.step = step;
+  }
+
+  /** Before a read error, makes the members evict old segments from their caches. */
+  void prepare() {
+    if (!step.kind().createsCluster()
+        && step.fault().filter(fault -> fault.type() == Fault.Type.READ_ERROR).isPresent()) {
+      for (int i = 0; i < TERMS_TO_EVICT; i++) {
+        changeLeader();
+      }
+    }
+  }
+
+  /** Starts the fault's delay. A procedure calls this once, just before its main action. */
+  void trigger() {
+    step.fault()
+        .ifPresent(
+            fault ->
+                injected =
+                    CompletableFuture.supplyAsync(
+                        () -> inject(fault),
+                        task -> Threads.daemon(cluster.name() + "-fault", task).start()));
+  }
+
+  private boolean inject(Fault fault) {
+    Patience.rest(Duration.ofMillis(fault.delayMillis()));
+    return Retry.occurs(
+        VICTIM_LIMIT, () -> victim(fault).map(node -> inject(fault.type(), node)).orElse(false));
+  }
+
+  private boolean inject(Fault.Type type, Node victim) {
+    if (type == Fault.Type.CRASH) {
+      return victim.crashAndRestart();
+    }
+    if (!victim.damageLog(type)) {
+      return false;
+    }
+    LOG.info("{} begins on {}", Words.of(type), victim.id());
+    if (type == Fault.Type.WRITE_ERROR) {
+      changeLeader(); // A new term needs a new segment.
+    }
+    boolean failed = Retry.occurs(DAMAGE_TIME, victim::needsRestart);
+    victim.repairLog();
+    LOG.info(
+        "{} ends on {}, which {}",
+        Words.of(type),
+        victim.id(),
+        failed ? "has failed" : "is running");
+    // A write may have failed without having been reported yet.
+    if (failed || type == Fault.Type.WRITE_ERROR) {
+      victim.crashAndRestart();
+    }
+    return true;
+  }
+
+  private Optional<Node> victim(Fault fault) {
+    return fault.victim().equals(Fault.LEADER)
+        ? cluster.leader()
+        : cluster.nodes(fault.victim()).stream().findFirst();
+  }
+
+  private void changeLeader() {
+    try {
+      Node leader = cluster.leader().orElseThrow();
+      List<Node> voters =
+          cluster.voters().stream()
+              .filter(node -> node.status().flatMap(StoreStatus::leader).isPresent())
+              .toList();
+      Node next = voters.get((voters.indexOf(leader) + 1) % voters.size());
+      Retry.await(leader.leases().admin().transferLeadership(next.id()));
+    } catch (RuntimeException e) {
+      LOG.info("leadership was not transferred: {}", e.toString());
+    }
+  }
+
+  /** Returns whether the fault found its victim running. */
+  boolean wasInjected() {
+    return injected.join();
+  }
+
+  /** Waits until the fault has ended. */
+  @Override
+  public void close() {
+    injected.join();
+  }
+}
