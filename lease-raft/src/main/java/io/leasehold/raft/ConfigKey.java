@@ -16,6 +16,7 @@ enum ConfigKey {
   INSECURE_NETWORK,
   LISTENER,
   BOOTSTRAP,
+  FENCING_TOKEN_FLOOR,
   AUTO_REPLACE_AFTER,
   ALLOW_UNSUPPORTED_RATIS,
   MARGIN,
@@ -94,6 +95,7 @@ enum ConfigKey {
     return this == ROLE
         || isClientKey()
         || this == BOOTSTRAP
+        || this == FENCING_TOKEN_FLOOR
         || this == AUTO_REPLACE_AFTER
         || this == CLIENT_ADMINS;
   }

@@ -22,6 +22,7 @@ import static io.leasehold.raft.ConfigKey.DIR;
 import static io.leasehold.raft.ConfigKey.DISCOVERY;
 import static io.leasehold.raft.ConfigKey.ELECTION_TIMEOUT_MAX;
 import static io.leasehold.raft.ConfigKey.ELECTION_TIMEOUT_MIN;
+import static io.leasehold.raft.ConfigKey.FENCING_TOKEN_FLOOR;
 import static io.leasehold.raft.ConfigKey.ID;
 import static io.leasehold.raft.ConfigKey.INSECURE_NETWORK;
 import static io.leasehold.raft.ConfigKey.LISTENER;
@@ -114,6 +115,12 @@ final class ConfigReader {
   StoreOptions readOptions() {
     StoreOptions options = StoreOptions.DEFAULT;
     options = set(options, BOOTSTRAP, ConfigReader::flag, StoreOptions::withBootstrap);
+    options =
+        set(
+            options,
+            FENCING_TOKEN_FLOOR,
+            number(Long::valueOf),
+            StoreOptions::withFencingTokenFloor);
     options = set(options, CLIENT_ADMINS, ConfigReader::names, StoreOptions::withClientAdmins);
     return set(
         options, AUTO_REPLACE_AFTER, DurationText::parse, StoreOptions::withAutoReplaceAfter);

@@ -258,6 +258,20 @@ public final class MemberConfig {
     return with(options.withBootstrap(allow));
   }
 
+  /** Returns the value that new fencing tokens must exceed; 0, the default, for none. */
+  public long fencingTokenFloor() {
+    return options.fencingTokenFloor();
+  }
+
+  /**
+   * Returns a copy with the given {@link #fencingTokenFloor()}, from 0 to 2^52. Use it when fenced
+   * resources have seen greater tokens than this cluster would grant. It takes effect, permanently,
+   * when this member leads, so give all members the same floor. Held leases keep their tokens.
+   */
+  public MemberConfig withFencingTokenFloor(long floor) {
+    return with(options.withFencingTokenFloor(floor));
+  }
+
   /** Returns the delay of automatic replacement; empty if it is off, which is the default. */
   public Optional<Duration> autoReplaceAfter() {
     return options.autoReplaceAfter();

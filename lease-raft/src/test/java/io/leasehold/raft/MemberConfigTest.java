@@ -50,6 +50,7 @@ final class MemberConfigTest {
           plain(MemberConfig::withSnapshotLogBytes, MemberConfig::snapshotLogBytes, 8192L),
           plain(MemberConfig::withAllowUnsupportedRatis, MemberConfig::allowUnsupportedRatis, true),
           plain(MemberConfig::withBootstrap, MemberConfig::bootstrap, false),
+          plain(MemberConfig::withFencingTokenFloor, MemberConfig::fencingTokenFloor, 22L),
           plain(MemberConfig::withClientRevokers, MemberConfig::clientRevokers, Set.of("r")),
           plain(MemberConfig::withClientAdmins, MemberConfig::clientAdmins, Set.of("a")),
           plain(MemberConfig::withClientMaxConnections, MemberConfig::clientMaxConnections, 18),
@@ -96,6 +97,7 @@ final class MemberConfigTest {
     assertThat(
             MemberConfig.from(all.asRecord())
                 .withBootstrap(false)
+                .withFencingTokenFloor(22)
                 .withClientAdmins(Set.of("a"))
                 .withAutoReplaceAfter(seconds(21)))
         .isEqualTo(all);
@@ -106,18 +108,30 @@ final class MemberConfigTest {
     MemberConfig config =
         MemberConfig.fromEnvironment(
             Map.of(
-                "LEASEHOLD_CLUSTER", "shop",
-                "LEASEHOLD_ID", "n1",
-                "LEASEHOLD_MEMBERS", "n1=a:1",
-                "LEASEHOLD_DIR", "data",
-                "LEASEHOLD_CLIENT_PORT", "2",
-                "LEASEHOLD_CLIENT_ADMINS_0", "ops",
-                "LEASEHOLD_CLIENT_ADMINS_1", "backup",
-                "LEASEHOLD_AUTO_REPLACE_AFTER", "1m",
-                "LEASEHOLD_BOOTSTRAP", "off"));
+                "LEASEHOLD_CLUSTER",
+                "shop",
+                "LEASEHOLD_ID",
+                "n1",
+                "LEASEHOLD_MEMBERS",
+                "n1=a:1",
+                "LEASEHOLD_DIR",
+                "data",
+                "LEASEHOLD_CLIENT_PORT",
+                "2",
+                "LEASEHOLD_CLIENT_ADMINS_0",
+                "ops",
+                "LEASEHOLD_CLIENT_ADMINS_1",
+                "backup",
+                "LEASEHOLD_AUTO_REPLACE_AFTER",
+                "1m",
+                "LEASEHOLD_FENCING_TOKEN_FLOOR",
+                "4503599627370496",
+                "LEASEHOLD_BOOTSTRAP",
+                "off"));
 
     assertThat(config.options())
-        .isEqualTo(new StoreOptions(Set.of("ops", "backup"), Optional.of(seconds(60)), false));
+        .isEqualTo(
+            new StoreOptions(Set.of("ops", "backup"), Optional.of(seconds(60)), false, 1L << 52));
   }
 
   @ParameterizedTest
@@ -125,6 +139,7 @@ final class MemberConfigTest {
     "client-admins,ops",
     "auto-replace-after,1m",
     "bootstrap,false",
+    "fencing-token-floor,7",
     "role,member",
     "tls.client-key,k"
   })
@@ -135,7 +150,14 @@ final class MemberConfigTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"client-admins,a b", "auto-replace-after,10ms", "bootstrap,flase"})
+  @CsvSource({
+    "client-admins,a b",
+    "auto-replace-after,10ms",
+    "bootstrap,flase",
+    "fencing-token-floor,-1",
+    "fencing-token-floor,2e15",
+    "fencing-token-floor,4503599627370497"
+  })
   void invalidValueNamesItsKey(String key, String value) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> MemberConfig.fromProperties(properties(key, value)))

@@ -17,12 +17,19 @@ import java.util.Set;
  * @param autoReplaceAfter how long a member must have an empty data directory before the leader
  *     replaces it; empty if the leader never does
  * @param bootstrap whether this node may take part in forming a new cluster
+ * @param fencingTokenFloor a value that new tokens exceed once this node has led; 0 for none
  */
 @Internal
 public record StoreOptions(
-    Set<String> clientAdmins, Optional<Duration> autoReplaceAfter, boolean bootstrap) {
+    Set<String> clientAdmins,
+    Optional<Duration> autoReplaceAfter,
+    boolean bootstrap,
+    long fencingTokenFloor) {
 
-  public static final StoreOptions DEFAULT = new StoreOptions(Set.of(), Optional.empty(), true);
+  /** Half the range of tokens, which leaves room for grants and restores. */
+  private static final long FENCING_TOKEN_FLOOR_MAX = 1L << 52;
+
+  public static final StoreOptions DEFAULT = new StoreOptions(Set.of(), Optional.empty(), true, 0);
 
   /**
    * Validates the settings.
@@ -39,6 +46,11 @@ public record StoreOptions(
                 + Quoted.text(admin));
       }
     }
+    if (fencingTokenFloor < 0 || fencingTokenFloor > FENCING_TOKEN_FLOOR_MAX) {
+      throw new IllegalArgumentException(
+          "fencingTokenFloor must be from 0 to %s: %s"
+              .formatted(FENCING_TOKEN_FLOOR_MAX, fencingTokenFloor));
+    }
     Duration delay = autoReplaceAfter.orElse(Duration.ofSeconds(1));
     if (delay.compareTo(Duration.ofSeconds(1)) < 0 || delay.compareTo(Duration.ofDays(1)) > 0) {
       throw new IllegalArgumentException(
@@ -47,14 +59,18 @@ public record StoreOptions(
   }
 
   public StoreOptions withClientAdmins(Set<String> identities) {
-    return new StoreOptions(identities, autoReplaceAfter, bootstrap);
+    return new StoreOptions(identities, autoReplaceAfter, bootstrap, fencingTokenFloor);
   }
 
   public StoreOptions withAutoReplaceAfter(Duration delay) {
-    return new StoreOptions(clientAdmins, Optional.of(delay), bootstrap);
+    return new StoreOptions(clientAdmins, Optional.of(delay), bootstrap, fencingTokenFloor);
   }
 
   public StoreOptions withBootstrap(boolean allowed) {
-    return new StoreOptions(clientAdmins, autoReplaceAfter, allowed);
+    return new StoreOptions(clientAdmins, autoReplaceAfter, allowed, fencingTokenFloor);
+  }
+
+  public StoreOptions withFencingTokenFloor(long floor) {
+    return new StoreOptions(clientAdmins, autoReplaceAfter, bootstrap, floor);
   }
 }

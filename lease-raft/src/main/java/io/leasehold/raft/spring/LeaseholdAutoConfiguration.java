@@ -44,7 +44,8 @@ public final class LeaseholdAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   MemberConfig leaseholdMemberConfig(RaftLeasesConfig config, Environment environment) {
-    return LenientProperties.applyTo(MemberConfig.from(config), environment);
+    return LenientProperties.applyTo(
+        TokenFloorProperty.applyTo(MemberConfig.from(config), environment), environment);
   }
 
   /**

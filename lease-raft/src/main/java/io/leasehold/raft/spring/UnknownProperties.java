@@ -47,6 +47,7 @@ final class UnknownProperties implements ApplicationListener<ApplicationPrepared
                       "client-port",
                       "client-admins",
                       "bootstrap",
+                      "fencing-token-floor",
                       "auto-replace-after",
                       "insecure",
                       "tls.certificate",

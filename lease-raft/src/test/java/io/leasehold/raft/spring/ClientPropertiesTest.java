@@ -133,10 +133,18 @@ final class ClientPropertiesTest {
     Map<String, String> properties =
         properties(
             NODE
-                + "client-port=7201 bootstrap=false auto-replace-after=1m30s "
+                + "client-port=7201 bootstrap=false fencing-token-floor=7 auto-replace-after=1m30s "
                 + admins.replace(", ", ",\t"));
 
     assertThat(member(environment(properties))).isEqualTo(MemberConfig.fromProperties(properties));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-1", "2.0E15", "'1,000'", "${UNSET}", "4503599627370497", "99999999999999999999"})
+  void invalidTokenFloorFailsTheStart(String value) {
+    assertThatThrownBy(() -> member(environment(properties(NODE + "fencing-token-floor=" + value))))
+        .isInstanceOf(LeaseholdPropertyException.class)
+        .hasMessageContainingAll("leasehold.fencing-token-floor", value);
   }
 
   @ParameterizedTest

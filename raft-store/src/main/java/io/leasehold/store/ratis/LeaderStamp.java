@@ -12,6 +12,7 @@ import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.TokenBase;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.Message;
@@ -23,6 +24,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  * is appended. Thread-safe.
  *
  * @param wallClock determines the first fencing token of a new cluster
+ * @param configuredFloor the operator's token floor, or 0. Replicas read it only from the stamp, so
+ *     they agree even if their settings differ
  * @param sharedFormat the newest entry format that all members read
  * @param lastToken the last token granted by an applied entry, or 0
  */
@@ -32,6 +35,7 @@ record LeaderStamp(
     EntryCodec entries,
     LeaderClock clock,
     Clock wallClock,
+    long configuredFloor,
     IntSupplier sharedFormat,
     LongSupplier lastToken) {
 
@@ -91,11 +95,30 @@ record LeaderStamp(
    */
   private long tokenFloor() {
     long last = lastToken.getAsLong();
-    long floor = directory.identity().origin().tokenFloor();
+    long floor = ownFloor();
     if (last == 0) {
       floor = Math.max(floor, TokenBase.at(wallClock));
     }
     return floor > last ? floor : 0;
+  }
+
+  private long ownFloor() {
+    return Math.max(configuredFloor, directory.identity().origin().tokenFloor());
+  }
+
+  /** Whether this member has a floor that the cluster's tokens have not reached. */
+  boolean hasPendingFloor() {
+    return ownFloor() > lastToken.getAsLong();
+  }
+
+  /** Returns a warning while the cluster grants tokens that do not exceed the configured floor. */
+  Optional<String> floorWarning() {
+    long last = lastToken.getAsLong();
+    return last == 0 || last >= configuredFloor
+        ? Optional.empty()
+        : Optional.of(
+            "fencing-token-floor %s is not in effect, because no leader has had it, and the last token is %s; transfer leadership to this member, or set it on all members"
+                .formatted(configuredFloor, last));
   }
 
   /** Rejects a batch before it is appended. */

@@ -65,7 +65,10 @@ final class LeaseStateMachine extends BaseStateMachine {
   private volatile @Nullable RocksLeaseTable table;
   private volatile StoreState applied = StoreState.INITIAL;
 
-  /** See {@link LeaderStamp} for {@code wallClock} and {@code sharedFormat}. */
+  /**
+   * See {@link LeaderStamp} for {@code wallClock}, {@code configuredFloor} and {@code
+   * sharedFormat}.
+   */
   LeaseStateMachine(
       DataDirectory directory,
       LeaseMachine machine,
@@ -73,6 +76,7 @@ final class LeaseStateMachine extends BaseStateMachine {
       LeaderClock.Leadership leadership,
       Ticker ticker,
       Clock wallClock,
+      long configuredFloor,
       IntSupplier sharedFormat,
       Supplier<Listener> listener) {
     this.directory = directory;
@@ -82,7 +86,14 @@ final class LeaseStateMachine extends BaseStateMachine {
     this.clock = new LeaderClock(leadership, () -> applied.leaseTimeNanos(), ticker);
     this.stamp =
         new LeaderStamp(
-            directory, batches, entries, clock, wallClock, sharedFormat, () -> applied.lastToken());
+            directory,
+            batches,
+            entries,
+            clock,
+            wallClock,
+            configuredFloor,
+            sharedFormat,
+            () -> applied.lastToken());
     this.fatalErrors = new FatalErrorHandler(directory, why -> listener.get().failed(why));
     this.listener = listener;
   }
@@ -123,6 +134,10 @@ final class LeaseStateMachine extends BaseStateMachine {
 
   LeaderClock clock() {
     return clock;
+  }
+
+  LeaderStamp stamp() {
+    return stamp;
   }
 
   StoreState appliedState() {

@@ -2,7 +2,6 @@ package io.leasehold.store.ratis;
 
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.EntryOutcome;
-import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.folder.SnapshotSchedule;
 import io.leasehold.store.members.Membership;
@@ -20,7 +19,6 @@ import org.apache.ratis.server.RaftServer;
 final class ReplicaEvents implements LeaseStateMachine.Listener {
 
   private final String node;
-  private final DataDirectory directory;
   private final NodeTimer timer;
   private final LocalServer local;
   private final LeaseStateMachine stateMachine;
@@ -41,7 +39,6 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
    */
   ReplicaEvents(
       String node,
-      DataDirectory directory,
       NodeTimer timer,
       LocalServer local,
       LeaseStateMachine stateMachine,
@@ -57,7 +54,6 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
       LeaderAnnouncer leader,
       Consumer<String> stop) {
     this.node = node;
-    this.directory = directory;
     this.timer = timer;
     this.local = local;
     this.stateMachine = stateMachine;
@@ -138,9 +134,9 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
     timer.execute(this::commitTokenFloor);
   }
 
-  /** Only restored members know the token floor, so it must be in the log before others join. */
+  /** The next leader may not know this member's token floor, so it must be in the log early. */
   private void commitTokenFloor() {
-    if (directory.identity().origin().tokenFloor() > stateMachine.appliedState().lastToken()) {
+    if (stateMachine.stamp().hasPendingFloor()) {
       var unused = proposer.proposeHere(Batch.ofStore(List.of())); // The next leader retries.
     }
   }

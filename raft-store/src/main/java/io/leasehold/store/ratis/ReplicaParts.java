@@ -165,6 +165,7 @@ final class ReplicaParts {
             local,
             ticker,
             wallClock,
+            options.fencingTokenFloor(),
             membership::sharedFormat,
             this::events);
     this.proposer =
@@ -245,7 +246,6 @@ final class ReplicaParts {
     this.events =
         new ReplicaEvents(
             node,
-            directory,
             timer,
             local,
             stateMachine,

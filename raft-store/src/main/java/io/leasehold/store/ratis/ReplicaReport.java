@@ -97,7 +97,8 @@ record ReplicaReport(
         .or(snapshots::lastFailure)
         .or(diskMeasure::warning)
         .or(() -> tls.flatMap(MemberTls::warning))
-        .or(() -> Membership.warning(behind));
+        .or(() -> Membership.warning(behind))
+        .or(stateMachine.stamp()::floorWarning);
   }
 
   /** Takes no lock that a stalled disk could hold. Omits details, because non-members may ask. */

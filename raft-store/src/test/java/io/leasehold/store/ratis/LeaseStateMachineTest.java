@@ -112,6 +112,7 @@ final class LeaseStateMachineTest {
             leadership,
             time,
             Clock.fixed(CREATION, ZoneOffset.UTC),
+            0,
             () -> sharedFormat,
             () -> told);
     Storage storage = new Storage(directory.raft().resolve(group.getUuid().toString()));

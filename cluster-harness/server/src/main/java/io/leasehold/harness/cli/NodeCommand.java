@@ -50,7 +50,7 @@ final class NodeCommand implements Callable<Integer> {
   @Option(
       names = "--members",
       required = true,
-      paramLabel = "N1=HOST:PORT,…",
+      paramLabel = "N1=HOST:PORT,...",
       description =
           "All members, including this node. A new cluster needs the same list on every node.")
   private CommandText.Members members;
@@ -154,6 +154,14 @@ final class NodeCommand implements Callable<Integer> {
   private boolean bootstrap;
 
   @Option(
+      names = "--fencing-token-floor",
+      paramLabel = "TOKEN",
+      description =
+          "Grant only fencing tokens above this one, permanently. Give all members the same value"
+              + " (default: none).")
+  private long fencingTokenFloor;
+
+  @Option(
       names = "--log-to",
       defaultValue = "file",
       paramLabel = "TARGET",
@@ -199,7 +207,8 @@ final class NodeCommand implements Callable<Integer> {
         MemberConfig.of(cluster, id, members.list(), NodeOptions.storeIn(dir))
             .withElectionTimeout(electionTimeout, electionTimeout.multipliedBy(2))
             .withAllowUnsupportedRatis(allowUnsupportedRatis)
-            .withBootstrap(bootstrap);
+            .withBootstrap(bootstrap)
+            .withFencingTokenFloor(fencingTokenFloor);
     config = listener ? config.asListener() : config;
     config = insecure ? config.withInsecureNetwork() : config;
     config = tls == null ? config : config.withTls(tls.files());

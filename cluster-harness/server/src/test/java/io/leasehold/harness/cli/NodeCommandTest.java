@@ -32,6 +32,7 @@ final class NodeCommandTest {
         parse(
             "--auto-replace-after=1m",
             "--bootstrap=false",
+            "--fencing-token-floor=3000000000000000",
             "--listener",
             "--insecure",
             "--bind-host=::1",
@@ -44,6 +45,7 @@ final class NodeCommandTest {
             DEFAULTS
                 .withAutoReplaceAfter(Duration.ofMinutes(1))
                 .withBootstrap(false)
+                .withFencingTokenFloor(3_000_000_000_000_000L)
                 .asListener()
                 .withInsecureNetwork()
                 .withBindHost("::1")
@@ -131,6 +133,7 @@ final class NodeCommandTest {
     "--connect=127.0.0.1:7201, --role",
     "--role=member --tls-client-key=k, --tls-trusted",
     "--bootstrap=no, --bootstrap",
+    "--fencing-token-floor=2e15, --fencing-token-floor",
     "--auto-replace-after=soon, --auto-replace-after",
     "--log-to=syslog, --log-to"
   })

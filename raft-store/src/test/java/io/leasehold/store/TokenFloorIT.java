@@ -1,0 +1,128 @@
+package io.leasehold.store;
+
+import static io.leasehold.store.StoreCluster.LIMIT;
+import static io.leasehold.store.StoreCluster.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.core.Reply;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** The operator's floor for fencing tokens. */
+@Execution(ExecutionMode.CONCURRENT)
+final class TokenFloorIT {
+  private static final Duration TTL = Duration.ofMinutes(5);
+  private static final long FLOOR = 1L << 52;
+
+  @TempDir Path root;
+  private int grants;
+
+  @Test
+  void emptyClusterContinuesAboveARestoredAndRecoveredOne() throws Exception {
+    StoreNode.restore(backup(0), alone("restored", "b"));
+    startAndGrant(alone("restored", "b"), 0);
+    StoreNode.recover(root.resolve("b"), alone("shop", "c"));
+    long greatest = startAndGrant(alone("shop", "c"), 0);
+
+    assertThat(startAndGrant(alone("shop", "d"), 1))
+        .as("a floor below the clock's base")
+        .isBetween(1L << 50, greatest - 1);
+    assertThat(startAndGrant(alone("shop", "e"), greatest)).isEqualTo(greatest + 1);
+    assertThat(startAndGrant(alone("shop", "e"), greatest)).isEqualTo(greatest + 2);
+    assertThat(startAndGrant(alone("shop", "e"), 0)).isEqualTo(greatest + 3);
+  }
+
+  @Test
+  void floorAboveThatOfARestoreApplies() throws Exception {
+    StoreNode.restore(backup(0), alone("restored", "b"));
+
+    assertThat(startAndGrant(alone("restored", "b"), FLOOR)).isEqualTo(FLOOR + 1);
+  }
+
+  @Test
+  void backupOfAClusterAtTheGreatestFloorIsRestoredAboveIt() throws Exception {
+    StoreNode.restore(backup(FLOOR), alone("restored", "b"));
+
+    assertThat(startAndGrant(alone("restored", "b"), FLOOR)).isGreaterThan(FLOOR + (1L << 30));
+  }
+
+  @Test
+  void onlyMemberWithAFloorWarnsUntilItHasLed() throws Exception {
+    try (StoreCluster cluster = StoreCluster.start(root)) {
+      lead(cluster.node("n1"));
+      cluster.stop("n3");
+      long before = grant(cluster.node("n1"));
+      StoreNode raised = cluster.start("n3", floor(FLOOR));
+
+      assertThat(grant(raised)).isEqualTo(before + 1);
+      await().atMost(LIMIT).until(() -> warnsOfTheFloor(raised));
+      assertEqualDigests(raised, cluster.node("n1"));
+
+      lead(raised);
+      await().atMost(LIMIT).until(() -> !warnsOfTheFloor(raised));
+      lead(cluster.node("n1"));
+
+      assertThat(grant(cluster.node("n1"))).isEqualTo(FLOOR + 1);
+      assertEqualDigests(raised, cluster.node("n2"));
+    }
+  }
+
+  private static boolean warnsOfTheFloor(StoreNode node) {
+    return node.status().warning().orElse("").contains("fencing-token-floor " + FLOOR);
+  }
+
+  private static void lead(StoreNode node) {
+    await()
+        .atMost(LIMIT)
+        .ignoreExceptions()
+        .until(() -> get(node.transferLeadership(node.node()), LIMIT));
+  }
+
+  private static void assertEqualDigests(StoreNode one, StoreNode other) {
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> {
+              TableDigest first = get(one.digestAt(other.status().appliedIndex()), LIMIT);
+              assertThat(get(other.digestAt(first.index()), LIMIT)).isEqualTo(first);
+            });
+  }
+
+  private Path backup(long floor) throws Exception {
+    Path file = root.resolve("leases.zip");
+    try (StoreNode node = StoreNode.start(alone("shop", "a"), floor(floor))) {
+      grant(node);
+      get(node.backup(file), LIMIT);
+    }
+    return file;
+  }
+
+  private StoreConfig alone(String cluster, String directory) {
+    return StoreConfig.of(cluster, "n1", List.of(FreeMembers.named("n1")), root.resolve(directory));
+  }
+
+  private static StoreOptions floor(long floor) {
+    return StoreOptions.DEFAULT.withFencingTokenFloor(floor);
+  }
+
+  private long startAndGrant(StoreConfig config, long floor) {
+    try (StoreNode node = StoreNode.start(config, floor(floor))) {
+      return grant(node);
+    }
+  }
+
+  private long grant(StoreNode node) {
+    Client client = new Client(++grants);
+    client.open(node, TTL);
+    Reply reply =
+        client.call(node, StoreCluster.acquire("lease " + grants, TTL, 1)).replies().get(0);
+    return ((Reply.Granted) reply).token();
+  }
+}
