@@ -66,6 +66,11 @@ public final class CuttableLink implements AutoCloseable {
     silenced.addAll(sockets);
   }
 
+  /** Closes the open connections; new connections work. */
+  public void closeOpenConnections() {
+    sockets.forEach(CuttableLink::closed);
+  }
+
   /** All passes again. */
   public void mend() {
     toServer.set(true);

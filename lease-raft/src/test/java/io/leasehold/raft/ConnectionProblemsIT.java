@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseUnavailableException;
+import io.leasehold.holder.CuttableLink;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
 import io.leasehold.store.TestCertificates;
@@ -29,6 +31,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.junit.jupiter.api.AfterEach;
@@ -135,6 +138,50 @@ final class ConnectionProblemsIT {
     }
   }
 
+  /** An admin opens a connection for each request, and resumes its TLS session. */
+  @Test
+  void adminOfARemovedCaGetsNoFurtherBackup() throws IOException {
+    Path both = certificates.authority("retired").together("ca", "retired");
+    Path trusted = Files.copy(both, directory.resolve("trusted.crt"));
+    TlsFiles own = certificates.certificate("ops", "retired", "leasehold-client:dev/ops");
+    RaftLeases member =
+        start(
+            member()
+                .withTls(new TlsFiles(ofMember.key(), ofMember.certificates(), trusted))
+                .withClientAdmins(Set.of("ops")));
+    await().atMost(LIMIT).until(() -> member.health().toCompletableFuture().join().serves());
+    ClusterAdmin admin =
+        ClusterAdmin.connect(at(port).withTls(new TlsFiles(own.key(), own.certificates(), both)));
+    assertThat(admin.backup(directory.resolve("before.zip"))).succeedsWithin(LIMIT);
+
+    Files.writeString(trusted, Files.readString(ofMember.trusted()));
+    awaitLog("node n1", "reloaded its TLS files");
+
+    assertThatThrownBy(
+            () -> admin.backup(directory.resolve("after.zip")).toCompletableFuture().join())
+        .hasCauseInstanceOf(LeaseUnavailableException.class);
+    awaitLog("node n1 rejected", "certificate is not accepted");
+  }
+
+  @Test
+  void bothSidesLeadWithTheTimeoutOfASlowHandshake() throws IOException {
+    start(member().withTls(ofMember));
+    try (CuttableLink slow = CuttableLink.to(port)) {
+      slow.deafen();
+      // A real client gives up first, so the member's timeout needs a bare socket.
+      try (Socket stalled = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        stalled.getOutputStream().write(new byte[] {0x16, 3, 3}); // the start of a handshake record
+        RemoteLeasesConfig config =
+            at(slow.port()).withTls(valid).withRequestTimeout(Duration.ofMinutes(1));
+        var status = ClusterAdmin.connect(config).status().toCompletableFuture();
+
+        assertThatThrownBy(status::join)
+            .hasMessageContaining(slow.port() + ": the TLS handshake timed out after 10 s");
+        awaitLog("node n1 rejected 127.0.0.1: the TLS handshake timed out after 10 s", "CPU");
+      }
+    }
+  }
+
   @Test
   void explainsThePortsOfAPlaintextMember() {
     MemberConfig config = member();
@@ -158,8 +205,7 @@ final class ConnectionProblemsIT {
   void explainsAClosedOrSilentPort() throws IOException {
     assertExplains(at(port), "nothing listens on this port");
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      assertClientExplains(
-          at(silent.getLocalPort()), "no response; check that this is a member's client port");
+      assertClientExplains(at(silent.getLocalPort()), ": timed out without a response");
     }
   }
 

@@ -410,7 +410,7 @@ final class RemoteFailoverTest {
         .hasMessageContainingAll(
             "typo:1: the host name does not resolve",
             "n1:1: Connection refused",
-            "firewalled:1: no response");
+            "firewalled:1: timed out without a response");
   }
 
   @Test

@@ -6,7 +6,10 @@ public enum PeerRefusal {
   PLAIN_TEXT("the peer uses plaintext; configure TLS on that node"),
   /** The peer uses TLS, and this node uses plaintext. */
   TLS("the peer uses TLS and this node does not; configure TLS on this node"),
-  /** Neither TLS nor the member protocol: a port scan, a health check or a wrong address. */
+  /**
+   * Neither TLS nor the member protocol: a port scan, a health check or a wrong address. Also a TLS
+   * handshake that timed out.
+   */
   UNREADABLE("the peer does not use the member protocol; allow only members to reach this port"),
   /** The certificate is missing, expired, from an untrusted CA or for another cluster. */
   CERTIFICATE("the peer's certificate is not accepted; renew it or investigate the peer"),

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.holder.CuttableLink;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.testing.RecordedLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -141,6 +143,49 @@ final class TlsIT {
       assertThat(client.call(cluster.node("n2")).status()).isEqualTo(BatchReply.Status.APPLIED);
       assertThat(refusals(cluster.node("n2"))).isZero();
     }
+  }
+
+  /** Both members keep running, so Ratis could resume its sessions in either direction. */
+  @Test
+  void ratisDoesNotReconnectToAMemberOfARemovedCa() throws Exception {
+    Path both = certificates.authority("retired").together("ca", "retired");
+    Path trusted = Files.copy(both, root.resolve("trusted.crt"));
+    Path secondTls = Files.createDirectory(root.resolve("tls"));
+    TlsFiles ofFirst = copy(certificates.node("first", "ca"), root, trusted);
+    TlsFiles ofSecond = copy(certificates.node("n2", "retired"), secondTls, both);
+    int firstPort = FreeMembers.named("first").port();
+    int secondPort = FreeMembers.named("n2").port();
+    try (RecordedLog log = RecordedLog.of("io.leasehold.store.guard");
+        CuttableLink toFirst = CuttableLink.to(firstPort);
+        CuttableLink toSecond = CuttableLink.to(secondPort)) {
+      List<Member> members =
+          List.of(
+              new Member("first", "127.0.0.1", toFirst.port()),
+              new Member("n2", "127.0.0.1", toSecond.port()));
+      try (StoreNode first = start("first", members, firstPort, ofFirst);
+          StoreNode second = start("n2", members, secondPort, ofSecond)) {
+        StoreCluster.Client client = new StoreCluster.Client(1);
+        client.open(first, Duration.ofMinutes(1));
+        Files.writeString(trusted, Files.readString(files(FILES, "n1").trusted()));
+        await().until(() -> log.messages().toString().contains("node first reloaded"));
+        assertThat(client.call(second).status())
+            .as("on established connections")
+            .isEqualTo(BatchReply.Status.APPLIED);
+
+        toFirst.closeOpenConnections();
+        toSecond.closeOpenConnections();
+
+        await("no leader")
+            .during(Duration.ofSeconds(3))
+            .atMost(StoreCluster.LIMIT)
+            .until(() -> first.status().leader().isEmpty());
+      }
+    }
+  }
+
+  private StoreNode start(String id, List<Member> members, int port, TlsFiles files) {
+    return StoreNode.start(
+        StoreConfig.of("test", id, members, root.resolve(id)).withBindPort(port).withTls(files));
   }
 
   @Test

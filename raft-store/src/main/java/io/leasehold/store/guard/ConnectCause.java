@@ -6,6 +6,7 @@ import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
@@ -22,7 +23,7 @@ public enum ConnectCause {
   /** Nothing listens on the port. */
   REFUSED,
   UNREACHABLE,
-  /** A timeout. */
+  /** The call timed out. */
   SILENT,
   /** The connection ended without a response, which is how a TLS port treats plaintext. */
   CLOSED,
@@ -37,9 +38,18 @@ public enum ConnectCause {
   OTHER_SERVICE,
   OWN_CERTIFICATE,
   PEER_CERTIFICATE,
-  /** The TLS handshake failed for a reason other than a certificate. */
+  /** The TLS handshake failed for a reason other than a certificate or a timeout. */
   HANDSHAKE,
+  HANDSHAKE_TIMEOUT,
   OTHER;
+
+  /** Netty's default, which gRPC keeps on both sides of a connection. */
+  public static final Duration HANDSHAKE_TIME_MAX = Duration.ofSeconds(10);
+
+  /** The cause and the remedy of a {@link #HANDSHAKE_TIMEOUT}, for either side. */
+  public static final String SLOW_HANDSHAKE =
+      "the TLS handshake timed out after %s s; check both hosts for CPU overload and pauses, and the network for packet loss"
+          .formatted(HANDSHAKE_TIME_MAX.toSeconds());
 
   static final String ALERT = "Received fatal alert";
 
@@ -87,7 +97,7 @@ public enum ConnectCause {
     } else if (cause instanceof GeneralSecurityException) {
       return PEER_CERTIFICATE;
     } else if (cause instanceof SslHandshakeTimeoutException) {
-      return SILENT;
+      return HANDSHAKE_TIMEOUT;
     } else if (cause instanceof SSLException) {
       return CERTIFICATE_ALERT.matcher(text).find() ? OWN_CERTIFICATE : HANDSHAKE;
     }

@@ -78,6 +78,10 @@ final class Connection {
     refusals.refused(kind, from, detail);
   }
 
+  void handshakeTimedOut() {
+    refusals.handshakeTimedOut(from);
+  }
+
   boolean isEvicted() {
     return isEvicted;
   }

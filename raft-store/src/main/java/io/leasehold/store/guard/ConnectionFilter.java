@@ -28,8 +28,6 @@ import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
  */
 public final class ConnectionFilter {
 
-  private static final long HANDSHAKE_SECONDS_MAX = 10;
-
   /**
    * Far above the needs of members and far below the file descriptor limit. The grace period allows
    * for a busy machine.
@@ -108,10 +106,12 @@ public final class ConnectionFilter {
     InternalProtocolNegotiator.ProtocolNegotiator negotiator =
         tls.map(context -> negotiator(InternalProtocolNegotiators.serverTls(context), true))
             .orElseGet(() -> negotiator(InternalProtocolNegotiators.serverPlaintext(), false));
+    // gRPC closes silently, so Netty's TLS timeout must come first.
+    Duration timeout = ConnectCause.HANDSHAKE_TIME_MAX.plusSeconds(tls.isPresent() ? 1 : 0);
     return builder
         .protocolNegotiator(negotiator)
         .fallbackHandlerRegistry(new UnknownMethods())
-        .handshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS)
+        .handshakeTimeout(timeout.toSeconds(), TimeUnit.SECONDS)
         .maxConcurrentCallsPerConnection(CALLS_MAX)
         .withChildOption(
             ChannelOption.RCVBUF_ALLOCATOR,

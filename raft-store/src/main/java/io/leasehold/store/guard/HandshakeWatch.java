@@ -12,6 +12,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.NotSslRecordException;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandshakeTimeoutException;
 
 /** Reports the outcome of a TLS handshake. Confined to the connection's event loop. */
 final class HandshakeWatch extends ChannelInboundHandlerAdapter {
@@ -49,6 +50,8 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
                       if (handshake.isSuccess()) {
                         connection.known();
                         connection.closeAtEnd(onSession.apply(tls.engine().getSession()));
+                      } else if (handshake.cause() instanceof SslHandshakeTimeoutException) {
+                        connection.handshakeTimedOut();
                       }
                     });
         context.pipeline().remove(this);
@@ -68,14 +71,18 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
     var unused = context.close();
   }
 
-  /** Empty if the peer disconnected or rejected this node. */
+  /**
+   * Empty if the peer disconnected or rejected this node, and for a timeout, which {@link
+   * Beginning} reports.
+   */
   private static Optional<PeerRefusal> kind(Throwable failure, Throwable cause) {
     String message = String.valueOf(cause.getMessage());
     if (cause instanceof NotSslRecordException) {
       // Netty dumps the bytes in hex; these are "PRI" of the HTTP/2 preface.
       return Optional.of(
           message.contains(": 505249") ? PeerRefusal.PLAIN_TEXT : PeerRefusal.UNREADABLE);
-    } else if (message.contains(ConnectCause.ALERT)) {
+    } else if (message.contains(ConnectCause.ALERT)
+        || cause instanceof SslHandshakeTimeoutException) {
       return Optional.empty();
     } else if (isOfCertificate(failure) || message.equals("Empty client certificate chain")) {
       return Optional.of(PeerRefusal.CERTIFICATE);

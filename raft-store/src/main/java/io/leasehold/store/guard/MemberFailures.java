@@ -35,6 +35,7 @@ public final class MemberFailures {
           case PLAINTEXT -> "it uses plaintext: configure its TLS files";
           case TLS -> "its port uses TLS and this node does not: " + CHECK_PORT;
           case HANDSHAKE -> "the TLS handshake fails (%s): %s".formatted(detail, CHECK_PORT);
+          case HANDSHAKE_TIMEOUT -> ConnectCause.SLOW_HANDSHAKE;
           case OWN_CERTIFICATE ->
               "it rejects this node's certificate, and its log says why: check the TLS files of both nodes, and that its address is not a client port";
           case PEER_CERTIFICATE -> ConnectCause.certificateProblem(status);

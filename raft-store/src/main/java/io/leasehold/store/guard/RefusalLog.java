@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,12 +69,7 @@ public final class RefusalLog {
 
   /** See {@link #refused(PeerRefusal, String, String)}. */
   public void refused(PeerRefusal kind, @Nullable SocketAddress from, String detail) {
-    refused(
-        kind,
-        from instanceof InetSocketAddress internet && internet.getAddress() != null
-            ? internet.getAddress().getHostAddress()
-            : "an unknown address",
-        detail);
+    refused(kind, host(from), detail);
   }
 
   /**
@@ -83,14 +79,28 @@ public final class RefusalLog {
    * @param detail may contain untrusted input
    */
   public void refused(PeerRefusal kind, String from, String detail) {
+    record(kind, from, () -> "%s (%s)".formatted(meaning.apply(kind), Quoted.line(detail)));
+  }
+
+  /** Counts as {@link PeerRefusal#UNREADABLE}, but the peer may well use the right protocol. */
+  void handshakeTimedOut(@Nullable SocketAddress from) {
+    record(PeerRefusal.UNREADABLE, host(from), () -> ConnectCause.SLOW_HANDSHAKE);
+  }
+
+  private static String host(@Nullable SocketAddress from) {
+    return from instanceof InetSocketAddress internet && internet.getAddress() != null
+        ? internet.getAddress().getHostAddress()
+        : "an unknown address";
+  }
+
+  private void record(PeerRefusal kind, String from, Supplier<String> reason) {
     counts.computeIfAbsent(kind, any -> new LongAdder()).increment();
     if (isToBeLogged(kind, from)) {
       LOG.warn(
-          "node {} rejected {}: {} ({}); repeats from this address are counted but not logged for a minute",
+          "node {} rejected {}: {}; repeats from this address are counted but not logged for a minute",
           node,
           from,
-          meaning.apply(kind),
-          Quoted.line(detail));
+          reason.get());
     }
   }
 

@@ -16,6 +16,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2Error;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2Exception;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.NotSslRecordException;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandshakeTimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -64,6 +65,9 @@ final class MemberFailuresTest {
             "rejects this node's certificate"),
         arguments(
             io(new SSLException("Received fatal alert: protocol_version")), "handshake fails"),
+        arguments(
+            io(new SslHandshakeTimeoutException("handshake timed out after 10000ms")),
+            "the TLS handshake timed out"),
         arguments(io(new CertificateException("no path\u202e")), "not trusted (no path\\u202e)"),
         arguments(io(new RejectedCertificateException("it expired")), "it expired"));
   }

@@ -109,15 +109,17 @@ final class AdminSearch implements AutoCloseable {
     }
     channels.add(channel);
     pending++;
+    long openedNanos = System.nanoTime(); // Netty's timeouts run on real time
     var unused =
         AdminProtocol.call(channel, query, timeout)
             .exceptionally(
-                failure -> AdminCodec.rejection(Failure.Code.UNAVAILABLE, explain(failure)))
+                failure ->
+                    AdminCodec.rejection(Failure.Code.UNAVAILABLE, explain(failure, openedNanos)))
             .thenAccept(response -> results.add(new Result(address, channel, response)));
     return true;
   }
 
-  private String explain(Throwable failure) {
+  private String explain(Throwable failure, long openedNanos) {
     Status status = Status.fromThrowable(failure);
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       return "no response within %s; check the network and the member"
@@ -129,7 +131,10 @@ final class AdminSearch implements AutoCloseable {
     }
     Metadata trailers = Status.trailersFromThrowable(failure);
     return ConnectFailures.explain(
-        status, trailers != null && !trailers.keys().isEmpty(), network.tls());
+        status,
+        trailers != null && !trailers.keys().isEmpty(),
+        network.tls(),
+        Duration.ofNanos(System.nanoTime() - openedNanos));
   }
 
   private boolean accept(Result result, Function<AdminResponse, Fit> rating) {

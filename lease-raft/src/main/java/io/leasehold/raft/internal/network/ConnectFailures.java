@@ -4,6 +4,7 @@ import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.guard.ClientTls;
 import io.leasehold.store.guard.ConnectCause;
+import java.time.Duration;
 import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
@@ -22,9 +23,19 @@ final class ConnectFailures {
    * carries no reason, so this checks the dates of the client's own.
    *
    * @param fromServer whether a gRPC server has responded
+   * @param elapsed the time since the connection attempt began
    */
-  static String explain(Status status, boolean fromServer, Optional<ClientTls> tls) {
+  static String explain(
+      Status status, boolean fromServer, Optional<ClientTls> tls, Duration elapsed) {
     ConnectCause cause = ConnectCause.of(status);
+    // A client finishes its half of a handshake first, and then sees the member's timeout only as a
+    // close.
+    if (tls.isPresent()
+        && !fromServer
+        && (cause == ConnectCause.CLOSED || cause == ConnectCause.HANDSHAKE)
+        && elapsed.compareTo(ConnectCause.HANDSHAKE_TIME_MAX) >= 0) {
+      return ConnectCause.SLOW_HANDSHAKE;
+    }
     return tls.filter(any -> cause == ConnectCause.OWN_CERTIFICATE || cause == ConnectCause.CLOSED)
         .flatMap(ClientTls::problem)
         .orElseGet(() -> explain(status, fromServer, tls.isPresent()));
@@ -67,6 +78,7 @@ final class ConnectFailures {
           "the server rejected this client's certificate, and its log says why; check that this is a client port, not a Raft port, and that the certificate names a client of this cluster and comes from a CA that the members trust";
       case PEER_CERTIFICATE -> ConnectCause.certificateProblem(status);
       case HANDSHAKE -> "the TLS handshake failed (%s); %s".formatted(detail, CHECK_PORT);
+      case HANDSHAKE_TIMEOUT -> ConnectCause.SLOW_HANDSHAKE;
       case OTHER -> fromServer ? detail : detail + "; " + CHECK_PORT; // a member gives the remedy
     };
   }

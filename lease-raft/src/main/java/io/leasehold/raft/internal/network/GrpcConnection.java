@@ -7,6 +7,7 @@ import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.guard.ClientTls;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -22,6 +23,7 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
   private final Network.Listener listener;
   private final Optional<ClientTls> tls;
   private final CompletableFuture<ManagedChannel> channel = new CompletableFuture<>();
+  private final long openedNanos = System.nanoTime(); // Netty's timeouts run on real time
   private volatile @Nullable ClientCall<Request, Response> call;
   private volatile boolean responded;
   private volatile boolean established;
@@ -68,6 +70,10 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
     listener.onClosed(
         established
             ? ConnectFailures.detail(status)
-            : ConnectFailures.explain(status, responded || !trailers.keys().isEmpty(), tls));
+            : ConnectFailures.explain(
+                status,
+                responded || !trailers.keys().isEmpty(),
+                tls,
+                Duration.ofNanos(System.nanoTime() - openedNanos)));
   }
 }

@@ -11,7 +11,7 @@ public interface Network {
   String UNKNOWN_HOST = "the host name does not resolve; check its spelling and the name service";
 
   String NO_RESPONSE =
-      "no response; check that this is a member's client port, that the member is not paused, and that no firewall drops the traffic";
+      "timed out without a response; check that the member and this client are not paused or overloaded, that no firewall drops the traffic, and that this is a member's client port";
 
   /** Looks up the IP addresses of a host; fails if there are none. */
   CompletionStage<List<Address>> resolve(Address address);
