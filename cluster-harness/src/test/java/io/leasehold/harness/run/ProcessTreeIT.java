@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -30,7 +32,7 @@ final class ProcessTreeIT {
         """;
     ProcessBuilder shell =
         new ProcessBuilder("sh", "-c", script).redirectOutput(directory.resolve("out").toFile());
-    try (ProcessTree tree = ProcessTree.start(shell, NEW_GROUP, PATIENCE, err::write)) {
+    try (ProcessTree tree = ProcessTree.start(shell, NEW_GROUP, () -> PATIENCE, err::write)) {
       await().untilAsserted(() -> assertThat(directory.resolve("out")).hasContent("ready"));
 
       tree.deliver(new Signal("HUP", 1), false);
@@ -38,23 +40,23 @@ final class ProcessTreeIT {
       await()
           .until(
               () -> {
-                tree.poll(PATIENCE);
+                tree.poll();
                 return tree.hasExited();
               });
       assertThat(tree.isShuttingDown()).isTrue();
     }
   }
 
-  /** A slow scan lets the watchdog's deadline pass. Counts reads, because time is unreliable. */
+  /** A slow scan delays signals. Counts reads, because time is unreliable. */
   @Test
   void trackingDoesNotScanAllProcessesForEachOrphan() throws Exception {
     String script = "for i in $(seq 200); do sleep 120 & done";
     ProcessBuilder shell = new ProcessBuilder("sh", "-c", script);
-    try (ProcessTree tree = ProcessTree.start(shell, List.of(), PATIENCE, err::write)) {
+    try (ProcessTree tree = ProcessTree.start(shell, List.of(), () -> PATIENCE, err::write)) {
       await()
           .until(
               () -> {
-                tree.poll(PATIENCE);
+                tree.poll();
                 return tree.hasExited();
               });
       assertThat(tree.isGone()).isFalse();
@@ -64,6 +66,32 @@ final class ProcessTreeIT {
       tree.track();
 
       assertThat(readsOfThisThread() - before).isLessThan(50 * processes);
+    }
+  }
+
+  /** This thread neither polls nor tracks, as if it were in a long scan. */
+  @Test
+  void watchdogFollowsRenewalsWhileTheSupervisorIsBusy() throws Exception {
+    AtomicReference<Duration> timeLeft = new AtomicReference<>(Duration.ofSeconds(2));
+    // Without the markers, only the list of processes lets the watchdog find the job.
+    ProcessBuilder job =
+        new ProcessBuilder("prlimit", "--locks=unlimited", "env", "-i", "sleep", "120");
+    try (ProcessTree tree = ProcessTree.start(job, List.of(), timeLeft::get, err::write)) {
+      await()
+          .during(Duration.ofSeconds(3))
+          .failFast(tree::wasKilledByWatchdog)
+          .until(() -> !tree.wasKilledByWatchdog());
+
+      timeLeft.set(Duration.ZERO);
+
+      await()
+          .until(
+              () -> {
+                tree.poll();
+                return tree.hasExited();
+              });
+      assertThat(tree.wasKilledByWatchdog()).isTrue();
+      assertThat(tree.exitCode()).isEqualTo(137);
     }
   }
 

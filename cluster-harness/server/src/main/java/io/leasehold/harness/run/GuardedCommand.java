@@ -209,7 +209,8 @@ public final class GuardedCommand {
     builder.environment().putAll(grant.variables());
     try (Signals.Relay relay = wrapper.signals().openRelay();
         ProcessTree tree =
-            ProcessTree.start(builder, wrapper.prefix(), Supervisor.timeLeft(lease), messages)) {
+            ProcessTree.start(
+                builder, wrapper.prefix(), () -> Supervisor.timeLeft(lease), messages)) {
       relay.catchSuspension();
       if (supervise(lease, tree, relay, loss) == Supervisor.State.FINISHED
           && !tree.wasKilledByWatchdog()) {
@@ -236,7 +237,7 @@ public final class GuardedCommand {
     Supervisor supervisor = new Supervisor(lease, tree, System::nanoTime, killAfter);
     CompletableFuture<Void> unused = loss.thenAccept(lost -> supervisor.lost(lost.reason()));
     for (long polls = 1; ; polls++) {
-      tree.poll(Supervisor.timeLeft(lease));
+      tree.poll();
       Supervisor.State state = supervisor.poll(relay.relayTo(tree));
       if (state != Supervisor.State.RUNNING) {
         return state;

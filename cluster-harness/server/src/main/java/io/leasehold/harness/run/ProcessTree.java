@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,10 +46,13 @@ final class ProcessTree implements Job, AutoCloseable {
 
   /**
    * @param prefix a command that executes the arguments appended to it
-   * @param timeLeft the time until the watchdog kills the processes, unless it is extended
+   * @param timeLeft the time until the watchdog kills the processes; polled on another thread
    */
   static ProcessTree start(
-      ProcessBuilder command, List<String> prefix, Duration timeLeft, Consumer<String> warnings)
+      ProcessBuilder command,
+      List<String> prefix,
+      Supplier<Duration> timeLeft,
+      Consumer<String> warnings)
       throws IOException {
     String marker = Long.toString(UUID.randomUUID().getLeastSignificantBits() >>> 1);
     // The marker is in the name, so that a nested run keeps the outer one.
@@ -86,7 +90,7 @@ final class ProcessTree implements Job, AutoCloseable {
 
   /**
    * Lists parents first. {@link ProcessHandle#descendants} scans all processes, so a call for each
-   * of many orphans would delay {@link #poll} past the watchdog's deadline.
+   * of many orphans would delay the reaction to a signal or a lost lease.
    */
   private static Stream<ProcessHandle> descendants(List<ProcessHandle> roots) {
     if (roots.size() <= 1) {
@@ -123,10 +127,9 @@ final class ProcessTree implements Job, AutoCloseable {
                 .contains(ProcFs.realUser(ProcessHandle.current())));
   }
 
-  /** Checks whether the command has exited, and extends the watchdog's deadline. */
-  void poll(Duration timeLeft) {
+  /** Checks whether the command has exited. */
+  void poll() {
     exited = !root.isAlive();
-    watchdog.extend(timeLeft);
   }
 
   /** Changes only in {@link #poll}, so that a signal that caused the exit is relayed first. */

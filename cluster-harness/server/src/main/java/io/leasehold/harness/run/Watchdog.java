@@ -8,14 +8,19 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A shell process that kills the job if this JVM dies, or is paused past a deadline. It reads the
  * time left and the job's processes from a pipe, which the kernel closes when the JVM exits. It has
- * its own session, so SIGKILL and SIGSTOP to the process group miss it. Not thread-safe.
+ * its own session, so SIGKILL and SIGSTOP to the process group miss it.
+ *
+ * <p>A separate thread extends the deadline, because a scan of a large job can take longer than the
+ * lease's TTL. One other thread calls all methods.
  */
 final class Watchdog implements AutoCloseable {
 
@@ -40,7 +45,8 @@ final class Watchdog implements AutoCloseable {
         line=$(timeout -s KILL "$left" /bin/sh -c 'read -r line && echo "$line"')
         case $?:$line in
           0:end) exit ;;
-          0:*) left=${line%%/*} known=${line#*/} ;;
+          0:*/*) left=${line%%/*} known=${line#*/} ;;
+          0:*) left=$line ;;
           1:* | 124:* | 137:*) break ;;
         esac
       done
@@ -55,7 +61,11 @@ final class Watchdog implements AutoCloseable {
   /** Smaller changes of the deadline are measuring noise. */
   private static final long MIN_EXTENSION_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private final Supplier<Duration> timeLeft;
   private final Consumer<String> warnings;
+  private volatile boolean closed;
   private @Nullable Process shell;
   private long deadlineNanos;
   private String processes = "";
@@ -64,10 +74,12 @@ final class Watchdog implements AutoCloseable {
    * Returns once the watchdog is immune to signals.
    *
    * @param marker text that only the environment or the limits of the job's processes contain
+   * @param timeLeft how long the job may run from now; called on another thread
    */
-  Watchdog(String marker, Duration timeLeft, Consumer<String> warnings) {
+  Watchdog(String marker, Supplier<Duration> timeLeft, Consumer<String> warnings) {
+    this.timeLeft = timeLeft;
     this.warnings = warnings;
-    this.deadlineNanos = System.nanoTime() + timeLeft.toNanos();
+    this.deadlineNanos = System.nanoTime() + timeLeft.get().toNanos();
     try {
       List<String> newSession = Tools.prefix("setsid");
       shell = Tools.startScript(newSession, SCRIPT, List.of("leasehold-watchdog", marker, left()));
@@ -77,14 +89,24 @@ final class Watchdog implements AutoCloseable {
     } catch (IOException e) {
       failed(e);
     }
+    Thread extender = new Thread(this::extendUntilClosed, "leasehold-run-watchdog");
+    extender.setDaemon(true);
+    extender.start();
   }
 
-  /** Moves the deadline to this time from now, unless it is already later. */
-  void extend(Duration timeLeft) {
-    long extendedNanos = System.nanoTime() + timeLeft.toNanos();
-    if (extendedNanos - deadlineNanos >= MIN_EXTENSION_NANOS) {
+  private void extendUntilClosed() {
+    while (!closed) {
+      // Reads the clock first, so that a pause in between cannot postpone the deadline.
+      extendTo(System.nanoTime() + timeLeft.get().toNanos());
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+
+  /** Omits the processes, because the shell reads one byte at a time. */
+  private synchronized void extendTo(long extendedNanos) {
+    if (!closed && extendedNanos - deadlineNanos >= MIN_EXTENSION_NANOS) {
       deadlineNanos = extendedNanos;
-      update();
+      update("");
     }
   }
 
@@ -96,12 +118,12 @@ final class Watchdog implements AutoCloseable {
             .map(process -> process.pid() + ":" + ProcFs.startTime(process))
             .collect(Collectors.joining(" "));
     if (!processes.equals(previous)) {
-      update();
+      update("/" + processes);
     }
   }
 
   /** Whether the deadline passed, so that the watchdog killed the job. */
-  boolean hasFired() {
+  synchronized boolean hasFired() {
     try {
       return shell != null && shell.getInputStream().available() > 0;
     } catch (IOException e) {
@@ -115,9 +137,9 @@ final class Watchdog implements AutoCloseable {
     return String.format(Locale.ROOT, "%.3f", Math.max(seconds, 0.001));
   }
 
-  private void update() {
+  private synchronized void update(String suffix) {
     try {
-      send(left() + "/" + processes);
+      send(left() + suffix);
     } catch (IOException e) {
       if (!hasFired()) {
         failed(e);
@@ -141,7 +163,8 @@ final class Watchdog implements AutoCloseable {
 
   /** Ends the watchdog without triggering it. */
   @Override
-  public void close() {
+  public synchronized void close() {
+    closed = true;
     try {
       send("end");
     } catch (IOException e) {
