@@ -1,6 +1,9 @@
 package io.leasehold.harness.cli;
 
+import io.leasehold.store.disk.DurableFiles;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -30,10 +33,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (Connection connection = target.open(spec)) {
-      requireWritable();
-      String source =
-          Progress.during(
-              spec, "Saving a backup", progress -> connection.backup(file, progress::transferred));
+      String source = save(connection);
       BackupText backup = BackupText.of(file);
       PrintWriter out = spec.commandLine().getOut();
       out.println("Saved a backup of " + source + ": " + file);
@@ -43,9 +43,33 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     }
   }
 
-  private void requireWritable() {
+  /** Gives the file its name only once it is complete and synced. Returns its source. */
+  private String save(Connection connection) {
+    try (ScratchDirectory scratch = new ScratchDirectory()) {
+      Path download = scratch.createIn(writableDirectory()).resolve("unfinished");
+      String source =
+          Progress.during(
+              spec,
+              "Saving a backup",
+              progress -> connection.backup(download, progress::transferred));
+      DurableFiles.force(download);
+      DurableFiles.publish(download, file);
+      return source;
+    } catch (FileAlreadyExistsException e) {
+      throw alreadyExists();
+    } catch (IOException e) {
+      throw new CommandFailedException(
+          "%s cannot be written (%s); check its directory and the free space".formatted(file, e));
+    }
+  }
+
+  private CommandFailedException alreadyExists() {
+    return new CommandFailedException(file + " already exists; choose another file");
+  }
+
+  private Path writableDirectory() {
     if (Files.exists(file)) {
-      throw new CommandFailedException(file + " already exists; choose another file");
+      throw alreadyExists();
     }
     Path directory = file.toAbsolutePath().getParent();
     if (directory == null || !Files.isDirectory(directory)) {
@@ -54,5 +78,6 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     if (!Files.isWritable(directory)) {
       throw new CommandFailedException(directory + " is not writable; choose another directory");
     }
+    return directory;
   }
 }

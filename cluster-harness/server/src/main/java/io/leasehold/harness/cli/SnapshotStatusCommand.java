@@ -58,9 +58,10 @@ final class SnapshotStatusCommand implements Callable<Integer> {
   }
 
   private Summary verify() {
-    try {
+    try (ScratchDirectory scratch = new ScratchDirectory()) {
       BackupFile.Verified backup =
-          new BackupFile(file).verify(Path.of(System.getProperty("java.io.tmpdir")));
+          new BackupFile(file)
+              .verify(scratch.createIn(Path.of(System.getProperty("java.io.tmpdir"))));
       return new Summary(
           backup.contents().cluster(),
           backup.contents().savedAt().toString(),

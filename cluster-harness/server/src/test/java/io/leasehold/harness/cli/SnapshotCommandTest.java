@@ -45,6 +45,7 @@ final class SnapshotCommandTest {
         .startsWith("Saved a backup of the node at ")
         .endsWith(file + "\nLeases: 3, index: 41\nA majority confirmed this backup.\n");
     assertThat(file).isNotEmptyFile();
+    assertThat(folder.toFile().list()).containsExactly("leases.zip");
     Run nowhere = Run.of("snapshot", "save", folder.resolve("none/leases.zip").toString(), http);
     assertThat(nowhere.err()).contains("directory not found: " + folder.resolve("none"));
     Run again = Run.of("snapshot", "save", file.toString(), http);
@@ -84,7 +85,7 @@ final class SnapshotCommandTest {
 
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.err()).contains("the disk is full");
-    assertThat(file).doesNotExist();
+    assertThat(folder).isEmptyDirectory();
   }
 
   @Test

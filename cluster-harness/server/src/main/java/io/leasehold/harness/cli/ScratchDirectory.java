@@ -1,0 +1,53 @@
+package io.leasehold.harness.cli;
+
+import io.leasehold.store.disk.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/** A hidden directory that is deleted on close, or when a signal ends the JVM. Thread-safe. */
+final class ScratchDirectory implements AutoCloseable {
+  private static final int DELETE_ATTEMPTS = 10;
+
+  private final Thread hook = new Thread(this::delete, "leasehold-scratch");
+  private @Nullable Path directory;
+
+  /** Creates the directory. The lock makes an early shutdown wait until there is one to delete. */
+  synchronized Path createIn(Path parent) throws IOException {
+    Runtime.getRuntime().addShutdownHook(hook);
+    try {
+      directory = Files.createTempDirectory(parent, ".leasehold-");
+    } catch (IOException e) {
+      throw new IOException("cannot create a temporary directory in " + parent, e);
+    }
+    return directory;
+  }
+
+  /** Retries, because the command keeps creating and deleting files during a shutdown. */
+  private synchronized void delete() {
+    for (int attempt = 1;
+        attempt <= DELETE_ATTEMPTS && directory != null && Files.exists(directory);
+        attempt++) {
+      try {
+        DurableFiles.deleteTree(directory);
+      } catch (IOException e) {
+        if (attempt == DELETE_ATTEMPTS) {
+          LoggerFactory.getLogger(ScratchDirectory.class)
+              .error("Cannot delete {} ({}); delete it manually", directory, e.toString());
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    delete();
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException e) {
+      // The JVM is already shutting down.
+    }
+  }
+}
