@@ -79,7 +79,9 @@ final class ClientOptions {
 
   /** Returns a variable's value; empty if it is unset or blank. */
   Optional<String> variable(String name) {
-    return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
+    return Optional.ofNullable(environment.get(name))
+        .filter(value -> !value.isBlank())
+        .map(value -> LocaleInput.checkedVariable(name, value));
   }
 
   /** Returns the options that are on the command line. */
@@ -139,6 +141,8 @@ final class ClientOptions {
     for (String option : options.keySet()) {
       settings.keySet().removeIf(name -> name.matches(REPLACED.getOrDefault(option, option)));
     }
+    settings.keySet().removeAll(options.keySet());
+    settings.replaceAll(LocaleInput::checkedVariable);
     settings.putAll(options);
     return settings;
   }

@@ -82,6 +82,13 @@ public final class LeaseholdCommand implements Callable<Integer> {
   /** Must follow the subcommands, because picocli applies a setting only to existing ones. */
   private static CommandLine configure(CommandLine commandLine) {
     CommandText.register(commandLine);
+    commandLine
+        .getCommandSpec()
+        .preprocessor(
+            (arguments, spec, option, info) -> {
+              LocaleInput.checkArguments(commandLine, arguments);
+              return false;
+            });
     commandLine.setExpandAtFiles(false);
     run(commandLine).ifPresent(run -> run.setStopAtPositional(true));
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
@@ -95,6 +102,7 @@ public final class LeaseholdCommand implements Callable<Integer> {
   public static int executeAsMain(String... args) {
     CommandLine commandLine = commandLineFor(args);
     run(commandLine).ifPresent(run -> run.<RunCommand>getCommand().ownJvm());
+    LocaleOutput.install(commandLine);
     return commandLine.execute(args);
   }
 

@@ -121,8 +121,6 @@ final class RunCommand implements Callable<Integer> {
     String holder = owner == null ? "run-" + config.name().orElseThrow() : owner;
     LeaseSettings settings;
     try {
-      List.of(lease, holder, value).forEach(RunCommand::requireDecoded);
-      command.forEach(RunCommand::requireDecoded);
       settings = LeaseSettings.of(lease, holder, ttl).withValue(value);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
@@ -151,17 +149,6 @@ final class RunCommand implements Callable<Integer> {
           "--permits must be 1 to " + LeaseSemaphore.PERMITS_MAX + ": " + count);
     }
     return count;
-  }
-
-  /**
-   * The JVM replaces bytes that the locale cannot decode, which would name another lease or file.
-   */
-  private static void requireDecoded(String argument) {
-    if (argument.indexOf('\uFFFD') >= 0) {
-      throw new IllegalArgumentException(
-          "an argument is not valid in this locale's encoding: %s; use UTF-8 and set LC_ALL=C.UTF-8"
-              .formatted(Quoted.text(argument)));
-    }
   }
 
   private void report(String problem) {

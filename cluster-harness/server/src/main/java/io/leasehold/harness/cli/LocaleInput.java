@@ -1,0 +1,55 @@
+package io.leasehold.harness.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.leasehold.text.Quoted;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * Rejects input that the locale could not decode. The JVM replaces such bytes with U+FFFD, which
+ * would name another lease or file.
+ */
+final class LocaleInput {
+  private static final String ENCODING = System.getProperty("sun.jnu.encoding", "unknown");
+
+  private LocaleInput() {}
+
+  static void checkArguments(CommandLine command, List<String> arguments) {
+    for (String argument : arguments) {
+      if (isGarbled(argument, "cmdline")) {
+        throw new ParameterException(command, problem("the argument " + Quoted.text(argument)));
+      }
+    }
+  }
+
+  /** Returns the value. An error omits it, because it may be a password. */
+  static String checkedVariable(String name, String value) {
+    if (isGarbled(value, "environ")) {
+      throw new CommandFailedException(problem(name));
+    }
+    return value;
+  }
+
+  /** U+FFFD is also a valid character, which only the process' original bytes can show. */
+  private static boolean isGarbled(String text, String procFile) {
+    if (text.indexOf('\uFFFD') < 0) {
+      return false;
+    }
+    try {
+      return !ENCODING.equals(UTF_8.name())
+          || !Files.readString(Path.of("/proc/self", procFile)).contains(text);
+    } catch (IOException malformedOrMissing) {
+      return true;
+    }
+  }
+
+  private static String problem(String subject) {
+    return "%s is not valid in this locale's encoding, %s; use UTF-8 and set LC_ALL=C.UTF-8"
+        .formatted(subject, ENCODING);
+  }
+}

@@ -1,0 +1,136 @@
+package io.leasehold.harness.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leasehold.harness.Main;
+import io.leasehold.harness.http.HttpNodes;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Commands in their own process, which has a locale and receives signals. */
+@EnabledOnOs(OS.LINUX)
+final class CommandProcessIT {
+  @TempDir Path directory;
+  private final List<Process> started = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    started.forEach(Process::destroyForcibly);
+  }
+
+  @Test
+  void asciiLocaleGarblesNeitherArgumentsNorOutput() throws Exception {
+    try (HttpNodes nodes = new HttpNodes()) {
+      String http = hold(nodes, "%E8%AB%8B%E6%B1%82");
+
+      Run get = run("C", "get 請求" + http);
+      assertThat(get.err()).contains("locale", "LC_ALL=C.UTF-8");
+      assertThat(get.code()).isEqualTo(2);
+      assertThat(run("C", "leases --json" + http).out()).contains("\"name\":\"請求\"");
+      // From Java 18, the default charset is UTF-8 in every locale.
+      assertThat(run("C", "leases" + http).out()).containsAnyOf("\\u8acb\\u6c42", "請求");
+    }
+  }
+
+  @Test
+  void utf8LocaleRejectsInvalidBytesButNotTheReplacementCharacter() throws Exception {
+    try (HttpNodes nodes = new HttpNodes()) {
+      String http = hold(nodes, "%EF%BF%BD");
+
+      assertThat(run("C.UTF-8", "get \uFFFD" + http).code()).isZero();
+      assertThat(run("C.UTF-8", "get $(printf '\\374')" + http).err()).contains("locale");
+    }
+  }
+
+  @Test
+  void sigtermDuringASaveOverHttpLeavesNoFile() throws Exception {
+    try (FakeServer stalled =
+        new FakeServer(
+            exchange -> {
+              exchange.getResponseHeaders().add("Content-Type", "application/zip");
+              exchange.sendResponseHeaders(200, 2_000);
+              exchange.getResponseBody().write(new byte[1_000]);
+              exchange.getResponseBody().flush();
+            })) {
+      assertTerminatedSaveLeavesNothing("--http=" + stalled.address());
+    }
+  }
+
+  @Test
+  void sigtermDuringASaveFromAClientPortLeavesNoFile() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"))) {
+      assertTerminatedSaveLeavesNothing("--connect=127.0.0.1:" + silent.getLocalPort());
+    }
+  }
+
+  private void assertTerminatedSaveLeavesNothing(String connection) throws Exception {
+    Path backups = Files.createDirectory(directory.resolve("backups"));
+    Process save = start("C", "snapshot save backups/leases.zip " + connection);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () -> {
+              try (Stream<Path> files = Files.walk(backups)) {
+                return files.anyMatch(Files::isRegularFile);
+              }
+            });
+
+    save.destroy();
+
+    assertThat(finish(save).code()).isEqualTo(143);
+    assertThat(backups).isEmptyDirectory();
+  }
+
+  /** Acquires a lease, and returns the option that reaches its node. */
+  private static String hold(HttpNodes nodes, String encodedName) {
+    String path = "/leases/" + encodedName + "/acquire";
+    assertThat(nodes.send("n1", "POST", path, "{\"owner\":\"a\",\"ttl\":\"1m\"}").statusCode())
+        .isEqualTo(200);
+    return " --http=" + nodes.address("n1");
+  }
+
+  private Run run(String locale, String arguments) throws Exception {
+    return finish(start(locale, arguments));
+  }
+
+  /** Passes the arguments in a script, so that this JVM's locale does not change them. */
+  private Process start(String locale, String arguments) throws IOException {
+    Files.writeString(directory.resolve("script"), "exec \"$@\" " + arguments + " > out 2> err");
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            "sh",
+            "script",
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-cp",
+            System.getProperty("java.class.path"),
+            Main.class.getName());
+    builder.environment().put("LC_ALL", locale);
+    Process process = builder.directory(directory.toFile()).start();
+    started.add(process);
+    return process;
+  }
+
+  private Run finish(Process process) throws Exception {
+    assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
+    return new Run(
+        process.exitValue(),
+        Files.readString(directory.resolve("out")),
+        Files.readString(directory.resolve("err")));
+  }
+}

@@ -1,0 +1,44 @@
+package io.leasehold.harness.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.harness.http.HttpNodes;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class LocaleInputTest {
+  private static final String GARBLED = "gr\uFFFDn";
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "get ",
+        "watch ",
+        "leases --prefix=",
+        "revoke a --reason=",
+        "members remove ",
+        "snapshot save ",
+        "recover ",
+        "node --dir=",
+        "run --lease=a -- echo "
+      })
+  void garbledArgumentIsAUsageError(String command) {
+    Run run = Run.of((command + GARBLED).split(" ", -1));
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).contains("locale", "LC_ALL=C.UTF-8").hasLineCount(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"LEASEHOLD_TLS_PASSWORD, --connect=", "LEASEHOLD_TOKEN_FILE, --http="})
+  void garbledVariableIsNamedWithoutItsValue(String variable, String option) {
+    try (HttpNodes nodes = new HttpNodes()) {
+      Run run = Run.in(Map.of(variable, GARBLED), "revoke", "a", option + nodes.address("n1"));
+
+      assertThat(run.code()).isEqualTo(1);
+      assertThat(run.err()).contains(variable, "locale").doesNotContain(GARBLED);
+    }
+  }
+}
