@@ -2,6 +2,37 @@
 groups:
   - name: leasehold
     rules:
+      # A stopped process exports nothing, so this compares with the clusters of the last seven days.
+      # The last line keeps it firing afterwards; remove it if this Prometheus scrapes only clients.
+      - alert: LeaseholdAllMembersDown
+        expr: |
+          (max by (cluster) (max_over_time(leasehold_serving[7d])) unless on (cluster) leasehold_serving == 1)
+          or absent_over_time(leasehold_serving[6d])
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No member of {{ or $labels.cluster `any cluster` }} is serving, or none can be scraped"
+          remedy: "Start the members with their data directories, or fix the scrape. If the cluster was retired or renamed, silence this alert for its name for seven days."
+
+      - alert: LeaseholdClientDisconnected
+        expr: leasehold_remote_connected == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Client {{ $labels.node }} reaches no member of {{ $labels.cluster }}"
+          remedy: "It cannot acquire or renew leases. Its health gives the cause: check the members, the network and its certificate."
+
+      - alert: LeaseholdNoFailureTolerance
+        expr: max by (cluster) (leasehold_failure_tolerance) < 1 and max by (cluster) (leasehold_voters) >= 3
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.cluster }} cannot tolerate the failure of another voter"
+          remedy: "Pause restarts and rollouts. Run leasehold status to find the voter that is down or lagging, and start or replace it."
+
       - alert: LeaseholdNoLeader
         expr: leasehold_leader_known == 0
         for: 30s
@@ -55,11 +86,14 @@ groups:
           summary: "{{ $labels.node }} of {{ $labels.cluster }} is low on disk space or is not compacting its Raft log"
           remedy: "A full disk stops the member. Free some space, but never delete files in the data directory. The Raft log grows while a member lags or snapshots fail: check this node's log output and try RaftLeases.snapshot."
 
+      # The second line covers older versions, which lack the warning gauge and warn seven days ahead.
       - alert: LeaseholdCertificateExpiring
-        expr: leasehold_certificate_expiry_seconds < 7 * 24 * 3600
-        for: 5m
+        expr: |
+          leasehold_certificate_warning == 1
+          or (leasehold_certificate_expiry_seconds < 7 * 24 * 3600 unless leasehold_certificate_warning)
+        for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "A TLS certificate of {{ $labels.node }} in {{ $labels.cluster }} has {{ $value | humanizeDuration }} left"
+          summary: "A TLS certificate of {{ $labels.node }} in {{ $labels.cluster }} is about to expire or invalid"
           remedy: "Renew the file that the log of this member or client names; no restart is needed (security.md, Renewal and rotation). After the expiry, new connections fail and leases are lost."

@@ -236,7 +236,7 @@ public final class RemoteLeases implements LeaseProvider {
       RemoteMeters measured = new RemoteMeters(meters, config.cluster(), transport.node());
       assembly.closeFirst(measured);
       return measured.register(
-          () -> transport.status().member().isPresent(),
+          () -> transport.status().responsive(),
           transport::connections,
           () -> tls.map(ClientTls::timeToExpiry),
           () -> tls.flatMap(ClientTls::warning).isPresent(),

@@ -182,6 +182,27 @@ final class ConnectionProblemsIT {
     }
   }
 
+  /** The alert for a client that reaches no member relies on this. */
+  @Test
+  void connectedGaugeIsZeroDuringASilentPartition() {
+    start(member());
+    try (CuttableLink link = CuttableLink.to(port);
+        RemoteLeases client =
+            RemoteLeases.builder(at(link.port()).withoutDiscovery()).meters(meters).connect()) {
+      Lease lease = client.lease(LeaseSettings.of("invoices", "a", Duration.ofSeconds(3)));
+      await()
+          .atMost(LIMIT)
+          .ignoreExceptions()
+          .until(() -> lease.acquire().toCompletableFuture().join());
+      var connected = meters.get("leasehold.remote.connected").gauge();
+
+      link.cut();
+      await().atMost(LIMIT).until(() -> !lease.checkAlive() && connected.value() == 0);
+      link.mend();
+      await().atMost(LIMIT).until(() -> connected.value() == 1);
+    }
+  }
+
   @Test
   void explainsThePortsOfAPlaintextMember() {
     MemberConfig config = member();

@@ -135,6 +135,8 @@ final class MetricsIT {
       asked.addAll(named(expression));
     }
 
+    asked.remove("leasehold_remote_connected"); // only clients export it; see RemoteLeasesIT
+
     assertThat(asked).hasSizeGreaterThan(30);
     assertThat(series).containsAll(asked);
   }

@@ -33,7 +33,7 @@ public final class RemoteMeters implements AutoCloseable {
     registrations.add(
         Gauge.builder(
                 "leasehold.remote.connected", connected, source -> source.getAsBoolean() ? 1 : 0)
-            .description("1 while this client is connected to a member")
+            .description("1 while this client is connected to a member that responds")
             .tags(tags)
             .register(registry),
         connected);

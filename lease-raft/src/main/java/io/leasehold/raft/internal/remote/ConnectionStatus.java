@@ -7,17 +7,19 @@ import java.util.Optional;
 /**
  * A client's local view of its connection.
  *
+ * @param responsive whether there is a member, and it has not left a ping unanswered
  * @param problem why batches cannot be committed, if known
  */
 public record ConnectionStatus(
     Optional<String> member,
     Optional<Address> address,
     Optional<String> leader,
+    boolean responsive,
     Optional<String> problem) {
 
   static ConnectionStatus disconnected(String problem) {
     return new ConnectionStatus(
-        Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(problem));
+        Optional.empty(), Optional.empty(), Optional.empty(), false, Optional.of(problem));
   }
 
   static ConnectionStatus of(MemberStream stream) {
@@ -25,6 +27,7 @@ public record ConnectionStatus(
         Optional.of(stream.member()),
         Optional.of(stream.address()),
         leaderIn(stream.topology()),
+        stream.isResponsive(),
         problemOf(stream)
             .map(
                 problem ->

@@ -1,0 +1,306 @@
+# Tests of docs/prometheus-alerts.yml, run by .ci/alert-check. "1x5" is six samples of 1.
+rule_files: [../docs/prometheus-alerts.yml]
+evaluation_interval: 1m
+tests:
+  - name: one of two clusters loses its members one by one, and one returns
+    interval: 1m
+    input_series:
+      - series: 'leasehold_serving{cluster="shop", node="n1"}'
+        values: 1x4 stale
+      - series: 'leasehold_serving{cluster="shop", node="n2"}'
+        values: 1x9 stale _x180 1x5
+      - series: 'leasehold_serving{cluster="other", node="n1"}'
+        values: 1x200
+    alert_rule_test:
+      - {alertname: LeaseholdAllMembersDown, eval_time: 9m, exp_alerts: []}
+      - {alertname: LeaseholdAllMembersDown, eval_time: 10m, exp_alerts: []}
+      - alertname: LeaseholdAllMembersDown
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: shop}
+            exp_annotations:
+              summary: "No member of shop is serving, or none can be scraped"
+              remedy: &AllMembersDown "Start the members with their data directories, or fix the scrape. If the cluster was retired or renamed, silence this alert for its name for seven days."
+      - alertname: LeaseholdAllMembersDown
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: shop}
+            exp_annotations:
+              summary: "No member of shop is serving, or none can be scraped"
+              remedy: *AllMembersDown
+      - alertname: LeaseholdAllMembersDown
+        eval_time: 3h
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: shop}
+            exp_annotations:
+              summary: "No member of shop is serving, or none can be scraped"
+              remedy: *AllMembersDown
+      - {alertname: LeaseholdAllMembersDown, eval_time: 192m, exp_alerts: []}
+
+  - name: the only cluster stays down for more than a week
+    interval: 1m
+    input_series:
+      - series: 'leasehold_serving{cluster="shop", node="n1"}'
+        values: 1x4 stale
+    alert_rule_test:
+      - alertname: LeaseholdAllMembersDown
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: shop}
+            exp_annotations:
+              summary: "No member of shop is serving, or none can be scraped"
+              remedy: *AllMembersDown
+      - alertname: LeaseholdAllMembersDown
+        eval_time: 5d
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: shop}
+            exp_annotations:
+              summary: "No member of shop is serving, or none can be scraped"
+              remedy: *AllMembersDown
+      - alertname: LeaseholdAllMembersDown
+        eval_time: 7d
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: shop}
+            exp_annotations:
+              summary: "No member of shop is serving, or none can be scraped"
+              remedy: *AllMembersDown
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: "No member of any cluster is serving, or none can be scraped"
+              remedy: *AllMembersDown
+      - alertname: LeaseholdAllMembersDown
+        eval_time: 7d1h
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: "No member of any cluster is serving, or none can be scraped"
+              remedy: *AllMembersDown
+
+  - name: all members have stopped inside running processes
+    interval: 1m
+    input_series:
+      - series: 'leasehold_serving{cluster="shop", node="n1"}'
+        values: 1x4 0x5
+    alert_rule_test:
+      - {alertname: LeaseholdAllMembersDown, eval_time: 4m, exp_alerts: []}
+      - alertname: LeaseholdAllMembersDown
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: shop}
+            exp_annotations:
+              summary: "No member of shop is serving, or none can be scraped"
+              remedy: *AllMembersDown
+
+  - name: one client reaches no member, and another reconnects quickly
+    interval: 1m
+    input_series:
+      - series: 'leasehold_remote_connected{cluster="shop", node="c1"}'
+        values: 1 0x29 1
+      - series: 'leasehold_remote_connected{cluster="shop", node="c2"}'
+        values: 1 1 0 1x30
+    alert_rule_test:
+      - {alertname: LeaseholdClientDisconnected, eval_time: 1m, exp_alerts: []}
+      - alertname: LeaseholdClientDisconnected
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: shop, node: c1}
+            exp_annotations:
+              summary: "Client c1 reaches no member of shop"
+              remedy: &ClientDisconnected "It cannot acquire or renew leases. Its health gives the cause: check the members, the network and its certificate."
+      - alertname: LeaseholdClientDisconnected
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: shop, node: c1}
+            exp_annotations:
+              summary: "Client c1 reaches no member of shop"
+              remedy: *ClientDisconnected
+      - {alertname: LeaseholdClientDisconnected, eval_time: 31m, exp_alerts: []}
+
+  - name: a voter restarts and later stays down; a single member and one partitioned view do not count
+    interval: 1m
+    input_series:
+      - series: 'leasehold_failure_tolerance{cluster="shop", node="n1"}'
+        values: 1 0x3 1x4 0x9 1
+      - series: 'leasehold_voters{cluster="shop", node="n1"}'
+        values: 3x20
+      - series: 'leasehold_failure_tolerance{cluster="single", node="n1"}'
+        values: 0x20
+      - series: 'leasehold_voters{cluster="single", node="n1"}'
+        values: 1x20
+      - series: 'leasehold_failure_tolerance{cluster="five", node="n1"}'
+        values: 1x20
+      - series: 'leasehold_failure_tolerance{cluster="five", node="n2"}'
+        values: -1x20
+      - series: 'leasehold_voters{cluster="five", node="n1"}'
+        values: 5x20
+    alert_rule_test:
+      - {alertname: LeaseholdNoFailureTolerance, eval_time: 4m, exp_alerts: []}
+      - {alertname: LeaseholdNoFailureTolerance, eval_time: 14m, exp_alerts: []}
+      - alertname: LeaseholdNoFailureTolerance
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop}
+            exp_annotations:
+              summary: "shop cannot tolerate the failure of another voter"
+              remedy: &NoFailureTolerance "Pause restarts and rollouts. Run leasehold status to find the voter that is down or lagging, and start or replace it."
+      - {alertname: LeaseholdNoFailureTolerance, eval_time: 20m, exp_alerts: []}
+
+  - name: an election, and then a lost quorum
+    interval: 1m
+    input_series:
+      - series: 'leasehold_leader_known{cluster="shop", node="n1"}'
+        values: 1 0 1 0 0 1
+    alert_rule_test:
+      - {alertname: LeaseholdNoLeader, eval_time: 1m, exp_alerts: []}
+      - alertname: LeaseholdNoLeader
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: shop, node: n1}
+            exp_annotations:
+              summary: "n1 of shop has no leader and cannot acquire or renew leases"
+              remedy: &NoLeader "If all nodes report this, the quorum is lost: start the stopped members or fix the network. If only one does, check its health and connections. Do not restart running nodes."
+      - {alertname: LeaseholdNoLeader, eval_time: 5m, exp_alerts: []}
+
+  - name: renewals become slow
+    interval: 1m
+    input_series:
+      - series: 'leasehold_deadline_used_ratio_max{cluster="shop", node="n1"}'
+        values: 0.75x2 0.8x2
+    alert_rule_test:
+      - {alertname: LeaseholdCloseToDeadline, eval_time: 3m, exp_alerts: []}
+      - alertname: LeaseholdCloseToDeadline
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop, node: n1}
+            exp_annotations:
+              summary: "n1 of shop used 80% of the time to a lease deadline before a renewal was acknowledged"
+              remedy: &CloseToDeadline "Renewals are slow. Check for a slow disk on the leader, process pauses (garbage collection, CPU starvation) and packet loss. If these are normal here, raise the TTL."
+
+  - name: only unintended losses count
+    interval: 1m
+    input_series:
+      - series: 'leasehold_losses_total{cluster="shop", node="n1", reason="expired"}'
+        values: 0x4 1x10
+      - series: 'leasehold_losses_total{cluster="shop", node="n1", reason="revoked"}'
+        values: 0+1x15
+      - series: 'leasehold_losses_total{cluster="shop", node="n1", reason="taken-over"}'
+        values: 0+1x15
+    alert_rule_test:
+      - {alertname: LeaseholdLeasesLost, eval_time: 4m, exp_alerts: []}
+      - alertname: LeaseholdLeasesLost
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop, node: n1, reason: expired}
+            exp_annotations:
+              summary: "n1 of shop lost leases: expired"
+              remedy: &LeasesLost "unreachable, expired, session-lost: the node was paused or partitioned past a lease deadline; check its log, garbage collection and leader changes at that time. closed: it shut down without a quorum or while a lease was in use."
+      - {alertname: LeaseholdLeasesLost, eval_time: 12m, exp_alerts: []}
+
+  - name: a member is unresponsive or lags
+    interval: 1m
+    input_series:
+      - series: 'leasehold_members_ailing{cluster="shop", node="n1"}'
+        values: 0x4 1x5
+      - series: 'leasehold_behind_entries{cluster="other", node="n1"}'
+        values: 10000x4 10001x5
+    alert_rule_test:
+      - {alertname: LeaseholdMemberAiling, eval_time: 6m, exp_alerts: []}
+      - alertname: LeaseholdMemberAiling
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop}
+            exp_annotations:
+              summary: "A member of shop is unresponsive, lagging or waiting to be added"
+              remedy: &MemberAiling "The health or status of any serving node names the member and the remedy. Another failure could cost the quorum."
+          - exp_labels: {severity: warning, cluster: other}
+            exp_annotations:
+              summary: "A member of other is unresponsive, lagging or waiting to be added"
+              remedy: *MemberAiling
+
+  - name: a flush stalls or is slow
+    interval: 1m
+    input_series:
+      - series: 'leasehold_disk_stalled_seconds{cluster="shop", node="n2"}'
+        values: 1x2 2x2
+      - series: 'ratis_log_worker_flushTime_seconds_max{member="n1"}'
+        values: 0.5x2 0.6x2
+    alert_rule_test:
+      - {alertname: LeaseholdDiskSlow, eval_time: 3m, exp_alerts: []}
+      - alertname: LeaseholdDiskSlow
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop, node: n2}
+            exp_annotations:
+              summary: "Raft log writes are slow on n2"
+              remedy: &DiskSlow "Move the data directory to a less busy disk. A slow leader delays all requests, so if this node is the leader, call RaftLeases.transferLeadership meanwhile."
+          - exp_labels: {severity: warning, member: n1}
+            exp_annotations:
+              summary: "Raft log writes are slow on n1"
+              remedy: *DiskSlow
+
+  - name: little space, a large log or an old snapshot, but not a large table
+    interval: 1m
+    input_series:
+      - series: 'leasehold_disk_free_bytes{cluster="shop", node="n1"}'
+        values: 500000000x5 499999999x6
+      - series: 'leasehold_disk_used_bytes{cluster="shop", node="n2", part="log"}'
+        values: 1000000000x5 1000000001x6
+      - series: 'leasehold_disk_used_bytes{cluster="shop", node="n2", part="table"}'
+        values: 2000000000x12
+      - series: 'leasehold_snapshot_age_seconds{cluster="shop", node="n3"}'
+        values: 7200x5 7201x6
+    alert_rule_test:
+      - {alertname: LeaseholdDiskFills, eval_time: 10m, exp_alerts: []}
+      - alertname: LeaseholdDiskFills
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop, node: n1}
+            exp_annotations:
+              summary: "n1 of shop is low on disk space or is not compacting its Raft log"
+              remedy: &DiskFills "A full disk stops the member. Free some space, but never delete files in the data directory. The Raft log grows while a member lags or snapshots fail: check this node's log output and try RaftLeases.snapshot."
+          - exp_labels: {severity: warning, cluster: shop, node: n2, part: log}
+            exp_annotations:
+              summary: "n2 of shop is low on disk space or is not compacting its Raft log"
+              remedy: *DiskFills
+          - exp_labels: {severity: warning, cluster: shop, node: n3}
+            exp_annotations:
+              summary: "n3 of shop is low on disk space or is not compacting its Raft log"
+              remedy: *DiskFills
+
+  - name: a one-hour certificate is renewed late, and a node has no TLS
+    interval: 1m
+    input_series:
+      - series: 'leasehold_certificate_expiry_seconds{cluster="shop", node="n1"}'
+        values: 3600-60x50 3600
+      - series: 'leasehold_certificate_warning{cluster="shop", node="n1"}'
+        values: 0x44 1x5 0
+      - series: 'leasehold_certificate_expiry_seconds{cluster="shop", node="n2"}'
+        values: NaN NaN NaN
+      - series: 'leasehold_certificate_warning{cluster="shop", node="n2"}'
+        values: 0x2
+    alert_rule_test:
+      - {alertname: LeaseholdCertificateExpiring, eval_time: 2m, exp_alerts: []}
+      - {alertname: LeaseholdCertificateExpiring, eval_time: 44m, exp_alerts: []}
+      - alertname: LeaseholdCertificateExpiring
+        eval_time: 46m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop, node: n1}
+            exp_annotations:
+              summary: "A TLS certificate of n1 in shop is about to expire or invalid"
+              remedy: &CertificateExpiring "Renew the file that the log of this member or client names; no restart is needed (security.md, Renewal and rotation). After the expiry, new connections fail and leases are lost."
+      - {alertname: LeaseholdCertificateExpiring, eval_time: 51m, exp_alerts: []}
+
+  - name: an older version enters its last week
+    interval: 1m
+    input_series:
+      - series: 'leasehold_certificate_expiry_seconds{cluster="shop", node="n1"}'
+        values: 605100-60x10
+    alert_rule_test:
+      - {alertname: LeaseholdCertificateExpiring, eval_time: 5m, exp_alerts: []}
+      - alertname: LeaseholdCertificateExpiring
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop, node: n1}
+            exp_annotations:
+              summary: "A TLS certificate of n1 in shop is about to expire or invalid"
+              remedy: *CertificateExpiring
