@@ -1,5 +1,6 @@
 package io.leasehold.raft;
 
+import io.leasehold.store.StoreFigures;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -19,11 +20,12 @@ final class HealthCheck {
    */
   HealthCheck(
       Supplier<StoreStatus> status,
+      Supplier<StoreFigures> figures,
       Supplier<? extends CompletionStage<?>> quorumRead,
       Timer timer,
       Duration limit) {
     this.status = status;
-    this.quorum = new QuorumProbe(quorumRead, timer, limit);
+    this.quorum = new QuorumProbe(quorumRead, figures, timer, limit);
   }
 
   /** Completes within the timeout, on any thread; never fails. */

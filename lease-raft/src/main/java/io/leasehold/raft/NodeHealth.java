@@ -58,7 +58,17 @@ public record NodeHealth(State state, List<String> reasons, StoreStatus status) 
 
   /** Derives the health from local status only, without contacting a quorum. */
   static NodeHealth of(StoreStatus status) {
-    Optional<String> no = reasonNotToServe(status);
+    return withWarnings(status, reasonNotToServe(status));
+  }
+
+  /** Adds the result of a quorum check, unless the node has stopped, which is the real cause. */
+  static NodeHealth of(StoreStatus status, Optional<String> noQuorum) {
+    return noQuorum.isEmpty() || status.failure().isPresent()
+        ? of(status)
+        : withWarnings(status, noQuorum);
+  }
+
+  private static NodeHealth withWarnings(StoreStatus status, Optional<String> no) {
     List<String> reasons = new ArrayList<>();
     no.ifPresent(reasons::add);
     status.warning().ifPresent(reasons::add);
@@ -66,13 +76,6 @@ public record NodeHealth(State state, List<String> reasons, StoreStatus status) 
         .forEach((member, warning) -> reasons.add("member " + member + " " + warning));
     State serving = reasons.isEmpty() ? State.READY : State.DEGRADED;
     return new NodeHealth(no.isPresent() ? State.NOT_SERVING : serving, reasons, status);
-  }
-
-  /** Adds the result of a quorum check, unless the node has stopped, which is the real cause. */
-  static NodeHealth of(StoreStatus status, Optional<String> noQuorum) {
-    return noQuorum.isEmpty() || status.failure().isPresent()
-        ? of(status)
-        : new NodeHealth(State.NOT_SERVING, List.of(noQuorum.get()), status);
   }
 
   private static Optional<String> reasonNotToServe(StoreStatus now) {

@@ -1,7 +1,8 @@
 package io.leasehold.raft;
 
 import io.leasehold.concurrent.Futures;
-import io.leasehold.time.DurationText;
+import io.leasehold.store.StoreFigures;
+import io.leasehold.store.admin.CheckTimeout;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,6 +22,7 @@ final class QuorumProbe {
   static final Duration LIMIT = Duration.ofMillis(1_500);
 
   private final Supplier<? extends CompletionStage<?>> quorumRead;
+  private final Supplier<StoreFigures> replica;
   private final Timer timer;
   private final Duration limit;
   private final AtomicReference<@Nullable CompletableFuture<Optional<String>>> currentProbe =
@@ -28,10 +30,16 @@ final class QuorumProbe {
 
   /**
    * @param quorumRead a request that succeeds only with a quorum
-   * @param limit the timeout of that request
+   * @param replica shows whether a timeout has a local cause
+   * @param limit the timeout of the request
    */
-  QuorumProbe(Supplier<? extends CompletionStage<?>> quorumRead, Timer timer, Duration limit) {
+  QuorumProbe(
+      Supplier<? extends CompletionStage<?>> quorumRead,
+      Supplier<StoreFigures> replica,
+      Timer timer,
+      Duration limit) {
     this.quorumRead = quorumRead;
+    this.replica = replica;
     this.timer = timer;
     this.limit = limit;
   }
@@ -59,12 +67,7 @@ final class QuorumProbe {
   private void begin(CompletableFuture<Optional<String>> probe) {
     Timer.Cancellable timeout =
         timer.schedule(
-            limit,
-            () ->
-                probe.complete(
-                    Optional.of(
-                        "no quorum responded within %s; check that a majority of the members is running and reachable"
-                            .formatted(DurationText.of(limit)))));
+            limit, () -> probe.complete(Optional.of(CheckTimeout.explain(limit, replica.get()))));
     var unused =
         quorumRead
             .get()

@@ -83,7 +83,11 @@ public final class RaftLeases implements LeaseProvider {
     this.provider = provider;
     this.healthCheck =
         new HealthCheck(
-            store::status, provider::readWithQuorum, runtime.timer(), QuorumProbe.LIMIT);
+            store::status,
+            store::figures,
+            provider::readWithQuorum,
+            runtime.timer(),
+            QuorumProbe.LIMIT);
   }
 
   /**

@@ -18,6 +18,7 @@ import io.leasehold.raft.internal.runtime.SharedTimer;
 import io.leasehold.raft.internal.runtime.SystemClocks;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.raft.meters.RemoteMeters;
+import io.leasehold.store.StoreFigures;
 import io.leasehold.store.admin.AdminEndpoint;
 import io.leasehold.store.guard.ClientTls;
 import io.leasehold.text.ProcessName;
@@ -62,7 +63,11 @@ public final class RemoteLeases implements LeaseProvider {
     this.transport = transport;
     this.provider = provider;
     this.quorum =
-        new QuorumProbe(provider::readWithQuorum, provider.runtime().timer(), QuorumProbe.LIMIT);
+        new QuorumProbe(
+            provider::readWithQuorum,
+            () -> StoreFigures.NONE,
+            provider.runtime().timer(),
+            QuorumProbe.LIMIT);
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.store.Member;
+import io.leasehold.store.StoreFigures;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
@@ -24,7 +25,9 @@ final class HealthCheckTest {
   private final VirtualTime time = new VirtualTime();
   private final List<CompletableFuture<String>> questions = new ArrayList<>();
   private StoreStatus status = with(Optional.of("n2"), Optional.empty(), Optional.empty());
-  private final HealthCheck check = new HealthCheck(() -> status, this::ask, time, LIMIT);
+  private StoreFigures figures = StoreFigures.NONE;
+  private final HealthCheck check =
+      new HealthCheck(() -> status, () -> figures, this::ask, time, LIMIT);
 
   private CompletableFuture<String> ask() {
     CompletableFuture<String> question = new CompletableFuture<>();
@@ -94,6 +97,7 @@ final class HealthCheckTest {
     HealthCheck failing =
         new HealthCheck(
             () -> status,
+            () -> figures,
             () -> CompletableFuture.completedFuture("answer"),
             (delay, task) -> {
               if (broken.getAndSet(false)) {
@@ -240,5 +244,42 @@ final class HealthCheckTest {
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new NodeHealth(NodeHealth.State.READY, List.of("slow"), status))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  private NodeHealth timedOut(long entriesBehind, Duration diskStall) {
+    figures =
+        new StoreFigures(
+            entriesBehind,
+            0,
+            0,
+            Duration.ZERO,
+            0,
+            Duration.ZERO,
+            diskStall,
+            StoreFigures.DiskUse.NOT_MEASURED);
+    CompletionStage<NodeHealth> health = check.look();
+    time.advance(LIMIT);
+    return result(health);
+  }
+
+  @Test
+  void timeoutNamesALocalCauseInsteadOfTheQuorum() {
+    assertThat(timedOut(1, Duration.ofSeconds(1)).reason()).startsWith("this member's disk");
+    assertThat(timedOut(1, Duration.ZERO).reason()).startsWith("this member lags");
+    assertThat(timedOut(0, Duration.ofMillis(200)).reason()).startsWith("no quorum");
+  }
+
+  @Test
+  void timeoutKeepsTheWarnings() {
+    status =
+        with(
+            Optional.of("n2"),
+            Optional.empty(),
+            Optional.of("the disk is full"),
+            Map.of("n2", "is silent"),
+            Optional.empty());
+
+    assertThat(timedOut(0, Duration.ZERO).reasons())
+        .endsWith("the disk is full", "member n2 is silent");
   }
 }

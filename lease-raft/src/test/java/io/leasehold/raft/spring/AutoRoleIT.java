@@ -79,6 +79,7 @@ final class AutoRoleIT {
         .as("status needs no quorum")
         .extractingByKey("cluster")
         .hasFieldOrPropertyWithValue("serves", false)
+        .hasFieldOrPropertyWithValue("failureTolerance", -1)
         .extracting("members", LIST)
         .extracting("state")
         .containsExactly("NOT_SERVING", "NOT_SERVING", "UNREACHABLE");

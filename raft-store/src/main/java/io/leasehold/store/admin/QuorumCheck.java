@@ -4,7 +4,6 @@ import io.leasehold.store.LeaseStore;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;
@@ -36,11 +35,7 @@ final class QuorumCheck {
     Timer.Cancellable timeLimit =
         timer.schedule(
             timeout,
-            () ->
-                result.complete(
-                    Optional.of(
-                        "no quorum responded within %s; check that a majority of the members is running and reachable"
-                            .formatted(DurationText.of(timeout)))));
+            () -> result.complete(Optional.of(CheckTimeout.explain(timeout, replica.figures()))));
     attempt(result);
     return result.whenComplete((outcome, failure) -> timeLimit.cancel());
   }

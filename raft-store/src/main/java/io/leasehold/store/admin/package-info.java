@@ -1,7 +1,8 @@
 /**
  * Internal: administrative requests and their audit log. Clients share {@link
  * io.leasehold.store.admin.AdminProtocol}, {@link io.leasehold.store.admin.AdminEndpoint}, {@link
- * io.leasehold.store.admin.FailureTolerance} and {@link io.leasehold.store.admin.AdminCodec}.
+ * io.leasehold.store.admin.CheckTimeout}, {@link io.leasehold.store.admin.FailureTolerance} and
+ * {@link io.leasehold.store.admin.AdminCodec}.
  */
 @Internal
 @NullMarked
