@@ -1,6 +1,7 @@
 package io.leasehold.harness.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
@@ -68,6 +69,18 @@ final class ConnectIT {
         .isEqualTo(EmbeddedCluster.IDS);
     assertThat(succeed("members").lines().skip(1).map(line -> line.split(" +", -1)[2]))
         .containsExactlyInAnyOrder("LEADER", "FOLLOWER", "FOLLOWER");
+  }
+
+  @Test
+  void threeVotersTolerateOneFailure() {
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(
+            () ->
+                assertThat(succeed("status", "--require-tolerance=1", "--json").lines())
+                    .hasSize(3)
+                    .allMatch(line -> line.endsWith(",\"failureTolerance\":1}")));
+    assertThat(as("ops", "status", "--require-tolerance=2").code()).isOne();
   }
 
   @Test

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -62,7 +63,9 @@ final class ClientPortConnection implements Connection {
   public StatusReport status() {
     ClusterStatus status = clusterStatus();
     return new ClusterReport(
-        status.cluster(), status.members().stream().map(MemberReport::of).toList());
+        status.cluster(),
+        status.members().stream().map(MemberReport::of).toList(),
+        OptionalInt.of(status.failureTolerance()));
   }
 
   @Override

@@ -3,13 +3,15 @@ package io.leasehold.harness.cli;
 import io.leasehold.harness.wire.MemberReport;
 import io.leasehold.text.Quoted;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help.Ansi.Style;
 
 /** The status of all members: a table, followed by their problems. */
-record ClusterReport(String cluster, List<MemberReport> members) implements StatusReport {
+record ClusterReport(String cluster, List<MemberReport> members, OptionalInt failureTolerance)
+    implements StatusReport {
   @Override
   public boolean serves() {
     return members.stream().anyMatch(MemberReport::healthy);

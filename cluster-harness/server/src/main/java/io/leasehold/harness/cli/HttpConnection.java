@@ -21,6 +21,8 @@ import io.leasehold.text.Quoted;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,13 +45,17 @@ final class HttpConnection implements Connection {
   @Override
   public StatusReport status() {
     StatusView status = await(node.status());
+    // An older node rejects the request, and the rest of the status is still useful.
+    CompletableFuture<OptionalInt> tolerance =
+        node.failureTolerance().exceptionally(failure -> OptionalInt.empty());
     try {
-      return new NodeReport(NodeView.serving(status, await(node.health())));
+      return new NodeReport(NodeView.serving(status, await(node.health())), await(tolerance));
     } catch (NodeCallException e) {
       if (e.status() != SERVICE_UNAVAILABLE) {
         throw e;
       }
-      return new NodeReport(NodeView.notServing(status, String.valueOf(e.getMessage())));
+      return new NodeReport(
+          NodeView.notServing(status, String.valueOf(e.getMessage())), await(tolerance));
     }
   }
 

@@ -49,7 +49,7 @@ final class MembersAddCommand implements Callable<Integer> {
               unused -> connection.addMember(member));
       json.print(
           spec,
-          List.of(members.view()),
+          List.of(members.json()),
           colors -> member.id() + " is now a member.\n" + members.table(colors));
       return 0;
     }

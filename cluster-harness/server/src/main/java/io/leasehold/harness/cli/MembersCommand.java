@@ -32,7 +32,7 @@ final class MembersCommand implements Callable<Integer> {
     try (Connection connection = target.open(spec)) {
       Membership members = connection.members();
       String footnote = members.footnote().map(line -> line + "\n").orElse("");
-      json.print(spec, List.of(members.view()), colors -> members.table(colors) + footnote);
+      json.print(spec, List.of(members.json()), colors -> members.table(colors) + footnote);
       return 0;
     }
   }

@@ -40,7 +40,7 @@ final class MembersRemoveCommand implements Callable<Integer> {
           Progress.during(spec, "Removing " + id, unused -> connection.removeMember(removed));
       json.print(
           spec,
-          List.of(members.view()),
+          List.of(members.json()),
           colors -> id + " is no longer a member.\n" + members.table(colors));
       return 0;
     }

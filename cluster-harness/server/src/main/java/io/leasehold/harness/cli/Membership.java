@@ -1,5 +1,7 @@
 package io.leasehold.harness.cli;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.harness.wire.MemberReport;
 import io.leasehold.harness.wire.StatusView;
@@ -8,6 +10,7 @@ import io.leasehold.raft.NodeHealth;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.text.Quoted;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -47,6 +50,17 @@ record Membership(StatusView view, boolean addressed, Map<String, MemberReport> 
   Membership without(String id) {
     return new Membership(view.without(id), addressed, reports);
   }
+
+  /** Returns the view with the table's roles, for which the released record has no component. */
+  Object json() {
+    return new Json(
+        view, view.members().stream().map(member -> new WithRole(member, role(member))).toList());
+  }
+
+  record Json(
+      @JsonUnwrapped @JsonIgnoreProperties("members") StatusView view, List<WithRole> members) {}
+
+  record WithRole(@JsonUnwrapped StatusView.MemberView member, String role) {}
 
   String table(Colors colors) {
     Table table = new Table("MEMBER", "ADDRESS", "ROLE", "");

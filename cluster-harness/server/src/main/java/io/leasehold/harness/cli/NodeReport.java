@@ -3,11 +3,12 @@ package io.leasehold.harness.cli;
 import io.leasehold.harness.wire.NodeView;
 import io.leasehold.harness.wire.StatusView;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Help.Ansi.Style;
 
 /** The status of one node. */
-record NodeReport(NodeView view) implements StatusReport {
+record NodeReport(NodeView view, OptionalInt failureTolerance) implements StatusReport {
   @Override
   public boolean serves() {
     return view.healthy();

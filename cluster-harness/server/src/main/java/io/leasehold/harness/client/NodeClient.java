@@ -2,6 +2,7 @@ package io.leasehold.harness.client;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.wire.AcquireAnswer;
@@ -35,6 +36,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -207,6 +209,14 @@ public final class NodeClient {
   /** Returns the node's view of itself and the cluster. */
   public CompletableFuture<StatusView> status() {
     return call(request("/status").build(), text -> Wire.read(text, StatusView.class));
+  }
+
+  /** Checks how many more voters can fail: -1 without a quorum. An older node rejects this. */
+  public CompletableFuture<OptionalInt> failureTolerance() {
+    return call(
+            request("/status?tolerance=true").build(),
+            text -> Wire.read(text, JsonNode.class).path("failureTolerance"))
+        .thenApply(field -> field.isInt() ? OptionalInt.of(field.intValue()) : OptionalInt.empty());
   }
 
   /** Transfers leadership to a member. */

@@ -6,6 +6,8 @@ import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The operations of the local member that the HTTP API exposes. Thread-safe. */
@@ -16,6 +18,11 @@ public interface MemberControl {
 
   /** Checks whether the member can serve. The stage never fails. */
   CompletionStage<NodeHealth> health();
+
+  /** Checks how many more voters can fail: -1 without a quorum, and empty if unknown. */
+  default CompletionStage<OptionalInt> failureTolerance() {
+    return CompletableFuture.completedFuture(OptionalInt.empty());
+  }
 
   /** Transfers leadership, and completes with whether that member is now the leader. */
   CompletionStage<Boolean> transferLeadership(String to);

@@ -3,6 +3,7 @@ package io.leasehold.harness.http;
 import io.leasehold.harness.wire.DigestView;
 import io.leasehold.harness.wire.SnapshotAnswer;
 import io.leasehold.harness.wire.StatusView;
+import io.leasehold.harness.wire.ToleranceView;
 import io.leasehold.harness.wire.TransferAnswer;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.Member;
@@ -27,8 +28,15 @@ final class MemberRoutes {
   }
 
   void status(Exchange exchange) {
-    exchange.query();
-    exchange.answer(StatusView.of(member.status()));
+    switch (exchange.query("tolerance").getOrDefault("tolerance", "false")) {
+      case "false" -> exchange.answer(StatusView.of(member.status()));
+      case "true" ->
+          exchange.onSuccess(
+              member.failureTolerance(),
+              tolerance ->
+                  exchange.answer(ToleranceView.of(StatusView.of(member.status()), tolerance)));
+      default -> throw Refusal.invalid("tolerance", "tolerance must be true or false");
+    }
   }
 
   void transfer(Exchange exchange) {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletionStage;
 
@@ -70,6 +71,11 @@ final class LocalMember implements Backend, MemberControl {
   @Override
   public CompletionStage<NodeHealth> health() {
     return leases.health();
+  }
+
+  @Override
+  public CompletionStage<OptionalInt> failureTolerance() {
+    return leases.admin().status().thenApply(status -> OptionalInt.of(status.failureTolerance()));
   }
 
   @Override

@@ -3,6 +3,8 @@ package io.leasehold.harness.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.http.HttpNodes;
+import io.leasehold.harness.wire.StatusView;
+import io.leasehold.harness.wire.Wire;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -77,5 +79,14 @@ final class MembersCommandTest {
         .isEqualTo("leasehold members add: n4 does not answer at 127.0.0.1:9004\n");
     assertThat(removed.code()).isEqualTo(1);
     assertThat(removed.err()).contains("must be one of the members: n9");
+  }
+
+  @Test
+  void jsonAddsTheRolesToTheStatus() {
+    String json = Run.of("members", "--http=" + nodes.address("n2"), "--json").out();
+
+    assertThat(json).contains("9001\",\"role\":\"LEADER\"}", "9002\",\"role\":\"FOLLOWER\"}");
+    assertThat(Wire.read(json, StatusView.class))
+        .isEqualTo(Wire.read(nodes.send("n2", "GET", "/status", "").body(), StatusView.class));
   }
 }

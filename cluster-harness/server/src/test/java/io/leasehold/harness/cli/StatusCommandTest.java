@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.harness.http.HttpNodes;
 import io.leasehold.raft.NodeHealth;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class StatusCommandTest {
 
@@ -81,5 +84,42 @@ final class StatusCommandTest {
     assertThat(ill.out())
         .contains("\"healthy\":false,\"state\":\"NOT_SERVING\",\"reason\":\"")
         .hasLineCount(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, 1, 0, 1 voter",
+    "2, 1, 0, 2 voters",
+    "0, 0, 0, 0 (",
+    "0, 1, 1, 0 (",
+    "1, 2, 1, 1 voter",
+    "-1, 0, 1, none"
+  })
+  void exitCodeComparesTheToleranceWithTheRequiredOne(
+      int actual, int required, int code, String text) {
+    nodes.tolerance = OptionalInt.of(actual);
+
+    Run run = Run.of("status", http, "--require-tolerance=" + required);
+
+    assertThat(run.code()).isEqualTo(code);
+    assertThat(run.err()).hasLineCount(code);
+    assertThat(run.out()).contains("Failure tolerance: " + text);
+    assertThat(Run.of("status", http, "--json").out())
+        .startsWith("{\"node\":\"n2\",")
+        .endsWith(",\"failureTolerance\":" + actual + "}\n");
+  }
+
+  @Test
+  void unknownToleranceMeetsNoRequirement() {
+    Run run = Run.of("status", http, "--require-tolerance=0");
+
+    assertThat(run.code()).isOne();
+    assertThat(run.err()).contains("did not report the failure tolerance");
+  }
+
+  @Test
+  void invalidToleranceArgumentsAreRejected() {
+    assertThat(Run.of("status", http, "--require-tolerance=-1").code()).isEqualTo(2);
+    assertThat(nodes.send("n2", "GET", "/status?tolerance=1", "").statusCode()).isEqualTo(400);
   }
 }

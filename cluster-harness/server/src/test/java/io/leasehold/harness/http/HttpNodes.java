@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +55,9 @@ public final class HttpNodes implements AutoCloseable {
 
   /** Overrides a node's health, which is READY by default. */
   public final Map<String, NodeHealth.State> health = new ConcurrentHashMap<>();
+
+  /** The failure tolerance that the nodes report. */
+  public volatile OptionalInt tolerance = OptionalInt.empty();
 
   public final VirtualTime time = new VirtualTime();
   public final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
@@ -167,6 +171,11 @@ public final class HttpNodes implements AutoCloseable {
     @Override
     public StoreStatus status() {
       return HttpNodes.this.status(node);
+    }
+
+    @Override
+    public CompletionStage<OptionalInt> failureTolerance() {
+      return CompletableFuture.completedFuture(tolerance);
     }
 
     @Override
