@@ -7,6 +7,8 @@ import io.leasehold.bench.scale.ScaleProcess.LoadResult;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.WorkFolder;
+import io.leasehold.store.Member;
+import io.leasehold.store.disk.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,6 +50,13 @@ public final class RollingUpgrade implements Callable<Integer> {
           "Remote clients of each version; 0 for release b6c38a8 (default: ${DEFAULT-VALUE}).")
   int clientsEach;
 
+  @Option(
+      names = "--moved",
+      description =
+          "Grow the old cluster from one member and move it to new addresses first. After the"
+              + " upgrade, replace a wiped member.")
+  boolean moved;
+
   private final List<ScaleProcess> nodes = new ArrayList<>();
   private final List<ScaleProcess> clients = new ArrayList<>();
   private final List<Integer> clientPorts = FreePorts.find(3);
@@ -60,20 +69,22 @@ public final class RollingUpgrade implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    try (WorkFolder folder = WorkFolder.create("upgrade")) {
-      try {
-        upgrade(ClusterPlan.ofThree(folder.path()));
-      } finally {
-        clients.forEach(ScaleProcess::kill);
-        nodes.forEach(ScaleProcess::kill);
-      }
+    WorkFolder folder = WorkFolder.create("upgrade");
+    System.out.println("Data and logs, which are kept after a failure: " + folder.path());
+    try {
+      upgrade(ClusterPlan.ofThree(folder.path()));
+    } finally {
+      clients.forEach(ScaleProcess::kill);
+      nodes.forEach(ScaleProcess::kill);
     }
+    folder.close();
     return 0;
   }
 
-  private void upgrade(ClusterPlan plan) throws IOException {
+  private void upgrade(ClusterPlan first) throws IOException {
     String oldClassPath =
-        oldJar.toRealPath() + File.pathSeparator + extractNodeClass(plan.folder());
+        oldJar.toRealPath() + File.pathSeparator + extractNodeClass(first.folder());
+    ClusterPlan plan = moved ? growAndStop(first, oldClassPath) : first;
     List<String> seeds = new ArrayList<>();
     for (int place = 0; place < 3; place++) {
       nodes.add(start(plan, place, oldClassPath));
@@ -86,12 +97,48 @@ public final class RollingUpgrade implements Callable<Integer> {
       clients.add(
           ScaleProcess.clients(plan, "new-clients", ScaleProcess.OWN_CLASS_PATH, all, clientsEach));
     }
+    clients.forEach(client -> client.hold(1, TTL));
     restart(plan, 0, 2, "old node closes under an old leader");
     restart(plan, 0, 2, "new node closes under an old leader");
     restart(plan, 1, 0, "old node closes under a new leader");
     restart(plan, 1, 0, "new node closes under a new leader, one old member left");
     restart(plan, 2, 2, "last old node closes while it leads");
     restart(plan, 1, 0, "new node closes in the upgraded cluster");
+    if (moved) {
+      replaceWiped(plan);
+      restart(plan, 1, 0, "the replaced member completes the quorum");
+      restart(plan, 0, 2, "the replaced member leads");
+    }
+  }
+
+  /** Grows a cluster from one member, stops it, and returns the same members at new addresses. */
+  private ClusterPlan growAndStop(ClusterPlan plan, String classPath) throws IOException {
+    for (int place = 0; place < 3; place++) {
+      ClusterPlan grown = new ClusterPlan(plan.members().subList(0, place + 1), plan.folder());
+      nodes.add(start(grown, place, classPath));
+      if (place > 0) {
+        nodes.get(0).add(plan.members().get(place), nodes.get(place));
+      }
+      nodes.get(place).awaitQuorum();
+    }
+    ClusterPlan next = ClusterPlan.ofThree(plan.folder()); // while the old ports are in use
+    nodes.forEach(ScaleProcess::shutDown);
+    nodes.clear();
+    System.out.println(
+        "grown at %s, moving to %s"
+            .formatted(Member.textOf(plan.members()), Member.textOf(next.members())));
+    return next;
+  }
+
+  private void replaceWiped(ClusterPlan plan) throws IOException {
+    Member wiped = plan.members().get(2);
+    List<ScaleProcess> others = loadAllBut(nodes.get(2));
+    nodes.get(2).kill();
+    DurableFiles.deleteTree(plan.folder().resolve(wiped.id()));
+    nodes.set(2, start(plan, 2, ScaleProcess.OWN_CLASS_PATH));
+    nodes.get(0).add(wiped, nodes.get(2));
+    nodes.get(2).requireServing(TTL);
+    check(others, "a wiped member is replaced");
   }
 
   private ScaleProcess start(ClusterPlan plan, int place, String classPath) throws IOException {
@@ -103,15 +150,26 @@ public final class RollingUpgrade implements Callable<Integer> {
   private void restart(ClusterPlan plan, int place, int leader, String step) throws IOException {
     nodes.get(leader).lead();
     ScaleProcess closing = nodes.get(place);
+    List<ScaleProcess> others = loadAllBut(closing);
+    closing.hold(size, TTL);
+    closing.shutDown();
+    nodes.set(place, start(plan, place, ScaleProcess.OWN_CLASS_PATH));
+    nodes.get(place).awaitFreed(closing, size);
+    check(others, step);
+  }
+
+  private List<ScaleProcess> loadAllBut(ScaleProcess closing) {
     List<ScaleProcess> others =
         Stream.concat(nodes.stream(), clients.stream())
             .filter(node -> !node.equals(closing))
             .toList();
     others.forEach(node -> node.startLoad(TTL));
-    closing.hold(size, TTL);
-    closing.shutDown();
-    nodes.set(place, start(plan, place, ScaleProcess.OWN_CLASS_PATH));
-    nodes.get(place).awaitFreed(closing, size);
+    return others;
+  }
+
+  /** Ends the load, and checks its results, the clients' first leases and the digests. */
+  private void check(List<ScaleProcess> others, String step) {
+    clients.forEach(client -> client.requireHeld(1));
     List<LoadResult> results = others.stream().map(ScaleProcess::stopLoad).toList();
     List<String> digests = Patience.until("Digests at one index", TTL, this::digestsAtOneIndex);
     if (digests.stream().distinct().count() != 1

@@ -111,6 +111,12 @@ final class ScaleNode {
       case "find" -> outcome(leases.inspector().find(words[1]).thenApply(Optional::isPresent));
       case "lead" -> outcome(member().transferLeadership(id));
       case "hold" -> hold(Integer.parseInt(words[1]), Duration.parse(words[2]));
+      case "alive" -> held.stream().filter(Lease::checkAlive).count();
+      case "add" ->
+          join(
+              member()
+                  .addMember(Member.parseAll(words[1]).get(0))
+                  .handle((done, failure) -> failure == null ? "true" : failure.toString()));
       case "load" -> startLoad(Duration.parse(words[1]));
       case "stop" -> stopLoad();
       case "applied" -> member().status().appliedIndex();

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -83,6 +84,23 @@ final class ScaleProcess implements AutoCloseable {
 
   void hold(int count, Duration ttl) {
     expect("hold " + count + " " + ttl, Integer.toString(count));
+  }
+
+  /** Fails unless this many of the leases of {@link #hold} have been held without a break. */
+  void requireHeld(int count) {
+    expect("alive", Integer.toString(count));
+  }
+
+  /** Fails unless a read succeeds within the limit, or the request timeout if that is longer. */
+  void requireServing(Duration limit) {
+    Patience.until(
+        id + " serves", limit, () -> Optional.of(ask("find nothing")).filter("false"::equals));
+  }
+
+  /** Adds or replaces a member, once its process has started. */
+  void add(Member member, ScaleProcess process) {
+    process.ask("applied");
+    expect("add " + Member.textOf(List.of(member)), "true");
   }
 
   /** Waits until an even sample of another node's leases, with the first and last, is free. */
