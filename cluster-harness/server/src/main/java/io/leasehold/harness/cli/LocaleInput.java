@@ -35,6 +35,20 @@ final class LocaleInput {
     return value;
   }
 
+  /**
+   * The JVM resolves a relative path against the garbled name of the working directory. That
+   * remains allowed if a directory of that name exists, because a node may have its data there.
+   */
+  static Path checkedPath(String text) {
+    Path path = Path.of(text);
+    if (!path.isAbsolute()
+        && System.getProperty("user.dir", "").indexOf('\uFFFD') >= 0
+        && !Files.isDirectory(Path.of("").toAbsolutePath())) {
+      throw new IllegalArgumentException(problem("the working directory's name"));
+    }
+    return path;
+  }
+
   /** U+FFFD is also a valid character, which only the process' original bytes can show. */
   private static boolean isGarbled(String text, String procFile) {
     if (text.indexOf('\uFFFD') < 0) {

@@ -57,6 +57,13 @@ final class CommandProcessIT {
   }
 
   @Test
+  void relativePathInAGarbledWorkingDirectoryIsRejected() throws Exception {
+    Run run = finish(startScript("C", "mkdir ü; (cd ü; \"$@\" snapshot status a.zip); rmdir ü"));
+
+    assertThat(run.err()).contains("working directory", "LC_ALL=C.UTF-8");
+  }
+
+  @Test
   void sigtermDuringASaveOverHttpLeavesNoFile() throws Exception {
     try (FakeServer stalled =
         new FakeServer(
@@ -109,7 +116,11 @@ final class CommandProcessIT {
 
   /** Passes the arguments in a script, so that this JVM's locale does not change them. */
   private Process start(String locale, String arguments) throws IOException {
-    Files.writeString(directory.resolve("script"), "exec \"$@\" " + arguments + " > out 2> err");
+    return startScript(locale, "exec \"$@\" " + arguments);
+  }
+
+  private Process startScript(String locale, String script) throws IOException {
+    Files.writeString(directory.resolve("script"), "exec > out 2> err; " + script);
     ProcessBuilder builder =
         new ProcessBuilder(
             "sh",
