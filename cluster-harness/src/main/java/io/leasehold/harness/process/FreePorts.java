@@ -48,26 +48,27 @@ public final class FreePorts {
     return List.copyOf(ports);
   }
 
-  /** Ports that stay reserved until it is closed, however many others are found. Thread-safe. */
+  /** Ports that stay reserved until it is closed, however many others are found. */
   public static final class Reservation implements AutoCloseable {
 
     private final List<DatagramSocket> sockets = new ArrayList<>();
 
     /** Reserves another port. */
     public int next() {
-      synchronized (FreePorts.class) {
-        int port = find(1).get(0);
-        sockets.add(RESERVED.removeLast());
-        return port;
-      }
+      DatagramSocket socket = takeReserved();
+      sockets.add(socket);
+      return socket.getLocalPort();
     }
 
     @Override
     public void close() {
-      synchronized (FreePorts.class) {
-        sockets.forEach(DatagramSocket::close);
-      }
+      sockets.forEach(DatagramSocket::close);
     }
+  }
+
+  private static synchronized DatagramSocket takeReserved() {
+    find(1);
+    return RESERVED.removeLast();
   }
 
   /** UDP first: even a look at a port that another has reserved might keep its node off it. */

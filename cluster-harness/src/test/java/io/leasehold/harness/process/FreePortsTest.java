@@ -14,6 +14,17 @@ final class FreePortsTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   @Test
+  void reservationOutlastsLaterSearches() {
+    try (FreePorts.Reservation reservation = new FreePorts.Reservation()) {
+      int port = reservation.next();
+
+      assertThat(FreePorts.find(501)).doesNotContain(port);
+
+      assertThat(FreePorts.reserve(port)).isFalse();
+    }
+  }
+
+  @Test
   void aPortStaysReservedWhileItsNodeIsDown() throws IOException {
     int port = FreePorts.find(1).get(0);
 

@@ -1,0 +1,54 @@
+package io.leasehold.harness.drill;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.harness.Main;
+import io.leasehold.harness.process.Program;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** Runs the command in its own JVM. Isolated, because its concurrent clusters use all cores. */
+@Isolated
+final class RandomDrillIT {
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path temporary;
+
+  @Test
+  void fourSeedsPassOneOfThemWithTls() throws Exception {
+    assertThat(run("--seed=1", "--seeds=4", "--steps=10")).contains("All 4 checks passed");
+  }
+
+  @Test
+  void memberIsReplacedAfterGrowthAfterAMoveAndDespiteAReadError() throws Exception {
+    assertThat(
+            run(
+                "--replay=start 1; add n2; add n3; wipe n1 stale",
+                "--replay=start 3; move all together; wipe n3",
+                "--replay=start 3; wipe n3 read-error=leader@0"))
+        .contains("All 3 checks passed");
+  }
+
+  private String run(String... options) throws IOException, InterruptedException {
+    List<String> command =
+        Program.command(
+            List.of("-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + temporary), Main.class);
+    command.addAll(List.of("drill", "random", "--parallel=4"));
+    command.addAll(List.of(options));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    try {
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertThat(process.waitFor()).as(output).isZero();
+      assertThat(temporary).isEmptyDirectory();
+      return output;
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}
