@@ -55,14 +55,15 @@ final class Injection implements AutoCloseable {
   private boolean inject(Fault fault) {
     Patience.rest(Duration.ofMillis(fault.delayMillis()));
     return Retry.occurs(
-        VICTIM_LIMIT, () -> victim(fault).map(node -> inject(fault.type(), node)).orElse(false));
+        VICTIM_LIMIT, () -> victim(fault).map(node -> inject(fault, node)).orElse(false));
   }
 
-  private boolean inject(Fault.Type type, Node victim) {
+  private boolean inject(Fault fault, Node victim) {
+    Fault.Type type = fault.type();
     if (type == Fault.Type.CRASH) {
       return victim.crashAndRestart();
     }
-    if (!victim.damageLog(type)) {
+    if (!victim.damageLog(fault)) {
       return false;
     }
     LOG.info("{} begins on {}", Words.of(type), victim.id());

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -48,17 +49,20 @@ final class LogDamage {
     file.write(ByteBuffer.wrap(new byte[] {(byte) ~first.get(0)}), 0);
   }
 
-  /** Puts directories at the names of the next segments, so that creating one fails. */
-  void failWrites(Path segments, long nextIndex) {
+  /**
+   * Puts symbolic links at the names of the next segments, so that creating one fails.
+   *
+   * @param dangling whether Ratis gets an IOException; otherwise it finds that the file exists, and
+   *     closes itself
+   */
+  void failWrites(Path segments, long nextIndex, boolean dangling) throws IOException {
+    Path target = Path.of(dangling ? "missing/segment" : ".");
     for (long index = nextIndex; index < nextIndex + BLOCKED_INDEXES; index++) {
-      Path blocked = segments.resolve("log_inprogress_" + index);
-      if (blocked.toFile().mkdir()) {
-        repairs.add(
-            () -> {
-              if (Files.isDirectory(blocked)) {
-                Files.deleteIfExists(blocked);
-              }
-            });
+      try {
+        Path link = Files.createSymbolicLink(segments.resolve("log_inprogress_" + index), target);
+        repairs.add(() -> Files.deleteIfExists(link));
+      } catch (FileAlreadyExistsException ignored) {
+        // This is the open segment.
       }
     }
   }

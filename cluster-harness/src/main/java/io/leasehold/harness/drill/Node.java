@@ -134,7 +134,7 @@ final class Node {
   }
 
   /** Damages the log until the next repair or stop; returns false if there is none to damage. */
-  synchronized boolean damageLog(Fault.Type type) {
+  synchronized boolean damageLog(Fault fault) {
     Optional<Path> segments =
         status()
             .flatMap(now -> groupDirectory())
@@ -143,11 +143,12 @@ final class Node {
     if (segments.isEmpty()) {
       return false;
     }
-    if (type == Fault.Type.WRITE_ERROR) {
-      damage.failWrites(segments.get(), leases().status().appliedIndex() + 1);
-      return true;
-    }
     try {
+      if (fault.type() == Fault.Type.WRITE_ERROR) {
+        long next = leases().status().appliedIndex() + 1;
+        damage.failWrites(segments.get(), next, fault.delayMillis() % 2 == 0);
+        return true;
+      }
       return damage.failReads(segments.get());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
