@@ -221,6 +221,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
     return parts.tls.map(MemberTls::timeToExpiry);
   }
 
+  @Override
   public boolean hasCertificateWarning() {
     return parts.tls.filter(MemberTls::hasCertificateWarning).isPresent();
   }
