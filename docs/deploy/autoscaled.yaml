@@ -50,6 +50,7 @@ spec: # the autoscaler sets the replicas
       labels: {app: app}
     spec:
       securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001}
+      terminationGracePeriodSeconds: 70
       topologySpreadConstraints: # an even spread of all pods could still put two voters in one zone
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
@@ -59,6 +60,7 @@ spec: # the autoscaler sets the replicas
               - {key: statefulset.kubernetes.io/pod-name, operator: In, values: [app-0, app-1, app-2]}
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
+          minDomains: 3 # with fewer hosts, a voter waits instead of sharing one
           whenUnsatisfiable: DoNotSchedule
           labelSelector:
             matchExpressions:
@@ -70,7 +72,8 @@ spec: # the autoscaler sets the replicas
             matchLabels: {app: app}
       containers:
         - name: app
-          image: shop:local # your application; the probe is Spring Boot's
+          image: shop:local # your application; the probes are Spring Boot's
+          securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false}
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -87,6 +90,7 @@ spec: # the autoscaler sets the replicas
             - name: LEASEHOLD_CLIENT_ADVERTISED_ADDRESS
               value: $(POD).app-leases.$(NAMESPACE).svc:7201
             - {name: LEASEHOLD_CLIENT_ADMINS, value: admin}
+            - {name: LEASEHOLD_BOOTSTRAP, value: "true"} # set to "false" once the cluster is running
             - {name: LEASEHOLD_AUTO_REPLACE_AFTER, value: 1m}
             - {name: LEASEHOLD_TLS_KEY, value: /etc/leasehold/members/$(POD).key}
             - {name: LEASEHOLD_TLS_CERTIFICATES, value: /etc/leasehold/members/$(POD).crt}
@@ -99,6 +103,14 @@ spec: # the autoscaler sets the replicas
             - {name: raft, containerPort: 7101}
             - {name: client, containerPort: 7201}
             - {name: http, containerPort: 8080}
+          startupProbe:
+            httpGet: {path: /actuator/health/liveness, port: http}
+            timeoutSeconds: 5
+            periodSeconds: 5
+            failureThreshold: 60
+          livenessProbe:
+            httpGet: {path: /actuator/health/liveness, port: http}
+            timeoutSeconds: 5
           readinessProbe: # the disruption budget and rolling updates rely on it
             httpGet: {path: /actuator/health/readiness, port: http}
             timeoutSeconds: 5
@@ -110,7 +122,10 @@ spec: # the autoscaler sets the replicas
             - {name: data, mountPath: /var/lib/leasehold}
             - {name: members, mountPath: /etc/leasehold/members, readOnly: true}
             - {name: client, mountPath: /etc/leasehold/client, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
       volumes:
+        - name: tmp
+          emptyDir: {}
         - name: members
           secret: {secretName: leasehold-members}
         - name: client

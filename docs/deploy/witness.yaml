@@ -36,6 +36,7 @@ spec:
       labels: {app: shop, member-of: shop-raft}
     spec:
       securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001}
+      terminationGracePeriodSeconds: 70
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -44,10 +45,13 @@ spec:
                 matchLabels: {member-of: shop-raft}
       containers:
         - name: shop
-          image: shop:local # your application; add its ports, probes and resources
+          image: shop:local # your application; the probes are Spring Boot's
+          securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false}
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: LEASEHOLD_CLUSTER
               value: shop
             - name: LEASEHOLD_ID
@@ -66,19 +70,42 @@ spec:
               value: "7201"
             - name: LEASEHOLD_CLIENT_ADMINS
               value: admin
+            - name: LEASEHOLD_CLIENT_ADVERTISED_ADDRESS
+              value: $(POD).shop-raft.$(NAMESPACE).svc:7201
             - name: LEASEHOLD_TLS_KEY
               value: /etc/leasehold/$(POD).key
             - name: LEASEHOLD_TLS_CERTIFICATES
               value: /etc/leasehold/$(POD).crt
             - name: LEASEHOLD_TLS_TRUSTED
               value: /etc/leasehold/ca.crt
+            - name: MANAGEMENT_ENDPOINT_HEALTH_GROUP_READINESS_INCLUDE
+              value: readinessState,leasehold
           ports:
             - {name: raft, containerPort: 7101}
             - {name: client, containerPort: 7201}
+            - {name: http, containerPort: 8080}
+          startupProbe:
+            httpGet: {path: /actuator/health/liveness, port: http}
+            timeoutSeconds: 5
+            periodSeconds: 5
+            failureThreshold: 60
+          livenessProbe:
+            httpGet: {path: /actuator/health/liveness, port: http}
+            timeoutSeconds: 5
+          readinessProbe: # the disruption budget and rolling updates rely on it
+            httpGet: {path: /actuator/health/readiness, port: http}
+            timeoutSeconds: 5
+            periodSeconds: 5
+          resources:
+            requests: {cpu: 500m, memory: 1Gi}
+            limits: {memory: 1Gi}
           volumeMounts:
             - {name: data, mountPath: /var/lib/leasehold}
             - {name: secrets, mountPath: /etc/leasehold, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
       volumes:
+        - name: tmp
+          emptyDir: {}
         - name: secrets
           secret: {secretName: leasehold-members}
   volumeClaimTemplates:
@@ -105,6 +132,7 @@ spec:
       labels: {app: witness, member-of: shop-raft}
     spec:
       securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001}
+      terminationGracePeriodSeconds: 70
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -118,6 +146,8 @@ spec:
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
           args:
             - node
             - --cluster=shop
@@ -130,6 +160,7 @@ spec:
             - --bind-host=0.0.0.0
             - --client-port=7201
             - --client-admins=admin
+            - --client-advertised-address=$(POD).shop-raft.$(NAMESPACE).svc:7201
             - --http=0.0.0.0:8080
             - --http-token-file=/etc/leasehold/http-token
             - --tls-key=/etc/leasehold/$(POD).key

@@ -40,7 +40,7 @@ final class DeploymentIT {
 
   @Test
   @EnabledIf(value = ApiServer.IS_INSTALLED, disabledReason = ApiServer.IS_MISSING)
-  void apiServerAcceptsTheManifestsAndRejectsAMisspelledField() throws Exception {
+  void kubernetesAcceptsTheManifestsStrictlyAndSeparatesTheVoters() throws Exception {
     try (ApiServer server = ApiServer.start(directory);
         KubernetesClient client = server.client(ApiServer.User.ADMIN)) {
       String misspelled =
@@ -49,19 +49,48 @@ final class DeploymentIT {
               () -> client.resource(misspelled).fieldValidation(Validation.STRICT).create())
           .hasMessageContainingAll("unknown field", "readonly");
 
-      for (HasMetadata resource :
-          read(LocalPods.FILES.toFile().list((parent, name) -> name.endsWith(".yaml")))) {
+      for (HasMetadata resource : readAll()) {
         client.resource(resource).fieldValidation(Validation.STRICT).create();
       }
 
       assertThat(client.policy().v1().podDisruptionBudget().list().getItems())
           .map(budget -> podsUnder(budget, client))
           .containsExactly(3L, 3L, 3L);
+
+      assumeTrue(Programs.areInstalled("kube-scheduler"), "kube-scheduler is not on the path");
+      try (Scheduler scheduler = new Scheduler(directory, client)) {
+        assertThirdVoterWaitsForAThirdHost(scheduler);
+      }
+    }
+  }
+
+  private static void assertThirdVoterWaitsForAThirdHost(Scheduler scheduler) {
+    List<List<String>> clusters =
+        List.of(
+            List.of("leasehold-0", "leasehold-1", "leasehold-2"),
+            List.of("shop-0", "shop-1", "witness-0"),
+            List.of("app-0", "app-1", "app-2"));
+    scheduler.addHost("a");
+    scheduler.addHost("b");
+    for (List<String> voters : clusters) {
+      assertThat(voters)
+          .map(voter -> scheduler.place(voter).orElse("pending"))
+          .as("hosts of %s", voters)
+          .containsExactlyInAnyOrder("a", "b", "pending");
+    }
+    assertThat(scheduler.place("app-3")).as("a client may share a voter's host").isPresent();
+
+    scheduler.addHost("c");
+
+    for (List<String> voters : clusters) {
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> assertThat(scheduler.hostOf(voters.get(2))).hasValue("c"));
     }
   }
 
   @Test
-  void clientsTakeTurnsWhileAMemberIsDown() throws Exception {
+  void rolloutIsRejectedButClientsTakeTurnsWhileAMemberIsDown() throws Exception {
     try (LocalPods pods = pods("members.yaml", "clients.yaml")) {
       pods.start("leasehold-0");
       waiting(pods).until(() -> pods.probe("leasehold-0", Container::getStartupProbe) == 200);
@@ -74,11 +103,16 @@ final class DeploymentIT {
         waiting(pods).until(() -> pods.probe(member, Container::getReadinessProbe) == 200);
       }
 
-      assertThat(pods.administer("leasehold-1", "status"))
-          .contains("leasehold-0", "leasehold-1", "leasehold-2");
+      waiting(pods)
+          .untilAsserted(
+              () ->
+                  assertThat(rollOut(pods))
+                      .contains(
+                          "leasehold-0", "leasehold-1", "leasehold-2", "kubectl apply", "exit 0"));
       assertThat(pods.output("leasehold-0")).as("kubectl logs").contains(" INFO ");
 
       pods.delete("leasehold-0");
+      assertThat(rollOut(pods)).contains("leasehold-2", "exit 1").doesNotContain("kubectl");
       pods.start("worker-0", "worker-1");
 
       assertFailover(pods, "worker-0", "worker-1");
@@ -93,10 +127,29 @@ final class DeploymentIT {
       assertThat(pods.probe("witness-0", Container::getStartupProbe)).isEqualTo(200);
       assertThat(pods.probe("witness-0", Container::getLivenessProbe)).isEqualTo(200);
 
-      assertThat(pods.administer("witness-0", "status")).contains("shop-0", "shop-1");
+      assertThat(pods.administer("witness-0", "leasehold status")).contains("shop-0", "shop-1");
 
       assertFailover(pods, "shop-0", "shop-1");
     }
+  }
+
+  @Test
+  void autoscaledPodBeyondTheVotersAcquiresAsAClient() throws Exception {
+    try (LocalPods pods = pods("autoscaled.yaml")) {
+      pods.start("app-0", "app-1", "app-2", "app-3");
+
+      waiting(pods).until(() -> token(pods, "app-3") > 0);
+    }
+  }
+
+  /** Runs the manual's commands with a kubectl that only prints its arguments. */
+  private static String rollOut(LocalPods pods) throws Exception {
+    Matcher commands =
+        Pattern.compile("(?s)### Rollouts\n.*?```sh\n(.*?)```")
+            .matcher(Files.readString(LocalPods.FILES.resolveSibling("deployment.md")));
+    assertThat(commands.find()).isTrue();
+    return pods.administer(
+        "leasehold-1", "kubectl() { echo kubectl \"$@\"; }\n" + commands.group(1) + "echo exit $?");
   }
 
   private static void assertFailover(LocalPods pods, String one, String other) throws Exception {
@@ -152,6 +205,10 @@ final class DeploymentIT {
   private LocalPods pods(String... files) throws Exception {
     assumeTrue(Programs.areInstalled("openssl"), "openssl is not on the path");
     return new LocalPods(directory, read(files));
+  }
+
+  static List<HasMetadata> readAll() throws IOException {
+    return read(LocalPods.FILES.toFile().list((parent, name) -> name.endsWith(".yaml")));
   }
 
   private static List<HasMetadata> read(String... files) throws IOException {

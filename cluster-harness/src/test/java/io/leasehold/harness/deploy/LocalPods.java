@@ -17,8 +17,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.NodePlan;
 import io.leasehold.harness.process.Program;
-import io.leasehold.raft.MemberConfig;
-import io.leasehold.raft.RaftLeases;
+import io.leasehold.raft.Leasehold;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -31,6 +30,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -51,10 +51,13 @@ final class LocalPods implements AutoCloseable {
   static final class Application {
     private Application() {}
 
-    public static void main(String[] args) {
-      MemberConfig config = MemberConfig.fromEnvironment();
-      RaftLeases leases = RaftLeases.start(config);
-      Lease lease = leases.lease(LeaseSettings.of("orders", config.id(), Duration.ofSeconds(2)));
+    public static void main(String[] args) throws InterruptedException {
+      String pod = System.getenv("POD");
+      // The instances of an autoscaled application all work at once.
+      String name = System.getenv("LEASEHOLD_ROLE") == null ? "orders" : pod;
+      Lease lease =
+          Leasehold.startFromEnvironment()
+              .lease(LeaseSettings.of(name, pod, Duration.ofSeconds(2)));
       while (!lease
           .acquire(Duration.ofHours(1))
           .exceptionally(noQuorum -> false)
@@ -63,6 +66,7 @@ final class LocalPods implements AutoCloseable {
         System.out.println("retrying");
       }
       System.out.println("working with token " + lease.fencingToken().orElseThrow());
+      Thread.currentThread().join(); // a client has only daemon threads
     }
   }
 
@@ -71,6 +75,8 @@ final class LocalPods implements AutoCloseable {
 
   private static final Path LAUNCHER =
       FILES.resolve("../../cluster-harness/server/target/leasehold");
+
+  private static final int AUTOSCALED_REPLICAS = 4;
 
   private final Path directory;
   private final Map<String, Pod> pods = new LinkedHashMap<>();
@@ -89,7 +95,8 @@ final class LocalPods implements AutoCloseable {
         assertThat(set.getSpec().getPodManagementPolicy()).isEqualTo("Parallel");
         String service = set.getSpec().getServiceName();
         assertThat(resources).anyMatch(other -> publishes(other, set), "publishes the pods' names");
-        for (String name : add(set, set.getSpec().getTemplate(), set.getSpec().getReplicas())) {
+        int replicas = Objects.requireNonNullElse(set.getSpec().getReplicas(), AUTOSCALED_REPLICAS);
+        for (String name : add(set, set.getSpec().getTemplate(), replicas)) {
           hosts.add(
               "%s %s.%s %2$s.%3$s.default.svc %3$s"
                   .formatted(pods.get(name).address(), name, service));
@@ -177,22 +184,31 @@ final class LocalPods implements AutoCloseable {
     return List.of(LAUNCHER.toString());
   }
 
-  /** Runs a command as the admin, as through a port forward to one pod, and returns its output. */
-  String administer(String pod, String... arguments) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of(LAUNCHER.toString()));
-    command.addAll(List.of(arguments));
-    ProcessBuilder builder = new ProcessBuilder(command);
+  /**
+   * Runs a shell script as the admin, as through a port forward to one pod, and returns its output.
+   */
+  String administer(String pod, String script) throws IOException, InterruptedException {
+    ProcessBuilder builder = new ProcessBuilder("sh", "-c", script);
     builder
         .environment()
         .putAll(
             Map.of(
-                "JAVA_HOME", System.getProperty("java.home"),
-                "LEASEHOLD_CLUSTER", "shop",
-                "LEASEHOLD_CONNECT", pods.get(pod).address() + ":" + ports.get("7201"),
-                "LEASEHOLD_DISCOVERY", "false",
-                "LEASEHOLD_TLS_KEY", "leasehold-admin/admin.key",
-                "LEASEHOLD_TLS_CERTIFICATES", "leasehold-admin/admin.crt",
-                "LEASEHOLD_TLS_TRUSTED", "leasehold-admin/ca.crt"));
+                "PATH",
+                LAUNCHER.getParent() + ":" + System.getenv("PATH"),
+                "JAVA_HOME",
+                System.getProperty("java.home"),
+                "LEASEHOLD_CLUSTER",
+                "shop",
+                "LEASEHOLD_CONNECT",
+                pods.get(pod).address() + ":" + ports.get("7201"),
+                "LEASEHOLD_DISCOVERY",
+                "false",
+                "LEASEHOLD_TLS_KEY",
+                "leasehold-admin/admin.key",
+                "LEASEHOLD_TLS_CERTIFICATES",
+                "leasehold-admin/admin.crt",
+                "LEASEHOLD_TLS_TRUSTED",
+                "leasehold-admin/ca.crt"));
     int code = launch("admin", builder).waitFor();
     assertThat(code).as(output("admin")).isZero();
     return output("admin");
@@ -206,6 +222,9 @@ final class LocalPods implements AutoCloseable {
             .matcher(original.replace("0.0.0.0", pod.address()))
             .replaceAll(number -> ports.getOrDefault(number.group(), number.group()));
     for (VolumeMount mount : pod.container().getVolumeMounts()) {
+      if (mount.getMountPath().equals("/tmp")) {
+        continue; // no setting names it, but the local paths may
+      }
       Path local = Files.createDirectories(directory.resolve(name + "/lost+found")).getParent();
       for (Volume volume : pod.template().getSpec().getVolumes()) {
         if (volume.getName().equals(mount.getName())) {
