@@ -132,15 +132,16 @@ final class SessionResumptionTest {
   @EnumSource
   void sessionEndsWithThePeersIntermediateOrCertificate(Side side) throws IOException {
     connectAndResume(side);
+    now = PemFiles.read(ofMember.get(0)).chain().get(1).getNotAfter().toInstant();
+    assertThat(resumes()).isTrue();
     X509Certificate renewed = present(side, 1);
+    now = now.plusMillis(1);
+    assertThat(resumes()).isFalse();
 
-    for (X509Certificate expiring :
-        List.of(PemFiles.read(ofMember.get(0)).chain().get(1), renewed)) {
-      now = expiring.getNotAfter().toInstant();
-      assertThat(resumes()).isTrue();
-      now = now.plusMillis(1);
-      assertThat(resumes()).isFalse();
-    }
+    now = renewed.getNotAfter().toInstant();
+    assertThat(resumes()).isTrue();
+    now = now.plusMillis(1);
+    assertThat(resumes()).isFalse();
   }
 
   @ParameterizedTest
