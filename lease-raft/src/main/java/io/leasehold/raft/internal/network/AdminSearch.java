@@ -109,7 +109,7 @@ final class AdminSearch implements AutoCloseable {
     }
     channels.add(channel);
     pending++;
-    long openedNanos = System.nanoTime(); // Netty's timeouts run on real time
+    long openedNanos = network.ticker.nanos();
     var unused =
         AdminProtocol.call(channel, query, timeout)
             .exceptionally(
@@ -134,7 +134,7 @@ final class AdminSearch implements AutoCloseable {
         status,
         trailers != null && !trailers.keys().isEmpty(),
         network.tls(),
-        Duration.ofNanos(System.nanoTime() - openedNanos));
+        Duration.ofNanos(network.ticker.nanos() - openedNanos));
   }
 
   private boolean accept(Result result, Function<AdminResponse, Fit> rating) {

@@ -7,6 +7,7 @@ import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.guard.ClientTls;
+import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,14 +24,17 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
   private final Network.Listener listener;
   private final Optional<ClientTls> tls;
   private final CompletableFuture<ManagedChannel> channel = new CompletableFuture<>();
-  private final long openedNanos = System.nanoTime(); // Netty's timeouts run on real time
+  private final long openedNanos;
+  private final Ticker ticker;
   private volatile @Nullable ClientCall<Request, Response> call;
   private volatile boolean responded;
   private volatile boolean established;
 
-  GrpcConnection(Network.Listener listener, Optional<ClientTls> tls) {
+  GrpcConnection(Network.Listener listener, Optional<ClientTls> tls, Ticker ticker) {
     this.listener = listener;
     this.tls = tls;
+    this.ticker = ticker;
+    this.openedNanos = ticker.nanos();
   }
 
   void start(ManagedChannel opened, Request hello) {
@@ -74,6 +78,6 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
                 status,
                 responded || !trailers.keys().isEmpty(),
                 tls,
-                Duration.ofNanos(System.nanoTime() - openedNanos)));
+                Duration.ofNanos(ticker.nanos() - openedNanos)));
   }
 }

@@ -9,6 +9,7 @@ import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.guard.ClientTls;
 import io.leasehold.store.workaround.GrpcLogging;
+import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,6 +36,9 @@ import org.apache.ratis.thirdparty.io.netty.util.NetUtil;
  * lookups and reads of TLS files run on short-lived threads. Thread-safe.
  */
 public final class GrpcNetwork implements Network, AutoCloseable {
+
+  /** Times connection attempts against Netty's timeouts, which run on real time. */
+  final Ticker ticker = System::nanoTime;
 
   private final Optional<ClientTls> tls;
   private final boolean insecureNetwork;
@@ -88,7 +92,7 @@ public final class GrpcNetwork implements Network, AutoCloseable {
 
   @Override
   public Connection open(Address address, Request hello, Listener listener) {
-    GrpcConnection connection = new GrpcConnection(listener, tls);
+    GrpcConnection connection = new GrpcConnection(listener, tls, ticker);
     // With gRPC loaded, a plaintext connection to an IP address starts without blocking.
     Executor starter =
         loaded && tls.isEmpty() && NetUtil.isValidIpV4Address(address.host())
