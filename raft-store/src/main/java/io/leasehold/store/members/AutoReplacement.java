@@ -72,8 +72,13 @@ public final class AutoReplacement {
   }
 
   public void tick() {
-    if (local.lead().map(lead -> lead.silentFor(POLL_PAUSE).isEmpty()).orElse(true)) {
-      policy.reset();
+    Optional<LeaderView> lead = local.lead();
+    if (lead.isEmpty() || lead.get().silentFor(POLL_PAUSE).isEmpty()) {
+      policy.retain(roster.configuredOthers());
+      boolean sameLeader = lead.isPresent() && lead.get().lasts().compareTo(POLL_PAUSE) >= 0;
+      policy
+          .reset(sameLeader ? "it acknowledges entries again" : "leadership has changed")
+          .forEach(this::perform);
     } else if (!polling && ticker.nanos() - polledNanos >= POLL_PAUSE.toNanos()) {
       polledNanos = ticker.nanos();
       CompletableFuture<Map<String, PeerInfo>> answers = membership.poll();
@@ -101,6 +106,12 @@ public final class AutoReplacement {
           node,
           waiting.former().member().id(),
           DurationText.of(delay));
+    } else if (step instanceof ReplacementPolicy.Interrupted interrupted) {
+      LOG.warn(
+          "node {}: the wait to replace {} is reset, because {}",
+          node,
+          interrupted.former().member().id(),
+          interrupted.reason());
     } else if (step instanceof Limited limited) {
       LOG.warn(
           "node {}: {} has a new, empty data directory, but {}",

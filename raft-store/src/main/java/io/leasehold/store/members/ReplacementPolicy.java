@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the leader replaces a member that has lost its data directory (correctness.md, P21).
@@ -62,6 +61,9 @@ final class ReplacementPolicy {
   /** The wait for a member has started. */
   record Waiting(ConfiguredMember former) implements Step {}
 
+  /** The wait for a member has ended without a replacement. It starts again from the beginning. */
+  record Interrupted(ConfiguredMember former, String reason) implements Step {}
+
   /** The hourly limit postpones a replacement. */
   record Limited(ConfiguredMember former, Duration remaining) implements Step {}
 
@@ -76,13 +78,14 @@ final class ReplacementPolicy {
     ANNOUNCED
   }
 
-  /** An uninterrupted series of responses from one new data directory. */
+  /** The time in which only one new data directory has responded at a member's address. */
   private static final class Wait {
     final ConfiguredMember former;
     final RaftPeerId successor;
     final long sinceNanos;
     long dueNanos;
     Phase phase = Phase.NEW;
+    boolean formerResponded;
 
     Wait(ConfiguredMember former, RaftPeerId successor, long sinceNanos, Duration delay) {
       this.former = former;
@@ -101,41 +104,51 @@ final class ReplacementPolicy {
   /** Returns the steps that a poll leads to, with at most one replacement at a time. */
   List<Step> decide(Poll poll) {
     long now = ticker.nanos();
-    Map<String, Wait> before = now - polledNanos > GAP_MAX.toNanos() ? Map.of() : Map.copyOf(waits);
-    polledNanos = now;
-    waits.clear();
     List<Step> steps = new ArrayList<>();
+    if (now - polledNanos > GAP_MAX.toNanos()) {
+      steps.addAll(reset("the leader was paused"));
+    }
+    polledNanos = now;
+    retain(poll.others());
     for (ConfiguredMember member : poll.others()) {
-      String name = member.member().id();
-      PeerInfo answer = poll.answers().get(name);
-      if (answer != null && member.isReplaceableBy(answer, poll.group())) {
-        Wait wait = continued(before.get(name), member, answer.peer(), poll.lead(), now);
-        waits.put(name, wait);
-        advance(wait, poll, now).ifPresent(steps::add);
+      PeerInfo answer = poll.answers().get(member.member().id());
+      if (answer != null) { // A missed poll says nothing about the directory.
+        observe(member, answer, poll, steps);
       }
     }
     return steps;
   }
 
-  /**
-   * Restarts the wait if anything has changed. The former peer may still acknowledge entries over
-   * an old connection while its address already leads to the new node.
-   */
-  private Wait continued(
-      @Nullable Wait wait,
-      ConfiguredMember member,
-      RaftPeerId successor,
-      LeaderView lead,
-      long now) {
-    if (wait == null || !wait.former.equals(member) || !wait.successor.equals(successor)) {
-      return new Wait(member, successor, now, delay);
+  private void observe(ConfiguredMember member, PeerInfo answer, Poll poll, List<Step> steps) {
+    String name = member.member().id();
+    long now = polledNanos;
+    boolean replaceable = member.isReplaceableBy(answer, poll.group());
+    Wait wait = waits.remove(name);
+    if (wait != null && !(replaceable && wait.successor.equals(answer.peer()))) {
+      if (!changing) {
+        steps.add(
+            new Interrupted(member, "the node at its address has another data directory or role"));
+      }
+      wait = null;
     }
-    if (lead.silentFor(Duration.ofNanos(now - wait.sinceNanos)).contains(member.member().id())) {
-      return wait;
+    if (!replaceable) {
+      return;
     }
-    Wait restarted = new Wait(member, successor, now, delay);
-    restarted.phase = wait.phase == Phase.LIMITED ? Phase.LIMITED : Phase.WAITING;
-    return restarted;
+    if (wait == null) {
+      wait = new Wait(member, answer.peer(), now, delay);
+    } else if (!poll.lead().silentFor(Duration.ofNanos(now - wait.sinceNanos)).contains(name)) {
+      // An old connection may still reach the former peer while its address leads to the new node.
+      if (!wait.formerResponded) {
+        steps.add(
+            new Interrupted(member, "its original data directory still acknowledges entries"));
+      }
+      Phase phase = wait.phase == Phase.LIMITED ? Phase.LIMITED : Phase.WAITING;
+      wait = new Wait(member, answer.peer(), now, delay);
+      wait.phase = phase;
+      wait.formerResponded = true;
+    }
+    waits.put(name, wait);
+    advance(wait, poll, now).ifPresent(steps::add);
   }
 
   private Optional<Step> advance(Wait wait, Poll poll, long now) {
@@ -174,7 +187,15 @@ final class ReplacementPolicy {
   }
 
   /** Ends all waits, because this node is not the leader or has stopped polling. */
-  void reset() {
+  List<Step> reset(String reason) {
+    List<Step> steps =
+        waits.values().stream().<Step>map(wait -> new Interrupted(wait.former, reason)).toList();
     waits.clear();
+    return steps;
+  }
+
+  /** Forgets the waits for peers that have been replaced or removed. */
+  void retain(List<ConfiguredMember> members) {
+    waits.values().removeIf(wait -> !members.contains(wait.former));
   }
 }

@@ -146,7 +146,6 @@ final class ReplacementPolicyTest {
   static Stream<Named<Consumer<ReplacementPolicyTest>>> obstacles() {
     RaftPeerId fresh = peer("n3", 1);
     return Stream.of(
-        when("no response", test -> test.answers.remove("n3")),
         when("removed", test -> test.others.remove("n3")),
         when("the former peer acknowledges entries", test -> test.acknowledging.add("n3")),
         answering("the original directory", info(peer("n3", 0), false, false, GROUP)),
@@ -162,7 +161,7 @@ final class ReplacementPolicyTest {
   void obstaclePreventsTheReplacement(Consumer<ReplacementPolicyTest> obstacle) {
     obstacle.accept(this);
 
-    assertThat(poll(200)).noneMatch(Replace.class::isInstance).hasSizeLessThan(2);
+    assertThat(poll(200)).noneMatch(Replace.class::isInstance).hasSizeLessThan(3);
   }
 
   static Stream<Named<Consumer<ReplacementPolicyTest>>> interruptions() {
@@ -171,7 +170,7 @@ final class ReplacementPolicyTest {
         Stream.of(
             answering("another new directory", info(peer("n3", 2), false, true, GROUP)),
             when("a local pause", test -> test.time.advance(ReplacementPolicy.GAP_MAX)),
-            when("a leader change", test -> test.policy.reset())));
+            when("a leader change", test -> test.policy.reset("leadership has changed"))));
   }
 
   @ParameterizedTest
@@ -190,6 +189,48 @@ final class ReplacementPolicyTest {
   }
 
   @Test
+  void missedPollsDoNotRestartTheWait() {
+    List<Step> steps = new ArrayList<>();
+    for (int second = 1; second <= POLLS_TO_REPLACE; second++) {
+      wipe("n3", 1);
+      if (second % 5 == 0) {
+        answers.remove("n3");
+      }
+      steps.addAll(poll(1));
+    }
+
+    assertThat(steps).containsExactly(new Waiting(others.get("n3")), replacement("n3", 1));
+  }
+
+  @Test
+  void nodeThatHasStoppedRespondingIsNotAdded() {
+    poll(1);
+    answers.remove("n3");
+
+    assertThat(poll(200)).isEmpty();
+  }
+
+  @Test
+  void restartedWaitReportsItsReasonOnce() {
+    poll(2);
+
+    wipe("n3", 2);
+    assertThat(reasons(poll(5))).singleElement().asString().contains("another data directory");
+    time.advance(ReplacementPolicy.GAP_MAX);
+    assertThat(reasons(poll(5))).containsExactly("the leader was paused");
+    acknowledging.add("n3");
+    assertThat(reasons(poll(5))).singleElement().asString().contains("still acknowledges");
+    assertThat(reasons(policy.reset("a new leader"))).containsExactly("a new leader");
+  }
+
+  private static List<String> reasons(List<Step> steps) {
+    return steps.stream()
+        .filter(ReplacementPolicy.Interrupted.class::isInstance)
+        .map(step -> ((ReplacementPolicy.Interrupted) step).reason())
+        .toList();
+  }
+
+  @Test
   void wipedVotersAndListenersAreNoMajority() {
     wipe("n2", 1);
     configure("n4", 0, false);
@@ -197,8 +238,7 @@ final class ReplacementPolicyTest {
     assertThat(limit.ages()).isEmpty();
 
     configure("n2", 0, true);
-
-    assertThat(poll(2)).containsExactly(replacement("n3", 1));
+    assertThat(poll(2)).endsWith(replacement("n3", 1));
   }
 
   @Test
