@@ -272,6 +272,11 @@ public final class MemberConfig {
     return with(options.withFencingTokenFloor(floor));
   }
 
+  /** See {@link StoreOptions#ephemeralPort}. */
+  MemberConfig withEphemeralPort() {
+    return with(options.withEphemeralPort());
+  }
+
   /** Returns the delay of automatic replacement; empty if it is off, which is the default. */
   public Optional<Duration> autoReplaceAfter() {
     return options.autoReplaceAfter();

@@ -22,7 +22,8 @@ final class SingleNodeConfig {
   static MemberConfig of(Path dataDirectory) {
     Member self = new Member("n1", HOST, freePort());
     return MemberConfig.of("dev", self.id(), List.of(self), dataDirectory)
-        .withRequestTimeout(REQUEST_TIMEOUT);
+        .withRequestTimeout(REQUEST_TIMEOUT)
+        .withEphemeralPort();
   }
 
   private static int freePort() {

@@ -131,7 +131,8 @@ final class MemberConfigTest {
 
     assertThat(config.options())
         .isEqualTo(
-            new StoreOptions(Set.of("ops", "backup"), Optional.of(seconds(60)), false, 1L << 52));
+            new StoreOptions(
+                Set.of("ops", "backup"), Optional.of(seconds(60)), false, 1L << 52, false));
   }
 
   @ParameterizedTest

@@ -18,18 +18,22 @@ import java.util.Set;
  *     replaces it; empty if the leader never does
  * @param bootstrap whether this node may take part in forming a new cluster
  * @param fencingTokenFloor a value that new tokens exceed once this node has led; 0 for none
+ * @param ephemeralPort whether its port was chosen at random, so that no existing cluster can call
+ *     it
  */
 @Internal
 public record StoreOptions(
     Set<String> clientAdmins,
     Optional<Duration> autoReplaceAfter,
     boolean bootstrap,
-    long fencingTokenFloor) {
+    long fencingTokenFloor,
+    boolean ephemeralPort) {
 
   /** Half the range of tokens, which leaves room for grants and restores. */
   private static final long FENCING_TOKEN_FLOOR_MAX = 1L << 52;
 
-  public static final StoreOptions DEFAULT = new StoreOptions(Set.of(), Optional.empty(), true, 0);
+  public static final StoreOptions DEFAULT =
+      new StoreOptions(Set.of(), Optional.empty(), true, 0, false);
 
   /**
    * Validates the settings.
@@ -59,18 +63,25 @@ public record StoreOptions(
   }
 
   public StoreOptions withClientAdmins(Set<String> identities) {
-    return new StoreOptions(identities, autoReplaceAfter, bootstrap, fencingTokenFloor);
+    return new StoreOptions(
+        identities, autoReplaceAfter, bootstrap, fencingTokenFloor, ephemeralPort);
   }
 
   public StoreOptions withAutoReplaceAfter(Duration delay) {
-    return new StoreOptions(clientAdmins, Optional.of(delay), bootstrap, fencingTokenFloor);
+    return new StoreOptions(
+        clientAdmins, Optional.of(delay), bootstrap, fencingTokenFloor, ephemeralPort);
   }
 
   public StoreOptions withBootstrap(boolean allowed) {
-    return new StoreOptions(clientAdmins, autoReplaceAfter, allowed, fencingTokenFloor);
+    return new StoreOptions(
+        clientAdmins, autoReplaceAfter, allowed, fencingTokenFloor, ephemeralPort);
   }
 
   public StoreOptions withFencingTokenFloor(long floor) {
-    return new StoreOptions(clientAdmins, autoReplaceAfter, bootstrap, floor);
+    return new StoreOptions(clientAdmins, autoReplaceAfter, bootstrap, floor, ephemeralPort);
+  }
+
+  public StoreOptions withEphemeralPort() {
+    return new StoreOptions(clientAdmins, autoReplaceAfter, bootstrap, fencingTokenFloor, true);
   }
 }

@@ -3,20 +3,25 @@ package io.leasehold.store;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.workaround.LogAppenders;
+import io.leasehold.testing.RecordedLog;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,27 +59,108 @@ final class DamagedLogIT {
   }
 
   @Test
-  void aLeaderThatCannotReadWhatAFollowerLacksLeavesThatToTheOthers() throws Exception {
-    try (StoreCluster cluster = StoreCluster.start(root, config -> config.withReadTimeout(LIMIT))) {
-      // Ratis does not count the vote of a member with an empty log, and n2 will need it.
-      get(cluster.node("n3").readAt(new Client(2).open(cluster.leader(), TTL).index()), LIMIT);
-      cluster.stop("n3");
-      long last = grantMany(cluster.leader());
-      // Each term has a segment, and a start keeps only the newest ones in memory.
-      for (String leader : List.of("n1", "n2", "n1", "n2", "n1", "n2")) {
-        haveLead(cluster, leader);
+  void leaderThatCannotReadItsLogStopsAndAnotherAddsTheMember() throws Exception {
+    try (StoreCluster cluster = StoreCluster.start(root)) {
+      long last = grantAndEvict(cluster);
+      zeroASector(largestClosedSegment(cluster.folder("n1")));
+      Member fourth = FreeMembers.named("n4");
+      List<Member> list = List.of(cluster.member("n2"), fourth);
+
+      try (StoreNode joining =
+          StoreNode.start(StoreConfig.of("test", "n4", list, root.resolve("n4")))) {
+        await()
+            .atMost(LIMIT)
+            .ignoreExceptions()
+            .untilAsserted(() -> get(cluster.node("n2").addMember(fourth), LIMIT));
+
+        assertThat(get(joining.readAt(last), LIMIT).find(name(1)).leases()).hasSize(1);
+        assertThat(cluster.node("n1").status().failure())
+            .get()
+            .asString()
+            .contains("cannot read its log");
       }
-      cluster.stop("n1");
-      StoreNode damaged = cluster.start("n1");
-      haveLead(cluster, "n1");
-      loseASector(cluster.folder("n1"));
+    }
+  }
 
-      StoreNode behind = cluster.start("n3");
+  @Test
+  void transientReadErrorDuringACatchUpIsRetried() throws Exception {
+    try (StoreCluster cluster = StoreCluster.start(root);
+        RecordedLog log = RecordedLog.of(LogAppenders.class)) {
+      long last = grantAndEvict(cluster);
+      cluster.stop("n3");
+      StoreCluster.delete(cluster.folder("n3"));
+      StoreNode replaced = cluster.start("n3");
+      Path segment = largestClosedSegment(cluster.folder("n1"));
+      byte[] intact = Files.readAllBytes(segment);
+      zeroASector(segment);
 
-      assertThat(get(behind.readAt(last), LIMIT).find(name(1)).leases()).hasSize(1);
-      Optional<String> failure = damaged.status().failure();
-      assumeTrue(failure.isPresent(), "the segment was still in memory, or another member led");
-      assertThat(failure).get().asString().contains("cannot read its log");
+      CompletionStage<Void> added = cluster.node("n1").addMember(cluster.member("n3"));
+      await()
+          .atMost(LIMIT)
+          .pollInterval(Duration.ofMillis(10))
+          .until(() -> !log.warningsWith("joining peer n3").isEmpty());
+      Files.write(segment, intact, StandardOpenOption.WRITE);
+      get(added, LIMIT);
+
+      assertThat(replaced.status().appliedIndex()).isGreaterThan(last);
+      cluster.stop("n2");
+      assertThat(client.call(replaced).index()).isGreaterThan(last);
+    }
+  }
+
+  @Test
+  void additionOfANodeThatDiesEndsUnderLoad() throws Exception {
+    try (StoreCluster cluster = StoreCluster.start(root);
+        RecordedLog log = RecordedLog.of(LogAppenders.class)) {
+      grantAndEvict(cluster);
+      StoreNode leader = cluster.node("n1");
+      Member joining = FreeMembers.named("n5");
+      // The read error holds the addition until the node has stopped.
+      Path segment = largestClosedSegment(cluster.folder("n1"));
+      byte[] intact = Files.readAllBytes(segment);
+      zeroASector(segment);
+      CompletableFuture<Void> added;
+      try (StoreNode node =
+          StoreNode.start(
+              StoreConfig.of(
+                  "test", "n5", List.of(cluster.member("n1"), joining), root.resolve("n5")))) {
+        added = leader.addMember(joining).toCompletableFuture();
+        await()
+            .atMost(LIMIT)
+            .pollInterval(Duration.ofMillis(10))
+            .until(() -> !log.warningsWith("joining peer " + node.node()).isEmpty());
+      }
+      Files.write(segment, intact, StandardOpenOption.WRITE);
+
+      await()
+          .atMost(LIMIT.multipliedBy(2))
+          .until(
+              () -> {
+                client.call(leader);
+                return added.isDone();
+              });
+
+      assertThatThrownBy(added::join).hasMessageContaining("cannot reach the new member");
+      get(leader.removeMember("n3"), LIMIT);
+    }
+  }
+
+  /** Leaves n1 leading, with the grants only on disk. Returns the index of the last grant. */
+  private long grantAndEvict(StoreCluster cluster) {
+    long last = grantMany(cluster.leader());
+    // Each term has a segment, and Ratis caches only the newest that all members have.
+    for (int term = 1; term <= 8; term++) {
+      haveLead(cluster, term % 2 == 0 ? "n1" : "n2");
+    }
+    return last;
+  }
+
+  private static Path largestClosedSegment(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory.resolve("raft"))) {
+      return files
+          .filter(file -> file.toFile().getName().matches("log_\\d+-\\d+"))
+          .max(Comparator.comparingLong(file -> file.toFile().length()))
+          .orElseThrow();
     }
   }
 
@@ -103,13 +189,17 @@ final class DamagedLogIT {
   private static void loseASector(Path folder) throws IOException {
     try (Stream<Path> files = Files.walk(folder.resolve("raft"))) {
       for (Path file : files.filter(each -> each.toFile().getName().startsWith("log_")).toList()) {
-        try (RandomAccessFile segment = new RandomAccessFile(file.toFile(), "rw")) {
-          if (segment.length() >= 5 * SECTOR_BYTES) {
-            segment.seek(4 * SECTOR_BYTES);
-            segment.write(new byte[SECTOR_BYTES]);
-          }
+        if (Files.size(file) >= 5 * SECTOR_BYTES) {
+          zeroASector(file);
         }
       }
+    }
+  }
+
+  private static void zeroASector(Path file) throws IOException {
+    try (RandomAccessFile segment = new RandomAccessFile(file.toFile(), "rw")) {
+      segment.seek(4 * SECTOR_BYTES);
+      segment.write(new byte[SECTOR_BYTES]);
     }
   }
 }

@@ -204,7 +204,10 @@ final class MembershipIT {
     StoreNode empty = cluster.start(wiped);
 
     awaitWaiting(empty, "members add " + wiped);
-    assertThat(late.status().leader()).isEmpty();
+    await("several elections fail")
+        .during(Duration.ofSeconds(2))
+        .atMost(StoreCluster.LIMIT)
+        .until(() -> late.status().leader().isEmpty());
     cluster.start(away);
     await("the two that have not forgotten elect one")
         .atMost(StoreCluster.LIMIT)
@@ -220,6 +223,12 @@ final class MembershipIT {
                             .leases())
                     .extracting(each -> each.lease().name())
                     .containsExactly("held", "later"));
+    // The leader now calls the wiped node's address, in the name of its predecessor.
+    await()
+        .during(Duration.ofSeconds(2))
+        .atMost(StoreCluster.LIMIT)
+        .untilAsserted(
+            () -> assertThat(empty.status().term()).as("the wiped node's term").isZero());
   }
 
   /** Though it has the address of the one that it was, and is sent what that one is to have. */

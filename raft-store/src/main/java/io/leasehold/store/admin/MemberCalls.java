@@ -17,6 +17,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 /** Sends administrative requests to other members, each on a connection of its own. Thread-safe. */
 public final class MemberCalls implements Administration.Peers {
 
+  static final String UNSUPPORTED = "does not support administration; upgrade it";
+
   private final MemberChannels channels;
   private final Function<String, Optional<String>> clientAddresses;
 
@@ -63,7 +65,7 @@ public final class MemberCalls implements Administration.Peers {
       case UNIMPLEMENTED, PERMISSION_DENIED ->
           detail.contains("restricted to members")
               ? "does not accept this node as a member"
-              : "does not support administration; upgrade it";
+              : UNSUPPORTED;
       default -> "cannot be reached; check that it is running and reachable";
     };
   }

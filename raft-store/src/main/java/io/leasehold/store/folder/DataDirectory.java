@@ -205,6 +205,7 @@ public final class DataDirectory implements AutoCloseable {
     DurableFiles.deleteTree(backups());
     Files.createDirectories(raft());
     if (!identity().hasGroup()) {
+      discardInterruptedEntry();
       return;
     }
     requireReadable(raftGroup());
@@ -215,6 +216,21 @@ public final class DataDirectory implements AutoCloseable {
     vote = new VoteFile(root, raftGroup(), identity().peer().toString());
     vote().restore(identity().hasJoined());
     requireRaftState();
+  }
+
+  /** Ratis would open what a crash during {@link #enter} has left, which never includes a log. */
+  private void discardInterruptedEntry() throws IOException {
+    try (Stream<Path> groups = Files.list(raft())) {
+      for (Path group : groups.toList()) {
+        if (LogTail.firstIndex(group).isPresent()) {
+          throw new StoreStartException(
+              "data directory %s has a log, but its %s predates the cluster: %s"
+                  .formatted(root, NodeIdentity.FILE, Remedies.LOST_STATE),
+              null);
+        }
+        DurableFiles.deleteTree(group);
+      }
+    }
   }
 
   private void requireEmpty(String problem) throws IOException {
@@ -247,8 +263,7 @@ public final class DataDirectory implements AutoCloseable {
    */
   public void enter(RaftGroup group, boolean founds) throws IOException {
     Path files = raft().resolve(group.getGroupId().getUuid().toString());
-    DurableFiles.deleteTree(raft()); // left by an interrupted attempt
-    Files.createDirectories(raft());
+
     VoteFile votes = new VoteFile(root, files, identity().peer().toString());
     if (founds && !identity().origin().equals(NodeIdentity.Origin.NOTHING)) {
       if (!Files.exists(table())) {

@@ -53,6 +53,7 @@ public final class NodeIdentity {
 
   private static final String PEER = "peer";
   private static final String GROUP = "group";
+  private static final String PROPOSED = "proposed";
   private static final String PEERS = "peers";
   private static final String LISTENERS = "listeners";
   private static final String LISTED = "listed";
@@ -64,6 +65,8 @@ public final class NodeIdentity {
   private final StoreConfig config;
   private RaftPeerId peer;
   private Optional<RaftGroupId> group = Optional.empty();
+
+  private Optional<RaftGroupId> proposed = Optional.empty();
 
   /** The last known voters and their addresses. */
   private List<RaftPeer> peers = List.of();
@@ -104,6 +107,7 @@ public final class NodeIdentity {
 
   private synchronized void begin(Origin newOrigin) throws IOException {
     peer = newPeer(newOrigin.backup());
+    proposed = Optional.empty();
     origin = newOrigin;
     write();
   }
@@ -135,6 +139,23 @@ public final class NodeIdentity {
 
   public synchronized Origin origin() {
     return origin;
+  }
+
+  /** Returns the group that this node has last agreed to bootstrap. */
+  public synchronized Optional<RaftGroupId> proposed() {
+    return proposed;
+  }
+
+  /** Agrees to bootstrap a group. From now on, the peer id survives a restart. */
+  public synchronized void propose(RaftGroupId id) throws IOException {
+    Optional<RaftGroupId> before = proposed;
+    proposed = Optional.of(id);
+    try {
+      write();
+    } catch (IOException e) {
+      proposed = before; // Peers must not see an agreement that a restart would forget.
+      throw e;
+    }
   }
 
   /** Whether a group has been assigned. The assignment is permanent. */
@@ -228,6 +249,18 @@ public final class NodeIdentity {
         .findFirst()
         .orElse(member)
         .getAddress();
+  }
+
+  /** Saves a member's new address, and returns whether that is a change. */
+  public synchronized boolean move(RaftPeerId member, String address) throws IOException {
+    String before = Peers.text(Peers.all(peers, listeners));
+    peers = Peers.moved(peers, member, address);
+    listeners = Peers.moved(listeners, member, address);
+    boolean changed = !before.equals(Peers.text(Peers.all(peers, listeners)));
+    if (changed) {
+      write();
+    }
+    return changed;
   }
 
   /** Saved addresses take precedence over those in the log. */
@@ -437,6 +470,10 @@ public final class NodeIdentity {
     }
     peer = own.peer();
     group = parseGroup(identity);
+    proposed =
+        Optional.of(identity.getProperty(PROPOSED, ""))
+            .filter(id -> !id.isEmpty())
+            .map(id -> RaftGroupId.valueOf(UUID.fromString(id)));
     Map<String, String> moved = movedSince(Peers.addresses(identity.getProperty(LISTED, "")));
     peers = asListed(moved, Peers.parse(identity.getProperty(PEERS, "")), RaftPeerRole.FOLLOWER);
     listeners =
@@ -444,8 +481,9 @@ public final class NodeIdentity {
     if (!moved.isEmpty()) {
       write();
     }
-    if (!hasGroup() && !isForThisList()) {
-      begin(origin); // Safe, because the node has never voted or acknowledged.
+    if (!hasGroup() && (proposed.isEmpty() || !isForThisList())) {
+      // This may be a copy of a directory that went on to vote under the saved peer id.
+      begin(origin);
     }
   }
 
@@ -474,6 +512,7 @@ public final class NodeIdentity {
             "node=" + config.nodeId(),
             PEER + "=" + peer,
             GROUP + "=" + group.map(id -> id.getUuid().toString()).orElse(""),
+            PROPOSED + "=" + proposed.map(id -> id.getUuid().toString()).orElse(""),
             PEERS + "=" + Peers.text(peers),
             LISTENERS + "=" + Peers.text(listeners),
             LISTED + "=" + Member.textOf(config.members()),

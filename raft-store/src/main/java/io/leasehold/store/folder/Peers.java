@@ -30,6 +30,13 @@ public final class Peers {
     return all;
   }
 
+  /** Returns the peers with another address for one of them. */
+  public static List<RaftPeer> moved(Collection<RaftPeer> peers, RaftPeerId id, String address) {
+    return peers.stream()
+        .map(each -> each.getId().equals(id) ? peer(id, address, each.getStartupRole()) : each)
+        .toList();
+  }
+
   static List<RaftPeer> sorted(Stream<RaftPeer> peers) {
     return peers.sorted(Comparator.comparing(each -> each.getId().toString())).toList();
   }

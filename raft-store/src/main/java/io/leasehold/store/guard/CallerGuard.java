@@ -102,6 +102,9 @@ public final class CallerGuard implements ServerInterceptor {
 
     /** Announces a member that is about to be added. */
     void expect(Member member);
+
+    /** Reports a Raft request that was addressed to another peer id. */
+    void misdirected(PeerIdentity from, PeerIdentity to);
   }
 
   public CallerGuard(StoreConfig config, RaftPeerId self, Group group, RefusalLog refusals) {
@@ -113,7 +116,9 @@ public final class CallerGuard implements ServerInterceptor {
 
   /** Installs this interceptor, followed by {@link PeerGuard}. */
   public NettyServerBuilder applyTo(NettyServerBuilder builder) {
-    return builder.intercept(new PeerGuard(self.peer())).intercept(this); // the last runs first
+    return builder
+        .intercept(new PeerGuard(self.peer(), group::misdirected))
+        .intercept(this); // the last runs first
   }
 
   private static Set<String> names(List<MethodDescriptor<?, ?>> methods) {

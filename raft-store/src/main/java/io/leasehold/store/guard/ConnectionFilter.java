@@ -52,6 +52,7 @@ public final class ConnectionFilter {
 
   private final Optional<SslContext> tls;
   private final Function<SSLSession, Subscription> onSession;
+  private final Runnable onConnection;
   private final RefusalLog refusals;
   private final ConnectionLimits<Connection> limits;
   private final UnfinishedMessages<CallWatch> unfinished =
@@ -60,13 +61,19 @@ public final class ConnectionFilter {
 
   /**
    * @param tls empty for plaintext
+   * @param onConnection runs for each connection, before its handshake
    */
   public ConnectionFilter(
-      String node, Optional<MemberTls> tls, RefusalLog refusals, Ticker ticker) {
+      String node,
+      Optional<MemberTls> tls,
+      Runnable onConnection,
+      RefusalLog refusals,
+      Ticker ticker) {
     this(
         node,
         tls.map(MemberTls::forBeingCalled),
         session -> () -> {},
+        onConnection,
         CONNECTIONS,
         refusals,
         ticker);
@@ -83,6 +90,7 @@ public final class ConnectionFilter {
         node,
         tls.map(MemberTls::forClients),
         session -> tls.orElseThrow().clientConnected(session),
+        () -> {},
         bounds,
         refusals,
         ticker);
@@ -92,11 +100,13 @@ public final class ConnectionFilter {
       String node,
       Optional<SslContext> tls,
       Function<SSLSession, Subscription> onSession,
+      Runnable onConnection,
       ConnectionLimits.Bounds bounds,
       RefusalLog refusals,
       Ticker ticker) {
     this.tls = tls;
     this.onSession = onSession;
+    this.onConnection = onConnection;
     this.refusals = refusals;
     this.limits = new ConnectionLimits<>(bounds, ticker);
     this.memory = new OutOfMemoryLog(node, ticker);
@@ -158,6 +168,7 @@ public final class ConnectionFilter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
+      onConnection.run();
       Connection connection = new Connection(context.channel(), limits, refusals);
       if (!connection.opened()) {
         return;

@@ -1,8 +1,10 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -31,9 +33,14 @@ final class PeerGuard implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(PeerGuard.class);
 
   private final RaftPeerId self;
+  private final BiConsumer<PeerIdentity, PeerIdentity> misdirected;
 
-  PeerGuard(RaftPeerId self) {
+  /**
+   * @param misdirected receives the sender and the addressee of each rejected request
+   */
+  PeerGuard(RaftPeerId self, BiConsumer<PeerIdentity, PeerIdentity> misdirected) {
     this.self = self;
+    this.misdirected = misdirected;
   }
 
   @Override
@@ -76,6 +83,9 @@ final class PeerGuard implements ServerInterceptor {
         "{} received a request addressed to {}",
         self,
         Quoted.text(request.getReplyId().toStringUtf8()));
+    misdirected.accept(
+        PeerIdentity.of(request.getRequestorId().toStringUtf8()),
+        PeerIdentity.of(request.getReplyId().toStringUtf8()));
     StatusRuntimeException failure =
         GrpcUtil.wrapException(
             new IOException("this is " + self + ", but the request is addressed to another node"),

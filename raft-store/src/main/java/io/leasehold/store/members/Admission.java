@@ -11,7 +11,6 @@ import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,20 +26,13 @@ public final class Admission {
 
   private final StoreConfig config;
   private final Membership membership;
-  private final Function<Member, MemberLink> connect;
+  private final Roster roster;
   private final Delay pause;
 
-  /**
-   * @param connect creates a link to a node that is not yet a member
-   */
-  public Admission(
-      StoreConfig config,
-      Membership membership,
-      Function<Member, MemberLink> connect,
-      Timer timer) {
+  public Admission(StoreConfig config, Membership membership, Roster roster, Timer timer) {
     this.config = config;
     this.membership = membership;
-    this.connect = connect;
+    this.roster = roster;
     this.pause = new Delay(timer, PAUSE);
   }
 
@@ -54,11 +46,11 @@ public final class Admission {
     if (problem.isPresent()) {
       return reject(problem.get());
     }
-    MemberLink link = connect.apply(member);
+    MemberLink link = roster.connect(member);
     CompletableFuture<PeerInfo> info = peerInfo(link, 1);
     // Asynchronous, because closing blocks.
     return info.whenCompleteAsync((done, failure) -> link.close())
-        .thenCompose(answer -> requireFormat(answer, membership::requiredFormat));
+        .thenCompose(answer -> requireFormat(answer, membership.polls()::requiredFormat));
   }
 
   /** An older node would join, and then stop at the first entry that it cannot read. */
@@ -84,7 +76,7 @@ public final class Admission {
 
   /** Retries, because the node may still be starting or discovering the cluster. */
   private CompletableFuture<PeerInfo> peerInfo(MemberLink link, int times) {
-    return link.fetchInfo(ANSWER_LIMIT)
+    return link.fetchInfo(membership.polls().question(), ANSWER_LIMIT)
         .exceptionally(unanswered -> null)
         .thenCompose(answer -> check(link, answer, times));
   }

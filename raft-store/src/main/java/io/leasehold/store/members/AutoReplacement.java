@@ -81,7 +81,7 @@ public final class AutoReplacement {
           .forEach(this::perform);
     } else if (!polling && ticker.nanos() - polledNanos >= POLL_PAUSE.toNanos()) {
       polledNanos = ticker.nanos();
-      CompletableFuture<Map<String, PeerInfo>> answers = membership.poll();
+      CompletableFuture<Map<String, PeerInfo>> answers = membership.polls().poll();
       polling = true;
       var unused =
           answers.whenComplete(

@@ -4,11 +4,14 @@ import static java.util.stream.Collectors.joining;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.folder.Peers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -24,8 +27,9 @@ import org.apache.ratis.protocol.RaftPeerId;
  *
  * <p>A cluster bootstraps once every member has responded with a new data directory and the same
  * member list and backup. The group id derives from their peer ids, so all nodes reach the same
- * result in any order. If a peer already has a group, the node enters that one. If that group lacks
- * the node's peer id, the node cannot vote until it is added.
+ * result in any order. Each node saves that id, and enters once all have saved it. If a peer or a
+ * caller already has a group, the node enters that one. If that group lacks the node's peer id, the
+ * node cannot vote until it is added.
  */
 final class ClusterBootstrap {
 
@@ -33,9 +37,33 @@ final class ClusterBootstrap {
       new Wait(
           "its data directory is empty, no other member has the cluster's data, and bootstrap=false: start a member with its original data directory, or restore a backup; to create a new cluster, start all members once with bootstrap=true");
 
+  static final Wait UNCONFIRMED =
+      new Wait(
+          "not all members have confirmed the new cluster yet: if this persists, see their status for the reason");
+
   private ClusterBootstrap() {}
 
+  /**
+   * The local node.
+   *
+   * @param mayBootstrap whether it may help to form a new cluster
+   * @param proposed the group that it has agreed to bootstrap
+   * @param restarted whether its peer id comes from an earlier start
+   * @param caller a node that has called it and whose group has a member of its name
+   * @param expectedBy a node that has sent it a Raft request for another data directory of its name
+   */
+  record Self(
+      RaftPeerId peer,
+      boolean mayBootstrap,
+      Optional<RaftGroupId> proposed,
+      boolean restarted,
+      Optional<PeerInfo> caller,
+      Optional<String> expectedBy) {}
+
   sealed interface Step {}
+
+  /** Save the agreement to bootstrap a group, and retry. */
+  record Propose(RaftGroupId group) implements Step {}
 
   /** Retry later, for the given reason. */
   record Wait(String why) implements Step {}
@@ -50,13 +78,12 @@ final class ClusterBootstrap {
   /**
    * Returns the next step.
    *
-   * @param mayBootstrap whether this node may help to form a new cluster
    * @param members the configured members, including this node
    * @param answers the peers' responses by name
    */
-  static Step next(
-      RaftPeerId self, boolean mayBootstrap, List<Member> members, Map<String, PeerInfo> answers) {
-    PeerIdentity own = PeerIdentity.of(self);
+  static Step next(Self self, List<Member> members, Map<String, PeerInfo> answers) {
+    PeerIdentity own = PeerIdentity.of(self.peer());
+    boolean mayBootstrap = self.mayBootstrap();
     List<Member> others = members.stream().filter(each -> !each.id().equals(own.name())).toList();
     for (Member other : others) {
       PeerInfo answer = answers.get(other.id());
@@ -73,12 +100,18 @@ final class ClusterBootstrap {
       }
     }
     Map<RaftGroupId, RaftGroup> groups = new TreeMap<>(Comparator.comparing(RaftGroupId::getUuid));
-    answers.values().stream()
+    Stream.concat(self.caller().stream(), answers.values().stream())
         .sorted(Comparator.comparingLong(PeerInfo::changedAt)) // the newest membership wins
         .forEachOrdered(
             each -> each.group().ifPresent(group -> groups.put(group.getGroupId(), group)));
     if (!groups.isEmpty()) {
-      return enter(self, List.copyOf(groups.values()));
+      return enter(
+          self, groups.values().stream().map(group -> located(group, others, answers)).toList());
+    }
+    if (self.expectedBy().isPresent()) {
+      return new Wait(
+          "its data directory is empty, but %s calls it as a member of an existing cluster: if this persists, restart it with the full member list; to create a new cluster, stop the old one first"
+              .formatted(self.expectedBy().get()));
     }
     String missing =
         others.stream()
@@ -102,24 +135,44 @@ final class ClusterBootstrap {
         : NO_BOOTSTRAP;
   }
 
-  private static Step enter(RaftPeerId self, List<RaftGroup> groups) {
-    List<RaftGroup> naming = groups.stream().filter(group -> group.getPeer(self) != null).toList();
+  /** Prefers the addresses at which peers have just responded to those that they report. */
+  private static RaftGroup located(
+      RaftGroup group, List<Member> others, Map<String, PeerInfo> answers) {
+    Collection<RaftPeer> peers = group.getPeers();
+    for (Member other : others) {
+      PeerInfo answer = answers.get(other.id());
+      if (answer != null) {
+        peers = Peers.moved(peers, answer.peer(), other.address());
+      }
+    }
+    return RaftGroup.valueOf(group.getGroupId(), peers);
+  }
+
+  private static Step enter(Self self, List<RaftGroup> groups) {
+    List<RaftGroup> naming =
+        groups.stream().filter(group -> group.getPeer(self.peer()) != null).toList();
     List<RaftGroup> choice = naming.isEmpty() ? groups : naming;
     if (choice.size() > 1) {
       return new Wait(
           "the other members belong to different clusters with the same name: correct the list of members on each node");
     }
+    if (!naming.isEmpty()
+        && self.restarted()
+        && !self.proposed().equals(Optional.of(naming.get(0).getGroupId()))) {
+      return new Wait(
+          "its data directory is a copy from before the cluster was bootstrapped: start it with an empty directory (docs/operations.md, A lost disk)");
+    }
     return new Enter(choice.get(0), !naming.isEmpty());
   }
 
   private static Step found(
-      RaftPeerId self, List<Member> members, String missing, Map<String, PeerInfo> answers) {
+      Self self, List<Member> members, String missing, Map<String, PeerInfo> answers) {
     if (!missing.isEmpty()) {
       return new Wait(
           "bootstrapping a new cluster needs all members running at once; not yet reachable: "
               + missing);
     }
-    PeerIdentity own = PeerIdentity.of(self);
+    PeerIdentity own = PeerIdentity.of(self.peer());
     String listening = namesOf(answers, PeerInfo::listener);
     if (!listening.isEmpty()) {
       return new Wait(
@@ -137,9 +190,17 @@ final class ClusterBootstrap {
     List<RaftPeer> peers = new ArrayList<>();
     for (Member member : members) {
       PeerInfo answer = answers.get(member.id());
-      peers.add(peer(answer == null ? self : answer.peer(), member.address()));
+      peers.add(peer(answer == null ? self.peer() : answer.peer(), member.address()));
     }
-    return new Enter(RaftGroup.valueOf(groupId(peers), peers), true);
+    RaftGroupId id = groupId(peers);
+    if (members.size() > 1 && !self.proposed().equals(Optional.of(id))) {
+      return new Propose(id);
+    }
+    String uuid = id.getUuid().toString();
+    // Until a member has saved the group, a restart gives it another peer id.
+    return answers.values().stream().allMatch(answer -> answer.proposal().orElse(uuid).equals(uuid))
+        ? new Enter(RaftGroup.valueOf(id, peers), true)
+        : UNCONFIRMED;
   }
 
   private static String namesOf(Map<String, PeerInfo> answers, Predicate<PeerInfo> which) {

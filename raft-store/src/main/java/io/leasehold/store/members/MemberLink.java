@@ -54,6 +54,7 @@ public final class MemberLink implements AutoCloseable {
   private final Ticker ticker;
   private final Executor failures;
   private final Object lock = new Object();
+  private volatile long polledNanos;
 
   @GuardedBy("lock")
   private @Nullable ManagedChannel channel;
@@ -75,6 +76,7 @@ public final class MemberLink implements AutoCloseable {
     this.channels = channels;
     this.ticker = ticker;
     this.failures = failures;
+    this.polledNanos = ticker.nanos() - SILENCE_MAX.toNanos();
   }
 
   Member member() {
@@ -205,8 +207,14 @@ public final class MemberLink implements AutoCloseable {
     }
   }
 
-  /** Drops the connection and fails pending requests. The next request reconnects. */
-  void disconnect() {
+  /**
+   * Drops the connection and fails pending requests, unless a poll has just succeeded. The next
+   * request reconnects.
+   */
+  void disconnectUnlessResponsive() {
+    if (ticker.nanos() - polledNanos < SILENCE_MAX.toNanos()) {
+      return;
+    }
     ManagedChannel dropped;
     synchronized (lock) {
       dropped = channel;
@@ -225,7 +233,12 @@ public final class MemberLink implements AutoCloseable {
   CompletableFuture<PeerInfo> fetchInfo(PeerQuestion question, Duration limit) {
     return channel()
         .map(current -> PeerInfoService.ask(current, question, limit))
-        .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException(CLOSED)));
+        .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException(CLOSED)))
+        .thenApply(
+            info -> {
+              polledNanos = ticker.nanos();
+              return info;
+            });
   }
 
   private Optional<ManagedChannel> channel() {

@@ -10,6 +10,7 @@ import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.folder.DataDirectory;
 import io.leasehold.store.folder.FormatsFile;
 import io.leasehold.store.folder.Peers;
+import io.leasehold.store.workaround.RatisInternals;
 import io.leasehold.store.workaround.ServerView;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
@@ -40,27 +40,23 @@ public final class Membership implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+  /** Includes connecting and the TLS handshake. */
+  private static final Duration PROBE_LIMIT = Duration.ofSeconds(3);
 
   private final StoreConfig config;
   private final DataDirectory directory;
   private final Server local;
   private final Roster roster;
   private final Listener listener;
-  private final Ticker ticker;
+  private final Callers callers;
   private final PeerDiscovery search;
   private final MemberWatch watch;
   private final Supplier<ReplicaCondition> condition;
-  private final boolean mayBootstrap;
+  private final boolean bootstrap;
   private final ReplacementLimit replacementLimit;
   private final ReplacementAdvice advice;
-  private final EntryFormats formats;
-  private final FormatsFile formatsFile;
-  private final Map<String, Optional<String>> clientAddresses = new ConcurrentHashMap<>();
+  private final PeerPolls polls;
   private String toldMembers = "";
-  private volatile long askedNanos;
-  private volatile boolean wasLeader;
-  private volatile CompletableFuture<Void> formatPoll = CompletableFuture.completedFuture(null);
   private volatile boolean closed;
 
   /** The local Raft server. */
@@ -107,33 +103,52 @@ public final class Membership implements AutoCloseable {
     this.roster = roster;
     this.condition = condition;
     this.listener = listener;
-    this.ticker = ticker;
-    this.askedNanos = ticker.nanos();
-    this.formatsFile = new FormatsFile(directory.root(), config.nodeId());
-    this.formats =
-        new EntryFormats(
-            () -> roster.others().stream().map(roster::peer).toList(), formatsFile.saved());
+    this.bootstrap = options.bootstrap();
     this.replacementLimit =
         new ReplacementLimit(ticker, name -> roster.configured(name).isPresent());
     this.advice = new ReplacementAdvice(options.autoReplaceAfter(), replacementLimit);
     this.watch = new MemberWatch(pauses, ticker, roster::peer, this::otherDirectory);
-    // A restore or recovery is an explicit request for a new cluster.
-    this.mayBootstrap = options.bootstrap() || !directory.identity().origin().backup().isEmpty();
-    this.search =
-        new PeerDiscovery(config, directory.identity().peer(), mayBootstrap, roster, timer);
+    this.callers = new Callers(directory.identity().peer(), ticker);
+    this.search = new PeerDiscovery(config, options, directory.identity(), callers, roster, timer);
+    this.polls =
+        new PeerPolls(
+            config,
+            local,
+            roster,
+            watch,
+            new MemberLocator(config.members(), this::probe, this::moved, ticker),
+            replacementLimit,
+            new FormatsFile(directory.root(), config.nodeId()),
+            this::peerInfo,
+            listener::dismissed,
+            ticker);
+  }
+
+  public PeerPolls polls() {
+    return polls;
+  }
+
+  public Callers callers() {
+    return callers;
   }
 
   PeerInfo peerInfo() {
-    return local.isBound()
-        ? peerInfo(members().getLogEntryIndex(), Optional.of(group()))
-        : peerInfo(-1, Optional.empty());
+    if (!local.isBound()) {
+      return peerInfo(-1, Optional.empty());
+    }
+    boolean isMember = roster.isMember(); // first, so that the configuration is at least as new
+    RaftConfiguration known = members();
+    return peerInfo(known.getLogEntryIndex(), Optional.of(group(known, isMember)));
   }
 
   public ServerServiceDefinition peerInfoService() {
     return PeerInfoService.service(
         question -> {
           replacementLimit.merge(question.replacements());
-          return peerInfo();
+          PeerInfo own = peerInfo();
+          question.caller().ifPresent(caller -> callers.introduced(caller, own.groupId()));
+          question.caller().ifPresent(polls::recordAddresses);
+          return own;
         });
   }
 
@@ -152,11 +167,12 @@ public final class Membership implements AutoCloseable {
         config.listener(),
         changedAt,
         group,
-        formats.upgraded(),
+        polls.upgradedFormats(),
         ownClientAddress(),
-        mayBootstrap,
+        search.mayBootstrap(),
         group.isPresent() && predecessor().isPresent(),
         replacementLimit.ages(),
+        Optional.of(directory.identity().proposed().map(id -> id.getUuid().toString()).orElse("")),
         Optional.of(condition.get()));
   }
 
@@ -199,21 +215,18 @@ public final class Membership implements AutoCloseable {
 
   /** Returns the address of a member's client port, as last reported. */
   public Optional<String> clientAddress(String member) {
-    return member.equals(config.nodeId())
-        ? ownClientAddress()
-        : clientAddresses.getOrDefault(member, Optional.empty());
+    return member.equals(config.nodeId()) ? ownClientAddress() : polls.clientAddress(member);
   }
 
   /** Omits this node until it is added, so that peers do not mistake it for a member. */
-  private RaftGroup group() {
-    RaftConfiguration known = members();
+  private RaftGroup group(RaftConfiguration known, boolean isMember) {
     List<RaftPeer> peers =
         Peers.all(
             known.getAllPeers(RaftPeerRole.FOLLOWER), known.getAllPeers(RaftPeerRole.LISTENER));
-    if (!roster.isMember()) {
+    if (!isMember) {
       peers.removeIf(each -> each.getId().equals(directory.identity().peer()));
     }
-    return RaftGroup.valueOf(directory.identity().groupId(), peers);
+    return RaftGroup.valueOf(directory.identity().groupId(), roster.located(peers));
   }
 
   /** Returns Ratis' configuration, or the saved one if that is empty. */
@@ -225,7 +238,8 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * Starts discovery unless the node has a group. A single-node cluster has one when this returns.
+   * Starts discovery unless the node has a group. A new single-node cluster has one when this
+   * returns.
    *
    * @param server a started server
    */
@@ -247,7 +261,7 @@ public final class Membership implements AutoCloseable {
     public void enter(RaftGroup group, boolean founds) throws IOException {
       directory.enter(group, founds);
       // Delay the first poll, which would report peers that are about to enter as missing.
-      askedNanos = ticker.nanos();
+      polls.postpone();
       RaftGroup entered = directory.identity().group();
       RaftClientReply reply =
           server.groupManagement(
@@ -260,7 +274,7 @@ public final class Membership implements AutoCloseable {
 
     @Override
     public void answered(PeerInfo answer) {
-      remember(answer);
+      polls.remember(answer);
     }
 
     @Override
@@ -282,7 +296,7 @@ public final class Membership implements AutoCloseable {
     // A node that has yet to be added keeps the membership that it discovered, which is newer.
     if (members.getLogEntryIndex() >= 0
         && (before || roster.isMember() || directory.identity().isNamed())) {
-      Threads.named("leasehold-" + config.nodeId() + "-members", this::note).start();
+      inBackground(this::note);
     }
     if (roster.isMember()) {
       tellMembers();
@@ -299,123 +313,53 @@ public final class Membership implements AutoCloseable {
     if (!members.equals(toldMembers)) {
       toldMembers = members;
       LOG.info("node {}: the members are {}", config.nodeId(), members);
+      warnOfUnlistedVoters();
     }
   }
 
-  /**
-   * Returns the newest entry format that all members have reported. During a rolling upgrade, a
-   * newer entry would stop the older members.
-   */
-  public int sharedFormat() {
-    return formats.shared();
+  private void warnOfUnlistedVoters() {
+    List<String> listed = config.members().stream().map(Member::id).toList();
+    List<String> unlisted =
+        roster.voters().stream().map(Member::id).filter(id -> !listed.contains(id)).toList();
+    if (bootstrap && !config.listener() && !unlisted.isEmpty()) {
+      LOG.warn(
+          "node {}: its member list omits the voters {} and bootstrap is on, so it could form a second cluster after losing its data: set bootstrap=false, or list all members",
+          config.nodeId(),
+          unlisted);
+    }
   }
 
-  /** Polls the members, then completes with the entry format that a new member must read. */
-  CompletableFuture<Integer> requiredFormat() {
-    return ask().thenApply(polled -> formats.possiblyUsed());
-  }
-
-  /**
-   * Periodically polls peers for their entry format and membership. A removed node is not notified
-   * if it is a listener or was offline.
-   */
+  /** Runs several times a second while the Raft server is alive. */
   public void tick() {
-    boolean isLeader = local.leader().filter(config.nodeId()::equals).isPresent();
-    if ((isLeader && !wasLeader) || (formatPoll.isDone() && formats.shared() < EntryCodec.FORMAT)) {
-      askFormats();
+    roster
+        .configuredOthers()
+        .forEach(
+            each ->
+                RatisInternals.redirect(local.division(), each.peer(), each.member().address()));
+    polls.tick();
+  }
+
+  private CompletableFuture<PeerInfo> probe(Member member) {
+    MemberLink link = roster.connect(member);
+    // Asynchronous, because closing blocks, and so does saving the result.
+    return link.fetchInfo(PROBE_LIMIT)
+        .whenCompleteAsync((info, failure) -> link.close(), this::inBackground);
+  }
+
+  private void inBackground(Runnable task) {
+    Threads.named("leasehold-" + config.nodeId() + "-members", task).start();
+  }
+
+  private void moved(RaftPeerId peer, Member member) {
+    try {
+      if (!closed && directory.identity().move(peer, member.address())) {
+        LOG.info(
+            "node {}: member {} has moved to {}", config.nodeId(), member.id(), member.address());
+      }
+    } catch (IOException e) {
+      LOG.warn("node {} cannot save the member list", config.nodeId(), e);
     }
-    formatsFile.save(formats.upgraded());
-    wasLeader = isLeader;
-    askNewClientAddresses();
-    if (ticker.nanos() - askedNanos < watch.pollInterval().toNanos()) {
-      return;
-    }
-    var unused = ask();
-  }
-
-  /** Asks each member once before the regular round, so that the first clients can fail over. */
-  private void askNewClientAddresses() {
-    if (config.clientPort().isPresent() && local.leader().isPresent()) {
-      roster
-          .links()
-          .forEach(
-              (member, link) -> {
-                if (clientAddresses.putIfAbsent(member, Optional.empty()) == null) {
-                  var unused =
-                      link.fetchInfo(ANSWER_LIMIT)
-                          .thenAccept(
-                              answer -> clientAddresses.put(member, answer.clientAddress()));
-                }
-              });
-    }
-  }
-
-  /**
-   * Polls between the regular rounds, for a new leader or until all members read the newest format.
-   */
-  private void askFormats() {
-    formatPoll =
-        CompletableFuture.allOf(
-            roster.links().values().stream()
-                .map(link -> link.fetchInfo(ANSWER_LIMIT).thenAccept(this::remember))
-                .toArray(CompletableFuture[]::new));
-  }
-
-  /**
-   * Polls all peers now.
-   *
-   * @return completes after all responses or timeouts, and after any removal has been reported
-   */
-  public CompletableFuture<Void> ask() {
-    return poll().thenAccept(answers -> {});
-  }
-
-  /** Like {@link #ask()}, but completes with the responses by member name. */
-  CompletableFuture<Map<String, PeerInfo>> poll() {
-    askedNanos = ticker.nanos();
-    formats.forgetNonMembers();
-    clientAddresses.keySet().retainAll(roster.others());
-    watch.asked(roster.others());
-    PeerQuestion question = new PeerQuestion(true, replacementLimit.ages());
-    Map<String, PeerInfo> answers = new ConcurrentHashMap<>();
-    return CompletableFuture.allOf(
-            roster.links().values().stream()
-                .map(link -> ask(link, question, answers))
-                .toArray(CompletableFuture[]::new))
-        .thenApply(done -> answers);
-  }
-
-  private CompletableFuture<Void> ask(
-      MemberLink link, PeerQuestion question, Map<String, PeerInfo> answers) {
-    String member = link.member().id();
-    return link.fetchInfo(question, ANSWER_LIMIT)
-        .handle(
-            (answer, failure) -> {
-              if (failure == null) {
-                answers.put(member, answer);
-                hear(member, answer);
-              } else {
-                watch.unanswered(member, failure);
-              }
-              return null;
-            });
-  }
-
-  private void remember(PeerInfo answer) {
-    formats.record(answer);
-    replacementLimit.merge(answer.replacements());
-  }
-
-  private void hear(String member, PeerInfo answer) {
-    remember(answer);
-    clientAddresses.put(member, answer.clientAddress());
-    watch.answered(member, answer, directory.identity().groupId());
-    boolean isOurs = answer.groupId().equals(Optional.of(directory.identity().groupId()));
-    if (isOurs
-        && roster.isMember()
-        && answer.knowsWithout(directory.identity().peer(), members().getLogEntryIndex())) {
-      listener.dismissed();
-    }
+    roster.addressesChanged();
   }
 
   /** Runs on its own thread, because the disk may stall. */
@@ -464,6 +408,6 @@ public final class Membership implements AutoCloseable {
   public void close() {
     closed = true;
     search.close();
-    formatsFile.close();
+    polls.close();
   }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -55,15 +56,20 @@ public final class MembershipChange {
   private final Roster roster;
   private final Leading leading;
   private final Admission admission;
+  private final Function<Member, CompletableFuture<Void>> serving;
   private final Ticker ticker;
   private final Delay pause;
 
+  /**
+   * @param serving completes once another member serves requests
+   */
   public MembershipChange(
       Membership membership,
       Membership.Server local,
       Roster roster,
       Leading leading,
       Admission admission,
+      Function<Member, CompletableFuture<Void>> serving,
       Ticker ticker,
       Timer timer) {
     this.membership = membership;
@@ -71,6 +77,7 @@ public final class MembershipChange {
     this.roster = roster;
     this.leading = leading;
     this.admission = admission;
+    this.serving = serving;
     this.ticker = ticker;
     this.pause = new Delay(timer, PAUSE);
   }
@@ -132,11 +139,14 @@ public final class MembershipChange {
                             member.id(), votes ? "is already a listener" : "is already a voter"));
               }
               requireSameAddress(member, info);
-              return change(adding.apply(peer, votes));
+              CompletableFuture<Void> added = change(adding.apply(peer, votes));
+              return peer.getId().equals(local.division().getId())
+                  ? added
+                  : added.thenCompose(done -> serving.apply(member));
             });
   }
 
-  /** Ratis would silently ignore a new address for an existing peer. */
+  /** An addition does not move an existing peer. */
   private void requireSameAddress(Member member, PeerInfo info) {
     if (!roster.peer(member.id()).equals(info.peer())) {
       return;
@@ -308,13 +318,21 @@ public final class MembershipChange {
               if (failure.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
               }
-              Throwable cause = Throwables.getRootCause(failure.get());
+              Throwable cause = causeOf(failure.get());
               boolean mayStill = mayBeMade || !isRefused(cause);
               if (!isPassing(cause) || ticker.nanos() - untilNanos >= 0) {
                 return CompletableFuture.failedFuture(notChanged(cause, mayStill));
               }
               return pause.then(() -> change(change, untilNanos, mayStill));
             });
+  }
+
+  /** A remote leader's rejection has the gRPC status as its root cause. */
+  private static Throwable causeOf(Throwable failure) {
+    return Throwables.getCausalChain(failure).stream()
+        .filter(MembershipChange::isPassing)
+        .findFirst()
+        .orElseGet(() -> Throwables.getRootCause(failure));
   }
 
   private static boolean isPassing(Throwable cause) {
@@ -370,8 +388,8 @@ public final class MembershipChange {
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .setServersInCurrentConf(now.voters())
                 .setListenersInCurrentConf(now.listeners())
-                .setServersInNewConf(after.voters())
-                .setListenersInNewConf(after.listeners())
+                .setServersInNewConf(roster.located(after.voters()))
+                .setListenersInNewConf(roster.located(after.listeners()))
                 .build());
     return roster
         .link(leader.get())

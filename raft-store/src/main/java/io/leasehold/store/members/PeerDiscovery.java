@@ -2,6 +2,8 @@ package io.leasehold.store.members;
 
 import io.leasehold.concurrent.Threads;
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreOptions;
+import io.leasehold.store.folder.NodeIdentity;
 import io.leasehold.store.guard.MemberFailures;
 import io.leasehold.time.Timer;
 import java.io.IOException;
@@ -11,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.ratis.protocol.RaftGroup;
-import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.util.function.CheckedRunnable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,11 +25,21 @@ final class PeerDiscovery implements AutoCloseable {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
   private static final Duration PAUSE = Duration.ofMillis(100);
 
+  /** Members retry an unresponsive peer several times within this time. */
+  private static final Duration LISTEN = Duration.ofSeconds(2);
+
+  /** Allows for a slow handshake, and for the members' next regular poll. */
+  private static final Duration LISTEN_AFTER_CONNECTION = Duration.ofSeconds(7);
+
   private final StoreConfig config;
-  private final RaftPeerId self;
+  private final NodeIdentity identity;
   private final boolean mayBootstrap;
+  private final boolean listens;
+  private final boolean restarted;
+  private final Callers callers;
   private final Roster roster;
   private final Timer timer;
+  private final CompletableFuture<Void> listened = new CompletableFuture<>();
 
   /** Why members that seem to be running do not respond, by name. */
   private final Map<String, String> obstacles = new ConcurrentSkipListMap<>();
@@ -48,15 +60,24 @@ final class PeerDiscovery implements AutoCloseable {
     /** Receives each response of the last round, before {@link #enter}. */
     void answered(PeerInfo answer);
 
-    /** Called if {@link #enter} fails. */
+    /** Called if the group cannot be saved or entered. */
     void failed(Exception cause);
   }
 
   PeerDiscovery(
-      StoreConfig config, RaftPeerId self, boolean mayBootstrap, Roster roster, Timer timer) {
+      StoreConfig config,
+      StoreOptions options,
+      NodeIdentity identity,
+      Callers callers,
+      Roster roster,
+      Timer timer) {
     this.config = config;
-    this.self = self;
-    this.mayBootstrap = mayBootstrap;
+    this.identity = identity;
+    // A restore or recovery is an explicit request for a new cluster.
+    this.mayBootstrap = options.bootstrap() || !identity.origin().backup().isEmpty();
+    this.listens = !options.ephemeralPort();
+    this.restarted = identity.proposed().isPresent();
+    this.callers = callers;
     this.roster = roster;
     this.timer = timer;
     this.waitsFor =
@@ -68,19 +89,61 @@ final class PeerDiscovery implements AutoCloseable {
     return waitsFor;
   }
 
-  /** Starts discovery. A single-node cluster has its group when this returns. */
+  boolean mayBootstrap() {
+    return mayBootstrap;
+  }
+
+  /**
+   * Starts discovery. A new single-node cluster has its group when this returns. Its node first
+   * waits for calls, because it may have lost its data after the cluster grew.
+   */
   void start(Found found) throws IOException {
     if (roster.others().isEmpty() && !config.listener()) {
-      ClusterBootstrap.Step step =
-          ClusterBootstrap.next(self, mayBootstrap, config.members(), Map.of());
-      if (step instanceof ClusterBootstrap.Enter enter) {
-        found.enter(enter.group(), enter.founds());
-      } else if (step instanceof ClusterBootstrap.Wait wait) {
-        report(wait);
+      if (mayBootstrap && listens) {
+        listen(Duration.ZERO);
+        listened.join();
       }
-    } else {
-      ask(found);
+      if (!closed && next(Map.of()) instanceof ClusterBootstrap.Enter enter) {
+        enter(enter, found);
+        return;
+      }
     }
+    ask(found);
+  }
+
+  /** Counts rounds instead of reading the clock, so that a local pause does not end the wait. */
+  private void listen(Duration waited) {
+    Duration limit = callers.hasConnected() ? LISTEN_AFTER_CONNECTION : LISTEN;
+    if (waited.compareTo(limit) >= 0
+        || callers.latest().isPresent()
+        || callers.expectedBy().isPresent()) {
+      listened.complete(null);
+    } else {
+      var unused = timer.schedule(PAUSE, () -> listen(waited.plus(PAUSE)));
+    }
+  }
+
+  private ClusterBootstrap.Step next(Map<String, PeerInfo> answers) {
+    var self =
+        new ClusterBootstrap.Self(
+            identity.peer(),
+            mayBootstrap,
+            identity.proposed(),
+            restarted,
+            callers.latest(),
+            callers.expectedBy());
+    ClusterBootstrap.Step step = ClusterBootstrap.next(self, config.members(), answers);
+    boolean founds =
+        step instanceof ClusterBootstrap.Propose
+            || (step instanceof ClusterBootstrap.Enter enter && enter.founds());
+    return config.listener() && founds
+        ? new ClusterBootstrap.Wait("a listener cannot bootstrap a cluster: start the voters first")
+        : step;
+  }
+
+  private void enter(ClusterBootstrap.Enter step, Found found) throws IOException {
+    callers.latest().ifPresent(found::answered);
+    found.enter(step.group(), step.founds());
   }
 
   private void ask(Found found) {
@@ -124,17 +187,17 @@ final class PeerDiscovery implements AutoCloseable {
     if (closed) {
       return;
     }
-    ClusterBootstrap.Step step =
-        ClusterBootstrap.next(self, mayBootstrap, config.members(), answers);
-    if (config.listener() && step instanceof ClusterBootstrap.Enter enter && enter.founds()) {
-      step =
-          new ClusterBootstrap.Wait(
-              "a listener cannot bootstrap a cluster: start the voters first");
-    }
+    ClusterBootstrap.Step step = next(answers);
     if (step instanceof ClusterBootstrap.Enter enter) {
       answers.values().forEach(found::answered);
-      // Entering writes to disk, which must not block this network thread.
-      Threads.named("leasehold-" + config.nodeId() + "-enter", () -> enter(enter, found)).start();
+      write(() -> enter(enter, found), found);
+    } else if (step instanceof ClusterBootstrap.Propose propose) {
+      write(
+          () -> {
+            identity.propose(propose.group());
+            ask(found);
+          },
+          found);
     } else if (step instanceof ClusterBootstrap.Wait wait) {
       report(wait);
       again(found);
@@ -150,7 +213,7 @@ final class PeerDiscovery implements AutoCloseable {
     waitsFor = why.toString();
     if (wait.equals(ClusterBootstrap.NO_BOOTSTRAP)) {
       LOG.warn("node {} is waiting: {}", config.nodeId(), waitsFor);
-    } else {
+    } else if (!wait.equals(ClusterBootstrap.UNCONFIRMED)) {
       LOG.info("node {} is waiting: {}", config.nodeId(), waitsFor);
     }
   }
@@ -161,9 +224,16 @@ final class PeerDiscovery implements AutoCloseable {
     }
   }
 
-  private static void enter(ClusterBootstrap.Enter step, Found found) {
+  /** Uses its own thread, because the disk must not block a network thread. */
+  private void write(CheckedRunnable<IOException> step, Found found) {
+    Threads.named("leasehold-" + config.nodeId() + "-enter", () -> run(step, found)).start();
+  }
+
+  private void run(CheckedRunnable<IOException> step, Found found) {
     try {
-      found.enter(step.group(), step.founds());
+      if (!closed) {
+        step.run();
+      }
     } catch (IOException | RuntimeException e) {
       found.failed(e);
     } catch (Error e) {
@@ -174,5 +244,6 @@ final class PeerDiscovery implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    listened.complete(null);
   }
 }

@@ -20,6 +20,8 @@ import org.apache.ratis.protocol.RaftPeerId;
  * @param newcomer whether its data directory has never been a member's, and its group has another
  *     peer of its name; older versions never report this
  * @param replacements its {@link ReplacementLimit#ages}
+ * @param proposal the UUID of the group that it has agreed to bootstrap, or the empty string;
+ *     absent from older versions
  * @param condition empty from older versions
  */
 record PeerInfo(
@@ -33,6 +35,7 @@ record PeerInfo(
     boolean mayBootstrap,
     boolean newcomer,
     Map<String, Duration> replacements,
+    Optional<String> proposal,
     Optional<ReplicaCondition> condition) {
 
   PeerInfo(
@@ -52,6 +55,7 @@ record PeerInfo(
         true,
         false,
         Map.of(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -73,15 +73,24 @@ final class PeerInfoService {
     return ServerServiceDefinition.builder(SERVICE)
         .addMethod(
             INTRODUCE,
-            ServerCalls.asyncUnaryCall(
-                (question, answer) -> respond(question(question), self, answer)))
+            ServerCalls.asyncUnaryCall((question, answer) -> respond(question, self, answer)))
         .build();
   }
 
   private static void respond(
-      PeerQuestion question,
+      IntroductionQuestionProto request,
       Function<PeerQuestion, PeerInfo> self,
       StreamObserver<IntroductionProto> answer) {
+    PeerQuestion question;
+    try {
+      question = question(request);
+    } catch (RuntimeException e) {
+      answer.onError(
+          Status.INVALID_ARGUMENT
+              .withDescription("the caller's description of itself is malformed")
+              .asRuntimeException());
+      return;
+    }
     PeerInfo info = self.apply(question);
     if (info.group().isEmpty() && !info.mayBootstrap() && !question.heedsBootstrap()) {
       // An older version would take any response as consent to bootstrap.
@@ -96,7 +105,10 @@ final class PeerInfoService {
   }
 
   private static PeerQuestion question(IntroductionQuestionProto proto) {
-    return new PeerQuestion(proto.getHeedsBootstrap(), ages(proto.getReplacementAgesMap()));
+    return new PeerQuestion(
+        proto.getHeedsBootstrap(),
+        ages(proto.getReplacementAgesMap()),
+        proto.hasCaller() ? Optional.of(peerInfo(proto.getCaller())) : Optional.empty());
   }
 
   private static Map<String, Duration> ages(Map<String, Integer> millis) {
@@ -109,6 +121,15 @@ final class PeerInfoService {
     Map<String, Integer> millis = new HashMap<>();
     ages.forEach((peer, age) -> millis.put(peer, Math.toIntExact(age.toMillis())));
     return millis;
+  }
+
+  private static IntroductionQuestionProto proto(PeerQuestion question) {
+    var proto =
+        IntroductionQuestionProto.newBuilder()
+            .setHeedsBootstrap(question.heedsBootstrap())
+            .putAllReplacementAges(millis(question.replacements()));
+    question.caller().ifPresent(caller -> proto.setCaller(proto(caller)));
+    return proto.build();
   }
 
   private static IntroductionProto proto(PeerInfo peerInfo) {
@@ -135,6 +156,7 @@ final class PeerInfoService {
               }
             });
     peerInfo.clientAddress().ifPresent(proto::setClientAddress);
+    peerInfo.proposal().ifPresent(proto::setProposal);
     peerInfo.condition().map(ReplicaCondition::appliedIndex).ifPresent(proto::setAppliedIndex);
     peerInfo.condition().flatMap(ReplicaCondition::problem).ifPresent(proto::setProblem);
     return proto.build();
@@ -146,10 +168,7 @@ final class PeerInfoService {
         channel.newCall(
             INTRODUCE,
             CallOptions.DEFAULT.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS)),
-        IntroductionQuestionProto.newBuilder()
-            .setHeedsBootstrap(question.heedsBootstrap())
-            .putAllReplacementAges(millis(question.replacements()))
-            .build(),
+        proto(question),
         new StreamObserver<IntroductionProto>() {
           @Override
           public void onNext(IntroductionProto reply) {
@@ -188,6 +207,7 @@ final class PeerInfoService {
         !proto.getRefusesBootstrap(),
         proto.getNewcomer(),
         ages(proto.getReplacementAgesMap()),
+        proto.hasProposal() ? Optional.of(proto.getProposal()) : Optional.empty(),
         proto.hasAppliedIndex() ? Optional.of(condition(proto)) : Optional.empty());
   }
 
@@ -212,7 +232,7 @@ final class PeerInfoService {
                 member ->
                     RaftPeer.newBuilder()
                         .setId(peer(member.getPeer()))
-                        .setAddress(member.getAddress())
+                        .setAddress(Member.at("any", member.getAddress()).address())
                         .build())
             .toList());
   }

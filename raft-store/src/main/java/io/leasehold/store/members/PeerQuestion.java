@@ -2,14 +2,17 @@ package io.leasehold.store.members;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A request for {@link PeerInfo}.
  *
  * @param heedsBootstrap whether the caller understands {@link PeerInfo#mayBootstrap}
  * @param replacements the caller's {@link ReplacementLimit#ages}
+ * @param caller the caller's description of itself, if it expects a member at this address
  */
-record PeerQuestion(boolean heedsBootstrap, Map<String, Duration> replacements) {
+record PeerQuestion(
+    boolean heedsBootstrap, Map<String, Duration> replacements, Optional<PeerInfo> caller) {
 
-  static final PeerQuestion PLAIN = new PeerQuestion(true, Map.of());
+  static final PeerQuestion PLAIN = new PeerQuestion(true, Map.of(), Optional.empty());
 }

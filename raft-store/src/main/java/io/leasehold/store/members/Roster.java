@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The known members, their peer ids and the links to them. Holds the configured members until the
  * node has a group. Thread-safe.
+ *
+ * <p>The Raft configuration decides who the members are. Their addresses come from the data
+ * directory, because members that have all moved must find each other before they can write to the
+ * log. Every connection, Ratis' included, and every report to another node uses these addresses.
  */
 public final class Roster implements AutoCloseable {
 
@@ -80,6 +84,20 @@ public final class Roster implements AutoCloseable {
     }
     set(true, entries);
     return true;
+  }
+
+  /** Makes the next {@link #update} read the addresses again. */
+  void addressesChanged() {
+    synchronized (lock) {
+      configuration = null;
+    }
+  }
+
+  /** Returns the peers with their current addresses. Those in the log may predate a move. */
+  List<RaftPeer> located(Collection<RaftPeer> peers) {
+    return peers.stream()
+        .map(peer -> RaftPeer.newBuilder(peer).setAddress(addressOf.apply(peer)).build())
+        .toList();
   }
 
   /** Returns a configuration's members, including the old ones during joint consensus. */
@@ -177,6 +195,11 @@ public final class Roster implements AutoCloseable {
     return content.entries().values().stream()
         .filter(entry -> !entry.member().id().equals(config.nodeId()))
         .toList();
+  }
+
+  /** Opens a link that the caller must close. */
+  MemberLink connect(Member member) {
+    return connect.apply(member);
   }
 
   /** Returns the link to a member; empty for this node or an unknown name. */

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +40,7 @@ public final class Watchdog {
   private final StoreConfig config;
   private final Server server;
   private final Roster roster;
+  private final Consumer<MemberLink> poll;
   private final Ticker ticker;
   private final Executor timer;
   private final Duration majorityLimit;
@@ -90,18 +92,21 @@ public final class Watchdog {
   }
 
   /**
+   * @param poll asks a member for its peer info, which also tells it about the cluster
    * @param timer the thread that calls {@link #tick}
    */
   public Watchdog(
       StoreConfig config,
       Server server,
       Roster roster,
+      Consumer<MemberLink> poll,
       PauseDetector pauses,
       Ticker ticker,
       Executor timer) {
     this.config = config;
     this.server = server;
     this.roster = roster;
+    this.poll = poll;
     this.ticker = ticker;
     this.timer = timer;
     this.livenessLog = new PeerLivenessLog(pauses);
@@ -185,7 +190,8 @@ public final class Watchdog {
                 if (canConnect(link.member())) {
                   LOG.debug("node {} reconnects to {}", config.nodeId(), link.member().id());
                   server.dropConnection(link.member().id());
-                  link.disconnect();
+                  link.disconnectUnlessResponsive();
+                  poll.accept(link);
                   timer.execute(
                       () ->
                           silences.computeIfPresent(

@@ -2,8 +2,10 @@ package io.leasehold.store.ratis;
 
 import io.leasehold.store.Member;
 import io.leasehold.store.folder.NodeIdentity;
+import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.guard.AddressBook;
 import io.leasehold.store.guard.CallerGuard;
+import io.leasehold.store.members.Callers;
 import io.leasehold.store.members.Roster;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +13,8 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /** The group as this replica knows it, for the checks of its callers. */
-record KnownGroup(NodeIdentity identity, LocalServer local, Roster roster, AddressBook addresses)
+record KnownGroup(
+    NodeIdentity identity, LocalServer local, Roster roster, AddressBook addresses, Callers callers)
     implements CallerGuard.Group {
 
   @Override
@@ -34,5 +37,10 @@ record KnownGroup(NodeIdentity identity, LocalServer local, Roster roster, Addre
   @Override
   public void expect(Member member) {
     addresses.add(member);
+  }
+
+  @Override
+  public void misdirected(PeerIdentity from, PeerIdentity to) {
+    callers.misdirected(from, to);
   }
 }

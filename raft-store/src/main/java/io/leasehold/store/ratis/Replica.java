@@ -17,7 +17,6 @@ import io.leasehold.store.TableDigest;
 import io.leasehold.store.admin.AdminService;
 import io.leasehold.store.admin.Administration;
 import io.leasehold.store.admin.BackupSender;
-import io.leasehold.store.admin.MemberCalls;
 import io.leasehold.store.clients.ClientPort;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.CombinedCodec;
@@ -97,11 +96,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
         new Combiner(new CombinedLog(), new BatchCodec(Limits.DEFAULT), ticker, parts.timer);
     this.administration =
         new Administration(
-            config.cluster(),
-            this,
-            new MemberCalls(parts.channels, parts.membership::clientAddress),
-            parts.report::pollQuorum,
-            parts.timer);
+            config.cluster(), this, parts.memberCalls, parts.report::pollQuorum, parts.timer);
     // After every step that can fail, because only a started server can be closed.
     this.server =
         parts.newServer(ticker, new AdminService(config.nodeId(), administration).forMembers());
@@ -273,7 +268,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
     @Override
     public CompletionStage<List<BatchReply>> proposeAll(
         List<Batch> batches, ByteString encoded, int attempt) {
-      return parts.membership.sharedFormat() < CombinedCodec.FORMAT
+      return parts.membership.polls().sharedFormat() < CombinedCodec.FORMAT
           ? CompletableFuture.completedFuture(List.of())
           : serving(() -> parts.proposer.proposeAll(batches, encoded, attempt));
     }

@@ -85,7 +85,7 @@ final class ReplicaMonitor {
       serverChecks.forEach(Runnable::run);
     } else if (askedWhyDead == null) {
       // A disk error may be about to be reported. Ratis also stops a removed member silently.
-      askedWhyDead = membership.ask();
+      askedWhyDead = membership.polls().ask();
     } else if (askedWhyDead.isDone()) {
       if (!local.isToStay()) {
         stateMachine.fatalErrors().dismissed();

@@ -5,6 +5,8 @@ import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreOptions;
+import io.leasehold.store.admin.MemberCalls;
+import io.leasehold.store.admin.ServingCheck;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.ExpiryView;
@@ -29,6 +31,7 @@ import io.leasehold.store.members.Membership;
 import io.leasehold.store.members.MembershipChange;
 import io.leasehold.store.members.PauseDetector;
 import io.leasehold.store.members.ReplicaCondition;
+import io.leasehold.store.members.ReplicationCheck;
 import io.leasehold.store.members.Roster;
 import io.leasehold.store.members.Watchdog;
 import io.leasehold.store.meters.MicrometerRegistries;
@@ -77,7 +80,7 @@ final class ReplicaParts {
   private final EventLoops eventLoops = new EventLoops();
   private final RatisThreads ratisThreads;
   final NodeTimer timer;
-  final MemberChannels channels;
+  final MemberCalls memberCalls;
   private final Roster roster;
   final LocalServer local;
   final Membership membership;
@@ -131,7 +134,7 @@ final class ReplicaParts {
             .tls()
             .map(files -> MemberTls.open(config, files, addresses, refusals, ticker, wallClock));
     tls.ifPresent(own -> opened.push(own::close));
-    this.channels = new MemberChannels(self.toString(), tls.map(MemberTls::forCalling));
+    MemberChannels channels = new MemberChannels(self.toString(), tls.map(MemberTls::forCalling));
     Function<Member, MemberLink> connect =
         member -> {
           addresses.add(member);
@@ -166,19 +169,21 @@ final class ReplicaParts {
             ticker,
             wallClock,
             options.fencingTokenFloor(),
-            membership::sharedFormat,
+            membership.polls()::sharedFormat,
             this::events);
     this.proposer =
         new Proposer(
             config.nodeId(), directory.identity()::groupId, local, local::leader, roster, batches);
     this.operations = new Operations(config, local, roster, proposer, ticker, timer);
+    this.memberCalls = new MemberCalls(channels, membership::clientAddress);
     this.membershipChange =
         new MembershipChange(
             membership,
             local,
             roster,
             operations,
-            new Admission(config, membership, connect, timer),
+            new Admission(config, membership, roster, timer),
+            new ServingCheck(memberCalls, ticker, timer)::await,
             ticker,
             timer);
     Optional<AutoReplacement> autoReplacement =
@@ -240,7 +245,8 @@ final class ReplicaParts {
             supervisor,
             closing,
             closed);
-    Watchdog watchdog = new Watchdog(config, local, roster, pauses, ticker, timer);
+    Watchdog watchdog =
+        new Watchdog(config, local, roster, membership.polls()::poll, pauses, ticker, timer);
     String node = config.nodeId();
     LeaderAnnouncer leader = new LeaderAnnouncer(node, timer, leaderWatch, proposer, watchers);
     this.events =
@@ -273,6 +279,7 @@ final class ReplicaParts {
             List.of(pauses::tick, () -> tls.ifPresent(MemberTls::tick), expiry::tick),
             List.of(
                 watchdog::tick,
+                new ReplicationCheck(node, local, roster, appenders::replicatesTo)::tick,
                 diskStalls::tick,
                 corruptionStepDown::tick,
                 this::watchMembers,
@@ -344,7 +351,10 @@ final class ReplicaParts {
     NodeIdentity identity = directory.identity();
     CallerGuard callers =
         new CallerGuard(
-            config, identity.peer(), new KnownGroup(identity, local, roster, addresses), refusals);
+            config,
+            identity.peer(),
+            new KnownGroup(identity, local, roster, addresses, membership.callers()),
+            refusals);
     RaftProperties properties = RatisSettings.properties(config, directory.raft());
     Parameters parameters =
         RatisSettings.parameters(
@@ -352,7 +362,8 @@ final class ReplicaParts {
             List.of(membership.peerInfoService(), admin),
             new SentVotes(local::voteSent),
             callers,
-            new ConnectionFilter(config.nodeId(), tls, refusals, ticker),
+            new ConnectionFilter(
+                config.nodeId(), tls, membership.callers()::connectionOpened, refusals, ticker),
             tls);
     appenders.addTo(properties, parameters);
     RaftServer.Builder builder =

@@ -91,8 +91,10 @@ record ReplicaReport(
     }
     long behind = entriesBehind();
     var unused = diskMeasure.use(true);
-    return snapshots
+    return membership
+        .callers()
         .warning()
+        .or(snapshots::warning)
         .or(diskStalls::warning)
         .or(snapshots::lastFailure)
         .or(diskMeasure::warning)
@@ -155,7 +157,7 @@ record ReplicaReport(
   CompletableFuture<Optional<QuorumView>> pollQuorum() {
     return quorum().isEmpty()
         ? CompletableFuture.completedFuture(Optional.empty())
-        : membership.ask().handle((polled, failure) -> quorum());
+        : membership.polls().ask().handle((polled, failure) -> quorum());
   }
 
   /** See {@link io.leasehold.store.LeaseStore#failureTolerance}. */

@@ -8,9 +8,11 @@ import io.leasehold.store.folder.SnapshotTaker;
 import io.leasehold.store.guard.MemberTls;
 import io.leasehold.store.members.Membership;
 import io.leasehold.store.members.Roster;
+import io.leasehold.store.workaround.RatisInternals;
 import io.leasehold.store.workaround.ServerClosing;
 import io.leasehold.store.workaround.ServerStart;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -150,6 +152,7 @@ final class ReplicaShutdown {
       try {
         server.close(); // first, so that it stops leading
         if (local.isBound()) {
+          RatisInternals.awaitClosed(local.division(), Duration.ofSeconds(4));
           directory.keepTerm(local.term());
         }
       } catch (IOException | RuntimeException | Error e) {

@@ -1,10 +1,12 @@
 package io.leasehold.store.workaround;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.ratis.RaftConfigKeys;
@@ -26,6 +28,8 @@ import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Extends Ratis' log appenders. Thread-safe.
@@ -35,12 +39,16 @@ import org.jspecify.annotations.Nullable;
  * appenders send a heartbeat on demand. They wake only if there is something to send, and do not
  * sleep between sends, except as {@link AppendPacing} decides.
  *
- * <p>They also resend an entry whose acknowledgement was lost, and report log read errors, on which
- * Ratis would restart an appender indefinitely.
+ * <p>They also resend an entry whose acknowledgement was lost, survive failures while a peer joins,
+ * and report log read errors, on which Ratis would restart an appender indefinitely.
  */
 public final class LogAppenders {
 
+  private static final Logger LOG = LoggerFactory.getLogger(LogAppenders.class);
+
   private static final String KEY = LogAppenders.class.getName();
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+  private static final Duration JOINER_SILENCE_MAX = Duration.ofSeconds(10);
 
   private final Set<Appender> appenders = ConcurrentHashMap.newKeySet();
   private final AppendPacing pacing = new AppendPacing(System::nanoTime);
@@ -58,6 +66,12 @@ public final class LogAppenders {
   public void addTo(RaftProperties properties, Parameters parameters) {
     RaftConfigKeys.Rpc.setType(properties, new Rpc());
     parameters.put(KEY, this, LogAppenders.class);
+  }
+
+  /** Whether an appender for this peer is running. */
+  public boolean replicatesTo(RaftPeerId peer) {
+    return appenders.stream()
+        .anyMatch(each -> each.getFollowerId().equals(peer) && each.isRunning());
   }
 
   /** Whether this server is a leader with followers. */
@@ -116,10 +130,48 @@ public final class LogAppenders {
 
     Appender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
       super(server, state, follower);
+      if (state.isFollowerBootstrapping(follower) && isMember()) {
+        // Ratis restarts a member's appender as if it were joining; see endListenerStaging.
+        RatisInternals.markCaughtUp(follower);
+        follower.setNextIndex(getRaftLog().getNextIndex());
+      }
     }
 
+    private boolean isMember() {
+      return getServer()
+              .getRaftConf()
+              .getPeer(getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+          != null;
+    }
+
+    /**
+     * Ratis restarts only the appenders of members. It drops that of a joining peer, and then takes
+     * the peer as caught up.
+     */
     @Override
     public void run() throws IOException {
+      if (!isMember()) { // An earlier attempt to add it may have used another address.
+        RatisInternals.redirect(getServer(), getFollowerId(), getFollower().getPeer().getAddress());
+      }
+      for (boolean first = true; ; first = false) {
+        try {
+          replicate();
+          return;
+        } catch (IOException | RuntimeException e) {
+          if (isMember() || !isRunning()) {
+            throw e;
+          }
+          if (first) {
+            LogAppenders.LOG.warn(
+                "Replication to the joining peer {} failed; retrying", getFollowerId(), e);
+          }
+          RatisInternals.clearBuffer(this);
+          LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+        }
+      }
+    }
+
+    private void replicate() throws IOException {
       try {
         super.run();
       } catch (RaftLogIOException e) {
@@ -222,6 +274,7 @@ public final class LogAppenders {
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(
         long callId, boolean heartbeat) throws RaftLogIOException {
       endListenerStaging();
+      checkSilentJoiner();
       if (!heartbeat && pace.delayNanos() > 0 && getHeartbeatWaitTimeMs() > 0) {
         return null;
       }
@@ -236,6 +289,18 @@ public final class LogAppenders {
         notice.sent(Math.min(request.getLeaderCommit(), AtomicAppends.lastEntry(request)));
       }
       return request;
+    }
+
+    /**
+     * Ratis checks an addition's timeout only when the leader is idle or the peer responds. Under
+     * load, a peer that dies while it joins would block all further changes.
+     */
+    private void checkSilentJoiner() {
+      if (getLeaderState().isFollowerBootstrapping(getFollower())
+          && getFollower().getLastRpcResponseTime().elapsedTimeMs()
+              > JOINER_SILENCE_MAX.toMillis()) {
+        getLeaderState().onFollowerSuccessAppendEntries(getFollower()); // only schedules the check
+      }
     }
 
     /**

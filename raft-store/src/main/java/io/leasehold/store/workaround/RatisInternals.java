@@ -3,8 +3,12 @@ package io.leasehold.store.workaround;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -13,9 +17,13 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpcWithProxy;
 import org.apache.ratis.server.impl.ServerImplUtils;
 import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.util.DataQueue;
+import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +51,24 @@ public final class RatisInternals {
     return ((RaftClientAsynchronousProtocol) division).submitClientRequestAsync(request);
   }
 
+  /**
+   * Waits for a server that may be closing itself after a failure, which makes another close return
+   * immediately.
+   */
+  public static void awaitClosed(RaftServer.Division division, Duration limit) {
+    try {
+      if (division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING) {
+        boolean unused =
+            ((CountDownLatch) field(division, "closeFinishedLatch"))
+                .await(limit.toMillis(), TimeUnit.MILLISECONDS);
+      }
+    } catch (ReflectiveOperationException e) {
+      LOG.debug("Cannot wait for the Raft server to close", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /** Ends the election thread that a server leaks if it changes role while closing. */
   public static void interruptThreads(RaftServer.Division division) {
     division.getThreadGroup().interrupt();
@@ -61,6 +87,34 @@ public final class RatisInternals {
     }
   }
 
+  /** Makes Ratis call a peer at an address. It would keep the first that it has seen for an id. */
+  public static void redirect(RaftServer.Division division, RaftPeerId peer, String address) {
+    try {
+      Object proxies =
+          ((RaftServerRpcWithProxy<?, ?>) division.getRaftServer().getServerRpc()).getProxies();
+      synchronized (field(proxies, "resetLock")) {
+        Object entry = ((Map<?, ?>) field(proxies, "peers")).get(peer);
+        if (entry == null || address.equals(((RaftPeer) field(entry, "peer")).getAddress())) {
+          return;
+        }
+        accessible(entry.getClass(), "peer")
+            .set(entry, RaftPeer.newBuilder().setId(peer).setAddress(address).build());
+      }
+      dropConnection(division, peer);
+    } catch (ReflectiveOperationException e) {
+      LOG.debug("Cannot change the address of {}; the next start will", peer, e);
+    }
+  }
+
+  /** Discards the entries that an appender had collected for a request when it failed. */
+  static void clearBuffer(LogAppenderBase appender) throws IOException {
+    try {
+      ((DataQueue<?>) accessible(LogAppenderBase.class, "buffer").get(appender)).clear();
+    } catch (ReflectiveOperationException e) {
+      throw new IOException("cannot reset " + appender, e);
+    }
+  }
+
   /** Gives a follower the state that a new leader gives to every configured member. */
   static void markCaughtUp(FollowerInfo follower) {
     try {
@@ -74,9 +128,13 @@ public final class RatisInternals {
 
   /** Reads a private field that the object's own class declares. */
   static Object field(Object owner, String name) throws ReflectiveOperationException {
-    Field field = owner.getClass().getDeclaredField(name);
+    return accessible(owner.getClass(), name).get(owner);
+  }
+
+  private static Field accessible(Class<?> type, String name) throws NoSuchFieldException {
+    Field field = type.getDeclaredField(name);
     field.setAccessible(true);
-    return field.get(owner);
+    return field;
   }
 
   /** Creates a configuration, for which Ratis has no public factory. */

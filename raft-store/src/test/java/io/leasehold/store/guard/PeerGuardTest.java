@@ -101,7 +101,7 @@ final class PeerGuardTest {
 
     void receive(Object... messages) {
       Listener<Object> listener =
-          new PeerGuard(SELF)
+          new PeerGuard(SELF, (from, to) -> {})
               .interceptCall(
                   this,
                   new Metadata(),

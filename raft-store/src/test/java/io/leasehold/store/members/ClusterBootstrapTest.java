@@ -7,6 +7,8 @@ import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.folder.PeerIdentity;
 import io.leasehold.store.members.ClusterBootstrap.Enter;
+import io.leasehold.store.members.ClusterBootstrap.Propose;
+import io.leasehold.store.members.ClusterBootstrap.Self;
 import io.leasehold.store.members.ClusterBootstrap.Step;
 import io.leasehold.store.members.ClusterBootstrap.Wait;
 import java.nio.file.Path;
@@ -18,6 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,7 +52,14 @@ final class ClusterBootstrapTest {
   }
 
   private static Step next(RaftPeerId self, List<Member> members, Map<String, PeerInfo> answers) {
-    return ClusterBootstrap.next(self, true, members, answers);
+    Step step = ClusterBootstrap.next(self(self, true, Optional.empty()), members, answers);
+    return step instanceof Propose propose
+        ? ClusterBootstrap.next(self(self, true, Optional.of(propose.group())), members, answers)
+        : step;
+  }
+
+  private static Self self(RaftPeerId peer, boolean mayBootstrap, Optional<RaftGroupId> proposed) {
+    return new Self(peer, mayBootstrap, proposed, false, Optional.empty(), Optional.empty());
   }
 
   private static RaftGroup group(Step step) {
@@ -134,9 +144,11 @@ final class ClusterBootstrapTest {
   void suggestsANewClusterOnlyOnceAllMembersHaveReportedNoData() {
     PeerInfo n2 = groupless(peer("n2"));
 
-    Step early = ClusterBootstrap.next(peer("n1"), false, MEMBERS, answers(n2));
+    Step early =
+        ClusterBootstrap.next(self(peer("n1"), false, Optional.empty()), MEMBERS, answers(n2));
     Step late =
-        ClusterBootstrap.next(peer("n1"), false, MEMBERS, answers(n2, groupless(peer("n3"))));
+        ClusterBootstrap.next(
+            self(peer("n1"), false, Optional.empty()), MEMBERS, answers(n2, groupless(peer("n3"))));
 
     assertThat(why(early)).contains("not yet reachable: n3").doesNotContain("bootstrap=true");
     assertThat(why(late)).contains("restore a backup", "bootstrap=true");
@@ -215,62 +227,191 @@ final class ClusterBootstrapTest {
     assertThat(why(step)).contains("different clusters");
   }
 
-  /**
-   * However folders are lost, answers are old and members are away: a folder is in one group, and
-   * the folders that vote in any group are never enough for two.
-   */
   @Test
-  void noTwoGroupsEverHaveAMajority() {
-    for (int seed = 0; seed < 2_000; seed++) {
+  void nodeThatListsOnlyItselfEntersItsCallersGroup() {
+    List<Member> alone = MEMBERS.subList(0, 1);
+    RaftPeerId n2 = peer("n2");
+    RaftGroup group =
+        group(next(peer("n1"), MEMBERS, answers(groupless(n2), groupless(peer("n3")))));
+    PeerInfo caller = new PeerInfo(n2, 1, false, 7, Optional.of(group));
+    Self self =
+        new Self(peer("n1"), true, Optional.empty(), false, Optional.of(caller), Optional.empty());
+
+    assertThat(ClusterBootstrap.next(self, alone, Map.of())).isEqualTo(new Enter(group, false));
+  }
+
+  /** Older versions do not describe themselves when they call. */
+  @Test
+  void requestForAPredecessorPreventsTheBootstrap() {
+    Self self =
+        new Self(peer("n1"), true, Optional.empty(), false, Optional.empty(), Optional.of("n2"));
+
+    assertThat(why(ClusterBootstrap.next(self, MEMBERS.subList(0, 1), Map.of())))
+        .contains("n2 calls it as a member of an existing cluster");
+  }
+
+  /** Older versions report the addresses in their logs. */
+  @Test
+  void addressAtWhichAPeerRespondedOverridesTheReportedOne() {
+    RaftPeerId n2 = peer("n2");
+    RaftPeerId n3 = peer("n3");
+    RaftGroup logged = group(next(peer("n1"), MEMBERS, answers(groupless(n2), groupless(n3))));
+
+    RaftGroup entered =
+        group(
+            next(
+                peer("n1"),
+                Member.parseAll("n1=g:1,n2=g:2,n3=g:3"),
+                answers(new PeerInfo(n2, 1, false, 7, Optional.of(logged)))));
+
+    assertThat(entered.getPeer(n2).getAddress()).isEqualTo("g:2");
+    assertThat(entered.getPeer(n3).getAddress()).isEqualTo("h:3");
+  }
+
+  @Test
+  void copyThatAgreedToAnotherGroupDoesNotVote() {
+    RaftPeerId n1 = peer("n1");
+    RaftPeerId n2 = peer("n2");
+    RaftGroup group = group(next(n1, MEMBERS, answers(groupless(n2), groupless(peer("n3")))));
+    Self copy =
+        new Self(
+            n1,
+            true,
+            Optional.of(RaftGroupId.valueOf(new UUID(1, 1))),
+            true,
+            Optional.empty(),
+            Optional.empty());
+
+    Step step =
+        ClusterBootstrap.next(
+            copy, MEMBERS, answers(new PeerInfo(n2, 1, false, 7, Optional.of(group))));
+
+    assertThat(why(step)).contains("is a copy", "empty directory");
+  }
+
+  @Test
+  void bootstrapCompletesAfterAnySequenceOfCrashes() {
+    for (int seed = 0; seed < 1_000; seed++) {
       Random chance = new Random(seed);
       List<Node> nodes = MEMBERS.stream().map(member -> new Node(member.id())).toList();
-      for (int step = 0; step < 40; step++) {
+      for (int step = 0; step < 100; step++) {
         nodes.get(chance.nextInt(3)).act(chance, nodes.get(chance.nextInt(3)));
+      }
+      for (int round = 0; round < 3; round++) {
+        for (Node node : nodes) {
+          nodes.forEach(node::hear);
+          node.decide();
+        }
+      }
 
+      RaftGroup group = nodes.get(0).group.orElseThrow();
+      assertThat(nodes).as("seed %s", seed).allMatch(node -> node.votesIn(group));
+    }
+  }
+
+  /** Covers lost directories, crashes and outdated responses. */
+  @Test
+  void noTwoGroupsEverHaveAMajority() {
+    for (int seed = 0; seed < 1_000; seed++) {
+      Random chance = new Random(seed);
+      List<Node> nodes = MEMBERS.stream().map(member -> new Node(member.id())).toList();
+      for (int step = 0; step < 150; step++) {
+        Node node = nodes.get(chance.nextInt(3));
+        if (chance.nextInt(50) == 0) {
+          node.wipe();
+        }
+        node.act(chance, nodes.get(chance.nextInt(3)));
         assertThat(deciding(nodes)).as("seed %s, step %s", seed, step).hasSizeLessThan(2);
       }
     }
   }
 
-  /** The groups of which a majority is there. */
+  /** Returns the groups that have a majority. */
   private static List<RaftGroup> deciding(List<Node> nodes) {
     return nodes.stream()
-        .flatMap(node -> node.self.group().stream())
+        .flatMap(node -> node.group.stream())
         .distinct()
         .filter(group -> nodes.stream().filter(node -> node.votesIn(group)).count() >= 2)
         .toList();
   }
 
-  /** A node, and what it has heard of the others. */
+  /** A node with the latest responses of its peers. */
   private final class Node {
-
     private final String name;
     private final Map<String, PeerInfo> heard = new HashMap<>();
-    private PeerInfo self;
+    private RaftPeerId id;
+    private Optional<RaftGroupId> proposed = Optional.empty();
+    private Optional<RaftGroup> group = Optional.empty();
+    private boolean restarted;
 
     Node(String name) {
       this.name = name;
-      this.self = groupless(peer(name));
+      this.id = peer(name);
     }
 
-    boolean votesIn(RaftGroup group) {
-      return self.group().filter(group::equals).isPresent() && group.getPeer(self.peer()) != null;
+    boolean votesIn(RaftGroup other) {
+      return group.equals(Optional.of(other)) && other.getPeer(id) != null;
     }
 
     void act(Random chance, Node other) {
-      int what = chance.nextInt(80);
-      if (what < 3) {
-        self = groupless(peer(name));
-        heard.clear();
-      } else if (what < 10) {
-        heard.clear();
-      } else if (what < 40) {
-        if (other != this) {
-          heard.put(other.name, other.self);
-        }
-      } else if (self.group().isEmpty()
-          && next(self.peer(), MEMBERS, heard) instanceof Enter enter) {
-        self = new PeerInfo(self.peer(), 1, false, 7, Optional.of(enter.group()));
+      int what = chance.nextInt(20);
+      if (what < 2) {
+        restart();
+      } else if (what < 13) {
+        hear(other);
+      } else {
+        decide();
+      }
+    }
+
+    void wipe() {
+      proposed = Optional.empty();
+      group = Optional.empty();
+      restart();
+    }
+
+    void restart() {
+      heard.clear();
+      restarted = proposed.isPresent();
+      if (!restarted && group.isEmpty()) {
+        id = peer(name);
+      }
+    }
+
+    void hear(Node other) {
+      if (other != this) {
+        String proposal = other.proposed.map(each -> each.getUuid().toString()).orElse("");
+        heard.put(
+            other.name,
+            new PeerInfo(
+                other.id,
+                2,
+                false,
+                -1,
+                other.group,
+                Map.of(),
+                Optional.empty(),
+                true,
+                false,
+                Map.of(),
+                Optional.of(proposal),
+                Optional.empty()));
+      }
+    }
+
+    void decide() {
+      if (group.isPresent()) {
+        return;
+      }
+      Step step =
+          ClusterBootstrap.next(
+              new Self(id, true, proposed, restarted, Optional.empty(), Optional.empty()),
+              MEMBERS,
+              heard);
+      if (step instanceof Propose propose) {
+        proposed = Optional.of(propose.group());
+      } else if (step instanceof Enter enter) {
+        group = Optional.of(enter.group());
       }
     }
   }

@@ -85,6 +85,7 @@ final class EntryFormatsTest {
             true,
             false,
             Map.of(),
+            Optional.empty(),
             Optional.empty());
     formats.record(relaying);
     assertThat(formats.shared()).isEqualTo(2);

@@ -45,6 +45,7 @@ final class MemberProblemsTest {
               true,
               false,
               Map.of(),
+              Optional.empty(),
               condition),
           GROUP);
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 final class PeerInfoServiceTest {
 
   /** The decoded form of 9e6e8d9's empty request. */
-  private static final PeerQuestion OLDER = new PeerQuestion(false, Map.of());
+  private static final PeerQuestion OLDER = new PeerQuestion(false, Map.of(), Optional.empty());
 
   private static final Optional<RaftGroup> GROUP =
       Optional.of(RaftGroup.valueOf(RaftGroupId.valueOf(new UUID(1, 1))));
@@ -43,6 +43,7 @@ final class PeerInfoServiceTest {
         mayBootstrap,
         true,
         AGES,
+        Optional.of(""),
         Optional.of(new ReplicaCondition(7, Optional.of("has a stalled disk"))));
   }
 
@@ -73,7 +74,7 @@ final class PeerInfoServiceTest {
   @Test
   void requestAndResponseArriveUnchanged() throws IOException {
     PeerInfo node = node(false, Optional.empty());
-    PeerQuestion question = new PeerQuestion(true, AGES);
+    PeerQuestion question = new PeerQuestion(true, AGES, Optional.of(node(true, GROUP)));
 
     assertThat(ask(node, question)).isEqualTo(node);
     assertThat(received).hasValue(question);

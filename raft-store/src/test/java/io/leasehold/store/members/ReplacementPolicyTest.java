@@ -73,6 +73,7 @@ final class ReplacementPolicyTest {
         true,
         newcomer,
         Map.of(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -1,0 +1,69 @@
+package io.leasehold.store.admin;
+
+import io.leasehold.store.Member;
+import io.leasehold.store.ProposeException;
+import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
+import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
+import io.leasehold.store.members.Delay;
+import io.leasehold.text.Quoted;
+import io.leasehold.time.DurationText;
+import io.leasehold.time.Ticker;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Waits until an added member has committed and applied a request of its own. Thread-safe. */
+public final class ServingCheck {
+
+  static final Duration LIMIT = Duration.ofSeconds(30);
+
+  private static final AdminRequest REPORT =
+      AdminRequest.newBuilder().setReport(AdminRequest.Empty.getDefaultInstance()).build();
+
+  private final Administration.Peers peers;
+  private final Ticker ticker;
+  private final Delay pause;
+
+  public ServingCheck(Administration.Peers peers, Ticker ticker, Timer timer) {
+    this.peers = peers;
+    this.ticker = ticker;
+    this.pause = new Delay(timer, Duration.ofMillis(200));
+  }
+
+  /** Fails with a {@link ProposeException} that has the member's own explanation. */
+  public CompletableFuture<Void> await(Member member) {
+    return await(member, ticker.nanos() + LIMIT.toNanos());
+  }
+
+  private CompletableFuture<Void> await(Member member, long untilNanos) {
+    return peers
+        .call(member, REPORT, AdminProtocol.REPORT_TIMEOUT)
+        .thenApply(ServingCheck::problem)
+        .thenCompose(
+            problem -> {
+              if (problem.isEmpty()) {
+                return CompletableFuture.completedFuture(null);
+              }
+              if (ticker.nanos() - untilNanos < 0) {
+                return pause.then(() -> await(member, untilNanos));
+              }
+              throw new ProposeException(
+                  "%s is a member, but does not serve after %s (%s): fix the cause and repeat the addition, or remove the member"
+                      .formatted(member.id(), DurationText.of(LIMIT), Quoted.line(problem.get())),
+                  false,
+                  null);
+            });
+  }
+
+  private static Optional<String> problem(AdminResponse response) {
+    if (response.hasFailure()) {
+      // Versions without the admin protocol cannot be asked.
+      return Optional.of(response.getFailure().getMessage())
+          .filter(message -> !message.endsWith(MemberCalls.UNSUPPORTED));
+    }
+    return response.getReport().hasNoQuorum()
+        ? Optional.of(response.getReport().getNoQuorum())
+        : Optional.empty();
+  }
+}

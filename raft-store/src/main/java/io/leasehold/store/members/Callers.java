@@ -1,0 +1,85 @@
+package io.leasehold.store.members;
+
+import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.text.Quoted;
+import io.leasehold.time.Ticker;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/**
+ * Records calls from a cluster that has a member of this node's name. An empty node with an
+ * outdated member list has no other evidence that the cluster exists. Thread-safe.
+ */
+public final class Callers {
+
+  /** Three polls. */
+  private static final Duration WARNING_LASTS = Duration.ofSeconds(15);
+
+  private final PeerIdentity self;
+  private final Ticker ticker;
+  private volatile boolean connected;
+  private volatile Optional<PeerInfo> latest = Optional.empty();
+  private volatile Optional<String> expectedBy = Optional.empty();
+  private volatile Optional<Call> foreign = Optional.empty();
+
+  private record Call(String from, long nanos) {}
+
+  Callers(RaftPeerId self, Ticker ticker) {
+    this.self = PeerIdentity.of(self);
+    this.ticker = ticker;
+  }
+
+  /** Notes a connection to the Raft port, whose handshake may take a while. */
+  public void connectionOpened() {
+    connected = true;
+  }
+
+  /** Notes a Raft request that was addressed to another peer id. */
+  public void misdirected(PeerIdentity from, PeerIdentity to) {
+    if (isNamesake(to)) {
+      expectedBy = Optional.of(Quoted.line(from.name()));
+    }
+  }
+
+  /** Notes a caller's description of itself. */
+  void introduced(PeerInfo caller, Optional<RaftGroupId> ownGroup) {
+    if (caller.group().stream()
+        .flatMap(group -> group.getPeers().stream())
+        .noneMatch(peer -> isNamesake(PeerIdentity.of(peer.getId())))) {
+      return;
+    }
+    if (ownGroup.isEmpty()) {
+      latest = Optional.of(caller);
+    } else if (!ownGroup.equals(caller.groupId())) {
+      foreign = Optional.of(new Call(PeerIdentity.nameOf(caller.peer()), ticker.nanos()));
+    }
+  }
+
+  private boolean isNamesake(PeerIdentity peer) {
+    return peer.name().equals(self.name()) && peer.isNear(self);
+  }
+
+  boolean hasConnected() {
+    return connected;
+  }
+
+  Optional<PeerInfo> latest() {
+    return latest;
+  }
+
+  Optional<String> expectedBy() {
+    return expectedBy;
+  }
+
+  /** Returns a warning while a second cluster of the same name calls this node. */
+  public Optional<String> warning() {
+    return foreign
+        .filter(call -> ticker.nanos() - call.nanos() < WARNING_LASTS.toNanos())
+        .map(
+            call ->
+                "%s calls this node as a member of another cluster with the same name, and both may grant the same leases: stop one of the clusters (docs/operations.md, A lost disk)"
+                    .formatted(call.from()));
+  }
+}

@@ -1,0 +1,229 @@
+package io.leasehold.store.members;
+
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.codec.EntryCodec;
+import io.leasehold.store.folder.FormatsFile;
+import io.leasehold.store.folder.PeerIdentity;
+import io.leasehold.store.workaround.ServerView;
+import io.leasehold.time.Ticker;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Polls the other members for their {@link PeerInfo}, and distributes the responses. Thread-safe.
+ */
+public final class PeerPolls implements AutoCloseable {
+
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+
+  private final StoreConfig config;
+  private final ServerView local;
+  private final Roster roster;
+  private final MemberWatch watch;
+  private final MemberLocator locator;
+  private final ReplacementLimit replacementLimit;
+  private final Supplier<PeerInfo> self;
+  private final Runnable dismissed;
+  private final Ticker ticker;
+  private final EntryFormats formats;
+  private final FormatsFile formatsFile;
+  private final Map<String, Optional<String>> clientAddresses = new ConcurrentHashMap<>();
+  private volatile long askedNanos;
+  private volatile boolean wasLeader;
+  private volatile CompletableFuture<Void> formatPoll = CompletableFuture.completedFuture(null);
+
+  /**
+   * @param dismissed runs if a peer knows that this node was removed
+   */
+  PeerPolls(
+      StoreConfig config,
+      ServerView local,
+      Roster roster,
+      MemberWatch watch,
+      MemberLocator locator,
+      ReplacementLimit replacementLimit,
+      FormatsFile formatsFile,
+      Supplier<PeerInfo> self,
+      Runnable dismissed,
+      Ticker ticker) {
+    this.config = config;
+    this.local = local;
+    this.roster = roster;
+    this.watch = watch;
+    this.locator = locator;
+    this.replacementLimit = replacementLimit;
+    this.formatsFile = formatsFile;
+    this.self = self;
+    this.dismissed = dismissed;
+    this.ticker = ticker;
+    this.askedNanos = ticker.nanos();
+    this.formats =
+        new EntryFormats(
+            () -> roster.others().stream().map(roster::peer).toList(), formatsFile.saved());
+  }
+
+  /** Returns the address of another member's client port, as last reported. */
+  Optional<String> clientAddress(String member) {
+    return clientAddresses.getOrDefault(member, Optional.empty());
+  }
+
+  Map<String, Integer> upgradedFormats() {
+    return formats.upgraded();
+  }
+
+  /** Restarts the interval until the next regular poll. */
+  void postpone() {
+    askedNanos = ticker.nanos();
+  }
+
+  /**
+   * Returns the newest entry format that all members have reported. During a rolling upgrade, a
+   * newer entry would stop the older members.
+   */
+  public int sharedFormat() {
+    return formats.shared();
+  }
+
+  /** Polls the members, then completes with the entry format that a new member must read. */
+  CompletableFuture<Integer> requiredFormat() {
+    return ask().thenApply(polled -> formats.possiblyUsed());
+  }
+
+  /**
+   * Periodically polls peers for their entry format and membership. A removed node is not notified
+   * if it is a listener or was offline.
+   */
+  void tick() {
+    boolean isLeader = local.leader().filter(config.nodeId()::equals).isPresent();
+    if ((isLeader && !wasLeader) || (formatPoll.isDone() && formats.shared() < EntryCodec.FORMAT)) {
+      askFormats();
+    }
+    formatsFile.save(formats.upgraded());
+    wasLeader = isLeader;
+    askNewClientAddresses();
+    if (ticker.nanos() - askedNanos < watch.pollInterval().toNanos()) {
+      return;
+    }
+    var unused = ask();
+  }
+
+  /** Asks each member once before the regular round, so that the first clients can fail over. */
+  private void askNewClientAddresses() {
+    if (config.clientPort().isPresent() && local.leader().isPresent()) {
+      roster
+          .links()
+          .forEach(
+              (member, link) -> {
+                if (clientAddresses.putIfAbsent(member, Optional.empty()) == null) {
+                  var unused =
+                      link.fetchInfo(ANSWER_LIMIT)
+                          .thenAccept(
+                              answer -> clientAddresses.put(member, answer.clientAddress()));
+                }
+              });
+    }
+  }
+
+  /**
+   * Polls between the regular rounds, for a new leader or until all members read the newest format.
+   */
+  private void askFormats() {
+    formatPoll =
+        CompletableFuture.allOf(
+            roster.links().values().stream()
+                .map(link -> link.fetchInfo(ANSWER_LIMIT).thenAccept(this::remember))
+                .toArray(CompletableFuture[]::new));
+  }
+
+  /**
+   * Polls all peers now.
+   *
+   * @return completes after all responses or timeouts, and after any removal has been reported
+   */
+  public CompletableFuture<Void> ask() {
+    return poll().thenAccept(answers -> {});
+  }
+
+  /** Like {@link #ask()}, but completes with the responses by member name. */
+  CompletableFuture<Map<String, PeerInfo>> poll() {
+    askedNanos = ticker.nanos();
+    formats.forgetNonMembers();
+    clientAddresses.keySet().retainAll(roster.others());
+    watch.asked(roster.others());
+    locator.retain(roster.others());
+    PeerQuestion question = question();
+    Map<String, PeerInfo> answers = new ConcurrentHashMap<>();
+    return CompletableFuture.allOf(
+            roster.links().values().stream()
+                .map(link -> poll(link, question, answers))
+                .toArray(CompletableFuture[]::new))
+        .thenApply(done -> answers);
+  }
+
+  /** Polls one member between the regular rounds. */
+  public void poll(MemberLink link) {
+    var unused = poll(link, question(), new HashMap<>());
+  }
+
+  private CompletableFuture<Void> poll(
+      MemberLink link, PeerQuestion question, Map<String, PeerInfo> answers) {
+    String member = link.member().id();
+    return link.fetchInfo(question, ANSWER_LIMIT)
+        .handle(
+            (answer, failure) -> {
+              if (failure == null) {
+                answers.put(member, answer);
+                hear(member, answer);
+              } else {
+                watch.unanswered(member, failure);
+              }
+              if (failure == null && answer.peer().equals(roster.peer(member))) {
+                locator.reached(member);
+              } else {
+                roster.configured(member).ifPresent(locator::missed);
+              }
+              return null;
+            });
+  }
+
+  void remember(PeerInfo answer) {
+    formats.record(answer);
+    replacementLimit.merge(answer.replacements());
+  }
+
+  private void hear(String member, PeerInfo answer) {
+    remember(answer);
+    clientAddresses.put(member, answer.clientAddress());
+    PeerInfo own = self.get();
+    own.groupId().ifPresent(group -> watch.answered(member, answer, group));
+    if (answer.groupId().equals(own.groupId())) {
+      recordAddresses(answer);
+      if (own.isFormerMemberFor(answer)) {
+        dismissed.run();
+      }
+    }
+  }
+
+  /** Records the addresses that a peer uses, if it is a member. */
+  void recordAddresses(PeerInfo peer) {
+    String name = PeerIdentity.nameOf(peer.peer());
+    if (roster.configured(name).isPresent()) {
+      peer.group().ifPresent(group -> locator.reported(name, group));
+    }
+  }
+
+  /** Returns a request that also describes this node. */
+  PeerQuestion question() {
+    return new PeerQuestion(true, replacementLimit.ages(), Optional.of(self.get()));
+  }
+
+  @Override
+  public void close() {
+    formatsFile.close();
+  }
+}
