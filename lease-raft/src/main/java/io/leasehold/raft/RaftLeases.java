@@ -255,10 +255,11 @@ public final class RaftLeases implements LeaseProvider {
    * changes run one at a time; this call waits up to ten seconds for an earlier one.
    *
    * @param member the node's id and advertised address
-   * @return completes once the member has been added and appears in {@link #status}, or fails after
-   *     two minutes. Fails with {@link LeaseUnavailableException} if the node is unreachable or has
+   * @return completes once the member serves and appears in {@link #status}. It has two minutes to
+   *     catch up. Fails with {@link LeaseUnavailableException} if the node is unreachable or has
    *     another id or cluster name. Fails with {@link LeaseIndeterminateException} if it may still
-   *     be added, for example after a leader failure; check the members and retry
+   *     be added, for example after a leader failure, or was added but does not serve within 30
+   *     seconds; check the members and retry
    */
   public CompletionStage<Void> addMember(Member member) {
     return onCallbacks(store.addMember(member));

@@ -125,9 +125,9 @@ public interface LeaseStore {
    * a listener. Has no effect if it is already a member.
    *
    * @param member the node's id and advertised address
-   * @return completes once the member has been added, and this node has seen the change unless it
-   *     lags by seconds; fails with {@link ProposeException}, in which case the membership is
-   *     unchanged unless the message says otherwise
+   * @return completes once the member has been added and serves, and this node has seen the change
+   *     unless it lags by seconds; fails with {@link ProposeException}, in which case the
+   *     membership is unchanged unless the message says otherwise
    */
   CompletionStage<Void> addMember(Member member);
 

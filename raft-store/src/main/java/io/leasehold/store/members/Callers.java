@@ -79,7 +79,7 @@ public final class Callers {
         .filter(call -> ticker.nanos() - call.nanos() < WARNING_LASTS.toNanos())
         .map(
             call ->
-                "%s calls this node as a member of another cluster with the same name, and both may grant the same leases: stop one of the clusters (docs/operations.md, A lost disk)"
+                "%s calls this node as a member of another cluster with the same name, and both may grant the same leases: stop one of the clusters (docs/operations.md, Preventing a second cluster)"
                     .formatted(call.from()));
   }
 }
