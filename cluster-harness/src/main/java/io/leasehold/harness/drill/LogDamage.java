@@ -60,7 +60,13 @@ final class LogDamage {
     for (long index = nextIndex; index < nextIndex + BLOCKED_INDEXES; index++) {
       try {
         Path link = Files.createSymbolicLink(segments.resolve("log_inprogress_" + index), target);
-        repairs.add(() -> Files.deleteIfExists(link));
+        repairs.add(
+            () -> {
+              // A starting member may have replaced the link with a real segment.
+              if (Files.isSymbolicLink(link)) {
+                Files.deleteIfExists(link);
+              }
+            });
       } catch (FileAlreadyExistsException ignored) {
         // This is the open segment.
       }
