@@ -3,6 +3,7 @@ package io.leasehold.store;
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
@@ -172,6 +173,17 @@ final class ProcedureSequencesIT {
 
     await().atMost(LIMIT).until(() -> nodes.get("n1").status().members().equals(moved));
     assertServes("n1");
+  }
+
+  @Test
+  void repeatedAdditionOnTheMemberItselfFailsUnlessItServes() throws Exception {
+    startCluster(three);
+    get(nodes.get("n1").addMember(three.get(0)), LIMIT);
+    stop("n2");
+    stop("n3");
+
+    assertThatThrownBy(() -> get(nodes.get("n1").addMember(three.get(0)), LIMIT))
+        .hasMessageContaining("n1 is a member, but does not serve");
   }
 
   private StoreNode start(String id, List<Member> list) {

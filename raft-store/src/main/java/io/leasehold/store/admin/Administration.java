@@ -76,6 +76,20 @@ public final class Administration {
     return new Session(caller);
   }
 
+  /**
+   * Fails unless this member commits and applies a request. See {@link ServingCheck} for other
+   * members.
+   */
+  public CompletableFuture<Void> requireServing() {
+    return checkQuorum(CONFIRM_TIMEOUT)
+        .thenAccept(
+            problem -> {
+              if (problem.isPresent()) {
+                throw ServingCheck.failure(replica.node(), CONFIRM_TIMEOUT, problem.get());
+              }
+            });
+  }
+
   /** Ends the pending requests. Call it once the replica is closed. */
   public void close() {
     changes.close();

@@ -48,12 +48,16 @@ public final class ServingCheck {
               if (ticker.nanos() - untilNanos < 0) {
                 return pause.then(() -> await(member, untilNanos));
               }
-              throw new ProposeException(
-                  "%s is a member, but does not serve after %s (%s): fix the cause and repeat the addition, or remove the member"
-                      .formatted(member.id(), DurationText.of(LIMIT), Quoted.line(problem.get())),
-                  false,
-                  null);
+              throw failure(member.id(), LIMIT, problem.get());
             });
+  }
+
+  static ProposeException failure(String member, Duration waited, String problem) {
+    return new ProposeException(
+        "%s is a member, but does not serve after %s (%s): fix the cause and repeat the addition, or remove the member"
+            .formatted(member, DurationText.of(waited), Quoted.line(problem)),
+        false,
+        null);
   }
 
   private static Optional<String> problem(AdminResponse response) {

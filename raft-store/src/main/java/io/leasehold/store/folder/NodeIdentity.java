@@ -32,7 +32,8 @@ import org.apache.ratis.server.RaftConfiguration;
 
 /**
  * The content of {@code node.properties}: the data directory's format, node, Raft group and last
- * known members, and whether the node has ever joined. Thread-safe.
+ * known members, and whether the node has ever joined. Thread-safe. Reads by a running node take no
+ * lock, because a write may stall.
  */
 public final class NodeIdentity {
 
@@ -63,17 +64,17 @@ public final class NodeIdentity {
 
   private final Path root;
   private final StoreConfig config;
-  private RaftPeerId peer;
-  private Optional<RaftGroupId> group = Optional.empty();
+  private volatile RaftPeerId peer;
+  private volatile Optional<RaftGroupId> group = Optional.empty();
 
-  private Optional<RaftGroupId> proposed = Optional.empty();
+  private volatile Optional<RaftGroupId> proposed = Optional.empty();
 
   /** The last known voters and their addresses. */
-  private List<RaftPeer> peers = List.of();
+  private volatile List<RaftPeer> peers = List.of();
 
-  private List<RaftPeer> listeners = List.of();
+  private volatile List<RaftPeer> listeners = List.of();
 
-  private Origin origin = Origin.NOTHING;
+  private volatile Origin origin = Origin.NOTHING;
   private boolean joined;
 
   private NodeIdentity(Path root, StoreConfig config) {
@@ -133,33 +134,27 @@ public final class NodeIdentity {
     return identity;
   }
 
-  public synchronized RaftPeerId peer() {
+  public RaftPeerId peer() {
     return peer;
   }
 
-  public synchronized Origin origin() {
+  public Origin origin() {
     return origin;
   }
 
   /** Returns the group that this node has last agreed to bootstrap. */
-  public synchronized Optional<RaftGroupId> proposed() {
+  public Optional<RaftGroupId> proposed() {
     return proposed;
   }
 
   /** Agrees to bootstrap a group. From now on, the peer id survives a restart. */
   public synchronized void propose(RaftGroupId id) throws IOException {
-    Optional<RaftGroupId> before = proposed;
+    write(Optional.of(id)); // first: peers must not see an agreement that a restart would forget
     proposed = Optional.of(id);
-    try {
-      write();
-    } catch (IOException e) {
-      proposed = before; // Peers must not see an agreement that a restart would forget.
-      throw e;
-    }
   }
 
   /** Whether a group has been assigned. The assignment is permanent. */
-  public synchronized boolean hasGroup() {
+  public boolean hasGroup() {
     return group.isPresent();
   }
 
@@ -168,7 +163,7 @@ public final class NodeIdentity {
    *
    * @throws IllegalStateException if there is no group yet
    */
-  public synchronized RaftGroupId groupId() {
+  public RaftGroupId groupId() {
     return group.orElseThrow(() -> new IllegalStateException("there is no group yet"));
   }
 
@@ -194,12 +189,12 @@ public final class NodeIdentity {
   }
 
   /** Returns the saved membership. */
-  public synchronized RaftConfiguration members() {
+  public RaftConfiguration members() {
     return RatisInternals.configuration(peers, listeners, NOT_LOGGED);
   }
 
   /** Whether the saved membership includes this node. */
-  public synchronized boolean isNamed() {
+  public boolean isNamed() {
     return Stream.concat(peers.stream(), listeners.stream())
         .anyMatch(each -> each.getId().equals(peer));
   }
@@ -243,7 +238,7 @@ public final class NodeIdentity {
    * Returns a member's saved address, which reflects changes to the configured list, or else the
    * peer's own address.
    */
-  public synchronized String addressOf(RaftPeer member) {
+  public String addressOf(RaftPeer member) {
     return Stream.concat(peers.stream(), listeners.stream())
         .filter(each -> each.getId().equals(member.getId()))
         .findFirst()
@@ -503,6 +498,10 @@ public final class NodeIdentity {
   }
 
   private synchronized void write() throws IOException {
+    write(proposed);
+  }
+
+  private synchronized void write(Optional<RaftGroupId> proposal) throws IOException {
     DurableFiles.replace(
         root.resolve(FILE),
         List.of(
@@ -512,7 +511,7 @@ public final class NodeIdentity {
             "node=" + config.nodeId(),
             PEER + "=" + peer,
             GROUP + "=" + group.map(id -> id.getUuid().toString()).orElse(""),
-            PROPOSED + "=" + proposed.map(id -> id.getUuid().toString()).orElse(""),
+            PROPOSED + "=" + proposal.map(id -> id.getUuid().toString()).orElse(""),
             PEERS + "=" + Peers.text(peers),
             LISTENERS + "=" + Peers.text(listeners),
             LISTED + "=" + Member.textOf(config.members()),

@@ -121,7 +121,7 @@ public final class Admission {
     }
     if (answer.isFormerMemberFor(self)) {
       return reject(
-          "%s was removed from this cluster, and its data directory predates the removal: start %s with a new data directory, then add it"
+          "%s was removed from this cluster, and its data directory predates the removal: start %s with a new data directory and the full member list, then add it"
               .formatted(id, id));
     }
     return CompletableFuture.completedFuture(answer);

@@ -151,7 +151,7 @@ public final class AutoReplacement {
             change, Quoted.line(String.valueOf(Throwables.getRootCause(failure).getMessage())));
     if (!now.equals(lastFailure)) {
       LOG.warn(
-          "node {}: the replacement of {} did not complete ({}); the leader retries while it is due",
+          "node {}: the replacement of {} did not complete ({}); the leader retries unless the new directory is already a member",
           node,
           name,
           now.reason());

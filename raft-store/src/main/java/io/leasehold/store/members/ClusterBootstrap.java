@@ -110,7 +110,7 @@ final class ClusterBootstrap {
     }
     if (self.expectedBy().isPresent()) {
       return new Wait(
-          "its data directory is empty, but %s calls it as a member of an existing cluster: if this persists, restart it with the full member list; to create a new cluster, stop the old one first"
+          "its data directory is empty, but %s calls it as a member of an existing cluster: if this persists, restart it with the full member list; to create a new cluster, stop the old one and restart this node"
               .formatted(self.expectedBy().get()));
     }
     String missing =
@@ -161,6 +161,10 @@ final class ClusterBootstrap {
         && !self.proposed().equals(Optional.of(naming.get(0).getGroupId()))) {
       return new Wait(
           "its data directory is a copy from before the cluster was bootstrapped: start it with an empty directory (docs/operations.md, A lost disk)");
+    }
+    if (!naming.isEmpty() && self.restarted() && !self.mayBootstrap()) {
+      return new Wait(
+          "its data directory is from an interrupted bootstrap, and bootstrap=false: if the cluster has never served, start it once with bootstrap=true; otherwise start it with an empty directory (docs/operations.md, A lost disk)");
     }
     return new Enter(choice.get(0), !naming.isEmpty());
   }

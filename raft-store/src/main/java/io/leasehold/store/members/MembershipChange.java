@@ -134,7 +134,7 @@ public final class MembershipChange {
                       votes ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER);
               if (Members.of(local.division().getRaftConf()).has(peer.getId(), !votes)) {
                 throw refused(
-                    "%s %s: to change its role, remove it, start it with a new data directory, and add it again"
+                    "%s %s: to change its role, remove it, start it with a new data directory and the full member list, and add it again"
                         .formatted(
                             member.id(), votes ? "is already a listener" : "is already a voter"));
               }

@@ -124,10 +124,11 @@ final class ReplacementPolicy {
     long now = polledNanos;
     boolean replaceable = member.isReplaceableBy(answer, poll.group());
     Wait wait = waits.remove(name);
-    if (wait != null && !(replaceable && wait.successor.equals(answer.peer()))) {
+    if (wait != null
+        && !(replaceable && wait.former.equals(member) && wait.successor.equals(answer.peer()))) {
       if (!changing) {
         steps.add(
-            new Interrupted(member, "the node at its address has another data directory or role"));
+            new Interrupted(member, "it responds with another data directory, role or address"));
       }
       wait = null;
     }
@@ -196,6 +197,9 @@ final class ReplacementPolicy {
 
   /** Forgets the waits for peers that have been replaced or removed. */
   void retain(List<ConfiguredMember> members) {
-    waits.values().removeIf(wait -> !members.contains(wait.former));
+    waits
+        .values()
+        .removeIf(
+            wait -> members.stream().noneMatch(each -> each.peer().equals(wait.former.peer())));
   }
 }

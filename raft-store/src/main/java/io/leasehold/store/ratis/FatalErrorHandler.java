@@ -57,7 +57,7 @@ final class FatalErrorHandler {
     because(
         () -> {
           dismissed = true;
-          return "this node was removed from its cluster: stop it; to rejoin, start it with a new data directory and add it on another member";
+          return "this node was removed from its cluster: stop it; to rejoin, start it with a new data directory and the full member list, and add it on another member";
         });
   }
 

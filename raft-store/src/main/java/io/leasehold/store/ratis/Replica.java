@@ -281,7 +281,12 @@ public final class Replica implements LeaseStore, AutoCloseable {
 
   @Override
   public CompletionStage<Void> addMember(Member member) {
-    return changingMembers(() -> parts.membershipChange.add(member));
+    return changingMembers(() -> parts.membershipChange.add(member))
+        .thenCompose(
+            added ->
+                member.id().equals(node())
+                    ? administration.requireServing()
+                    : CompletableFuture.completedFuture(null));
   }
 
   @Override

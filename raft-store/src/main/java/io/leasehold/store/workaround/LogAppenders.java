@@ -275,6 +275,7 @@ public final class LogAppenders {
         long callId, boolean heartbeat) throws RaftLogIOException {
       endListenerStaging();
       checkSilentJoiner();
+      stopIfRemoved();
       if (!heartbeat && pace.delayNanos() > 0 && getHeartbeatWaitTimeMs() > 0) {
         return null;
       }
@@ -300,6 +301,16 @@ public final class LogAppenders {
           && getFollower().getLastRpcResponseTime().elapsedTimeMs()
               > JOINER_SILENCE_MAX.toMillis()) {
         getLeaderState().onFollowerSuccessAppendEntries(getFollower()); // only schedules the check
+      }
+    }
+
+    /**
+     * A leader that is elected during joint consensus keeps the appender of the former peer, whose
+     * silence would be blamed on its successor.
+     */
+    private void stopIfRemoved() {
+      if (!getLeaderState().isFollowerBootstrapping(getFollower()) && !isMember()) {
+        getLeaderState().restart(this); // starts no new appender for a non-member
       }
     }
 

@@ -290,6 +290,22 @@ final class ClusterBootstrapTest {
   }
 
   @Test
+  void interruptedBootstrapIsNotResumedWithBootstrapOff() {
+    RaftPeerId n1 = peer("n1");
+    RaftPeerId n2 = peer("n2");
+    RaftGroup group = group(next(n1, MEMBERS, answers(groupless(n2), groupless(peer("n3")))));
+    Self self =
+        new Self(
+            n1, false, Optional.of(group.getGroupId()), true, Optional.empty(), Optional.empty());
+
+    Step step =
+        ClusterBootstrap.next(
+            self, MEMBERS, answers(new PeerInfo(n2, 1, false, 7, Optional.of(group))));
+
+    assertThat(why(step)).contains("interrupted bootstrap");
+  }
+
+  @Test
   void bootstrapCompletesAfterAnySequenceOfCrashes() {
     for (int seed = 0; seed < 1_000; seed++) {
       Random chance = new Random(seed);
