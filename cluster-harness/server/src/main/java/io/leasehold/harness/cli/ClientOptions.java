@@ -100,8 +100,14 @@ final class ClientOptions {
     }
     Map<String, String> settings = settings();
     try {
+      Map<String, String> options = options();
+      settings.replaceAll(
+          (name, value) ->
+              options.containsKey(name) ? value : LocaleInput.checkedVariable(name, value));
       return RemoteLeasesConfig.fromEnvironment(settings)
           .withName(ProcessName.generate(ThreadLocalRandom.current()));
+    } catch (CommandFailedException e) {
+      throw new ParameterException(command.commandLine(), e.getMessage(), e);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(
           command.commandLine(), nameSources(String.valueOf(e.getMessage())), e);
@@ -142,7 +148,6 @@ final class ClientOptions {
       settings.keySet().removeIf(name -> name.matches(REPLACED.getOrDefault(option, option)));
     }
     settings.keySet().removeAll(options.keySet());
-    settings.replaceAll(LocaleInput::checkedVariable);
     settings.putAll(options);
     return settings;
   }

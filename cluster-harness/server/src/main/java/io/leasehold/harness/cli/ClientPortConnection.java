@@ -60,7 +60,7 @@ final class ClientPortConnection implements Connection {
   }
 
   @Override
-  public StatusReport status() {
+  public StatusReport status(boolean needsTolerance) {
     ClusterStatus status = clusterStatus();
     return new ClusterReport(
         status.cluster(),

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 interface Connection extends AutoCloseable {
   /** Returns the health of the one node over HTTP, and of all members over the client port. */
-  StatusReport status();
+  StatusReport status(boolean needsTolerance);
 
   List<LeaseRow> leases(String prefix);
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +44,14 @@ final class HttpConnection implements Connection {
   }
 
   @Override
-  public StatusReport status() {
+  public StatusReport status(boolean needsTolerance) {
     StatusView status = await(node.status());
     // An older node rejects the request, and the rest of the status is still useful.
     CompletableFuture<OptionalInt> tolerance =
         node.failureTolerance().exceptionally(failure -> OptionalInt.empty());
+    if (!needsTolerance) { // Another member's silence must not slow down a probe of this node.
+      tolerance = tolerance.completeOnTimeout(OptionalInt.empty(), 1, TimeUnit.SECONDS);
+    }
     try {
       return new NodeReport(NodeView.serving(status, await(node.health())), await(tolerance));
     } catch (NodeCallException e) {

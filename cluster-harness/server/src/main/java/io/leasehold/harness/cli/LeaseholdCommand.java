@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.harness.client.NodeCallException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -82,6 +83,9 @@ public final class LeaseholdCommand implements Callable<Integer> {
   /** Must follow the subcommands, because picocli applies a setting only to existing ones. */
   private static CommandLine configure(CommandLine commandLine) {
     CommandText.register(commandLine);
+    // A node has always started in a garbled working directory, and finds its data there again.
+    Optional.ofNullable(commandLine.getSubcommands().get("node"))
+        .ifPresent(node -> node.registerConverter(Path.class, Path::of));
     commandLine
         .getCommandSpec()
         .preprocessor(

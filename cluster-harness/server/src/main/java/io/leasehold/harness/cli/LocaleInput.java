@@ -19,9 +19,15 @@ final class LocaleInput {
 
   private LocaleInput() {}
 
-  static void checkArguments(CommandLine command, List<String> arguments) {
-    for (String argument : arguments) {
-      if (isGarbled(argument, "cmdline")) {
+  /** Checks picocli's stack, which has the first argument last. */
+  static void checkArguments(CommandLine command, List<String> stack) {
+    String previous = "";
+    for (int i = stack.size() - 1; i >= 0; i--) {
+      String argument = stack.get(i);
+      // A reason names nothing, and must not prevent a revocation.
+      boolean isReason = previous.equals("--reason") || argument.startsWith("--reason=");
+      previous = argument;
+      if (!isReason && isGarbled(argument, "cmdline")) {
         throw new ParameterException(command, problem("the argument " + Quoted.text(argument)));
       }
     }

@@ -44,7 +44,7 @@ final class StatusCommand implements Callable<Integer> {
           spec.commandLine(), "--require-tolerance must be 0 or more: " + required);
     }
     try (Connection connection = target.open(spec)) {
-      StatusReport report = connection.status();
+      StatusReport report = connection.status(required != null);
       OptionalInt tolerance = report.failureTolerance();
       json.print(
           spec,

@@ -17,7 +17,7 @@ final class LocaleInputTest {
         "get ",
         "watch ",
         "leases --prefix=",
-        "revoke a --reason=",
+        "revoke --reason=why ",
         "members remove ",
         "snapshot save ",
         "recover ",
@@ -32,13 +32,24 @@ final class LocaleInputTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"LEASEHOLD_TLS_PASSWORD, --connect=", "LEASEHOLD_TOKEN_FILE, --http="})
-  void garbledVariableIsNamedWithoutItsValue(String variable, String option) {
+  @CsvSource({"LEASEHOLD_TLS_PASSWORD, --connect=, 2", "LEASEHOLD_TOKEN_FILE, --http=, 1"})
+  void garbledVariableIsNamedWithoutItsValue(String variable, String option, int code) {
     try (HttpNodes nodes = new HttpNodes()) {
       Run run = Run.in(Map.of(variable, GARBLED), "revoke", "a", option + nodes.address("n1"));
 
-      assertThat(run.code()).isEqualTo(1);
+      assertThat(run.code()).isEqualTo(code);
       assertThat(run.err()).contains(variable, "locale").doesNotContain(GARBLED);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--reason=", "--reason "})
+  void garbledReasonChangesNothingElse(String option) {
+    try (HttpNodes nodes = new HttpNodes()) {
+      String command = "revoke a --http=" + nodes.address("n1") + " " + option;
+
+      assertThat(Run.of((command + GARBLED).split(" ", -1)))
+          .isEqualTo(Run.of((command + "plain").split(" ", -1)));
     }
   }
 }
