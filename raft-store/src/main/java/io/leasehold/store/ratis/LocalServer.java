@@ -8,6 +8,7 @@ import io.leasehold.store.members.Membership;
 import io.leasehold.store.members.Watchdog;
 import io.leasehold.store.workaround.AtomicAppends;
 import io.leasehold.store.workaround.RatisInternals;
+import io.leasehold.store.workaround.RepeatedAppends;
 import io.leasehold.store.workaround.RoleSnapshot;
 import java.io.IOException;
 import java.time.Duration;
@@ -147,6 +148,11 @@ final class LocalServer
       LOG.debug("cannot append now; the leader will try again", e);
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  @Override
+  public void keepingConfigurations(long lastIndex, Runnable append) {
+    RepeatedAppends.keepingConfigurations(division(), lastIndex, append);
   }
 
   @Override

@@ -74,6 +74,9 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
     /** Whether the request conflicts with the log and would truncate it. */
     boolean isCutBy(AppendEntriesRequestProto request);
 
+    /** See {@link RepeatedAppends#keepingConfigurations}. */
+    void keepingConfigurations(long lastIndex, Runnable append);
+
     /** Processes a request; completes when it is flushed or has failed. */
     CompletableFuture<?> append(AppendEntriesRequestProto request);
 
@@ -177,7 +180,7 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
             || (server.isCutBy(request) && !await(server.append(request)))) {
           return false;
         }
-        append.run();
+        server.keepingConfigurations(lastEntry(request), append);
         return true;
       }
     }

@@ -306,6 +306,11 @@ final class AtomicAppendsTest {
     }
 
     @Override
+    public void keepingConfigurations(long lastIndex, Runnable append) {
+      append.run();
+    }
+
+    @Override
     public long flushedIndex() {
       return flushed;
     }
