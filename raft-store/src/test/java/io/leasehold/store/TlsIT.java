@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.holder.CuttableLink;
+import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.testing.RecordedLog;
 import java.nio.file.Files;
@@ -166,11 +167,14 @@ final class TlsIT {
           StoreNode second = start("n2", members, secondPort, ofSecond)) {
         StoreCluster.Client client = new StoreCluster.Client(1);
         client.open(first, Duration.ofMinutes(1));
+        await().atMost(StoreCluster.LIMIT).until(() -> healthyVoters(first).contains("n2"));
         Files.writeString(trusted, Files.readString(files(FILES, "n1").trusted()));
         await().until(() -> log.messages().toString().contains("node first reloaded"));
         assertThat(client.call(second).status())
             .as("on established connections")
             .isEqualTo(BatchReply.Status.APPLIED);
+
+        assertThat(healthyVoters(first)).as("for the failure tolerance").doesNotContain("n2");
 
         toFirst.closeOpenConnections();
         toSecond.closeOpenConnections();
@@ -181,6 +185,12 @@ final class TlsIT {
             .until(() -> first.status().leader().isEmpty());
       }
     }
+  }
+
+  private static List<String> healthyVoters(StoreNode node) {
+    AdminRequest request =
+        AdminRequest.newBuilder().setReport(AdminRequest.Empty.getDefaultInstance()).build();
+    return node.adminEndpoint().call(request).join().getReport().getQuorum().getHealthyList();
   }
 
   private StoreNode start(String id, List<Member> members, int port, TlsFiles files) {

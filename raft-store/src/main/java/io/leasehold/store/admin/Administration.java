@@ -34,13 +34,11 @@ public final class Administration {
   /** How long a backup waits for a majority before it saves this member's own data. */
   private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(5);
 
-  private static final Duration RECONNECT_DELAY = Duration.ofMillis(200);
-
   private final String cluster;
   private final LeaseStore replica;
   private final Peers peers;
   private final Supplier<CompletableFuture<Optional<QuorumView>>> poll;
-  private final Timer timer;
+
   private final QuorumCheck quorum;
   private final PendingChanges changes = new PendingChanges();
 
@@ -67,7 +65,7 @@ public final class Administration {
     this.replica = replica;
     this.peers = peers;
     this.poll = poll;
-    this.timer = timer;
+
     this.quorum = new QuorumCheck(replica, timer);
   }
 
@@ -121,24 +119,7 @@ public final class Administration {
   }
 
   private CompletableFuture<AdminResponse> report() {
-    return checkQuorum(HEALTH_TIMEOUT).thenCombine(pollMembers(), this::report);
-  }
-
-  /** Retries once, because the first request to a restarted member fails and only reconnects. */
-  private CompletionStage<Optional<QuorumView>> pollMembers() {
-    return poll.get()
-        .thenCompose(
-            first -> {
-              if (first.isEmpty() || first.get().healthy().containsAll(first.get().voters())) {
-                return CompletableFuture.completedFuture(first);
-              }
-              CompletableFuture<Boolean> delay = new CompletableFuture<>();
-              var unused = timer.schedule(RECONNECT_DELAY, () -> delay.complete(true));
-              return changes
-                  .track(delay)
-                  .thenCompose(over -> poll.get())
-                  .exceptionally(closed -> first);
-            });
+    return checkQuorum(HEALTH_TIMEOUT).thenCombine(poll.get(), this::report);
   }
 
   private CompletableFuture<Optional<String>> checkQuorum(Duration timeout) {

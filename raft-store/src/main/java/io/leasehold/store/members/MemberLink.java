@@ -207,14 +207,15 @@ public final class MemberLink implements AutoCloseable {
     }
   }
 
-  /**
-   * Drops the connection and fails pending requests, unless a poll has just succeeded. The next
-   * request reconnects.
-   */
+  /** Keeps the connection if a poll has just succeeded. */
   void disconnectUnlessResponsive() {
-    if (ticker.nanos() - polledNanos < SILENCE_MAX.toNanos()) {
-      return;
+    if (ticker.nanos() - polledNanos >= SILENCE_MAX.toNanos()) {
+      disconnect();
     }
+  }
+
+  /** Drops the connection and fails pending requests. The next request reconnects. */
+  void disconnect() {
     ManagedChannel dropped;
     synchronized (lock) {
       dropped = channel;

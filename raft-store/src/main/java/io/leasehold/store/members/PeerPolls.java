@@ -8,8 +8,10 @@ import io.leasehold.store.workaround.ServerView;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -20,6 +22,7 @@ import java.util.function.Supplier;
 public final class PeerPolls implements AutoCloseable {
 
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(1);
+  private static final Duration CONNECT_LIMIT = Duration.ofMillis(1_500);
 
   private final StoreConfig config;
   private final ServerView local;
@@ -160,20 +163,46 @@ public final class PeerPolls implements AutoCloseable {
     Map<String, PeerInfo> answers = new ConcurrentHashMap<>();
     return CompletableFuture.allOf(
             roster.links().values().stream()
-                .map(link -> poll(link, question, answers))
+                .map(link -> poll(link, question, ANSWER_LIMIT, answers))
                 .toArray(CompletableFuture[]::new))
         .thenApply(done -> answers);
   }
 
   /** Polls one member between the regular rounds. */
   public void poll(MemberLink link) {
-    var unused = poll(link, question(), new HashMap<>());
+    var unused = poll(link, question(), ANSWER_LIMIT, new HashMap<>());
+  }
+
+  /**
+   * Polls the other voters over new connections, as an election may need them. An established
+   * connection outlives the trust in its certificate.
+   *
+   * @return the voters that responded
+   */
+  public CompletableFuture<Set<String>> connectToVoters() {
+    watch.asked(roster.others());
+    PeerQuestion question = question();
+    Map<String, PeerInfo> answers = new ConcurrentHashMap<>();
+    List<MemberLink> links =
+        roster.configuredOthers().stream()
+            .filter(ConfiguredMember::votes)
+            .map(voter -> roster.connect(voter.member()))
+            .toList();
+    return CompletableFuture.allOf(
+            links.stream()
+                .map(link -> poll(link, question, CONNECT_LIMIT, answers))
+                .toArray(CompletableFuture[]::new))
+        .handle(
+            (done, failure) -> {
+              links.forEach(MemberLink::disconnect);
+              return answers.keySet();
+            });
   }
 
   private CompletableFuture<Void> poll(
-      MemberLink link, PeerQuestion question, Map<String, PeerInfo> answers) {
+      MemberLink link, PeerQuestion question, Duration limit, Map<String, PeerInfo> answers) {
     String member = link.member().id();
-    return link.fetchInfo(question, ANSWER_LIMIT)
+    return link.fetchInfo(question, limit)
         .handle(
             (answer, failure) -> {
               if (failure == null) {

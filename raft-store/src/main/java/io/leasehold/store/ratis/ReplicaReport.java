@@ -126,11 +126,15 @@ record ReplicaReport(
 
   /** Returns the view as of the latest poll; empty unless the replica is running in a group. */
   Optional<QuorumView> quorum() {
+    return quorum(roster.others());
+  }
+
+  private Optional<QuorumView> quorum(Collection<String> reachable) {
     if (!local.isBound() || isOver()) {
       return Optional.empty();
     }
     Set<String> healthy = new HashSet<>();
-    roster.others().stream().filter(membership.watch()::isHealthy).forEach(healthy::add);
+    reachable.stream().filter(membership.watch()::isHealthy).forEach(healthy::add);
     if (problem().isEmpty()) {
       healthy.add(config.nodeId());
     }
@@ -153,11 +157,11 @@ record ReplicaReport(
     return names;
   }
 
-  /** Like {@link #quorum}, but polls the other members first. Never fails. */
+  /** Like {@link #quorum}, but polls the other voters first. Never fails. */
   CompletableFuture<Optional<QuorumView>> pollQuorum() {
     return quorum().isEmpty()
         ? CompletableFuture.completedFuture(Optional.empty())
-        : membership.polls().ask().handle((polled, failure) -> quorum());
+        : membership.polls().connectToVoters().thenApply(this::quorum);
   }
 
   /** See {@link io.leasehold.store.LeaseStore#failureTolerance}. */
