@@ -1,5 +1,7 @@
 package io.leasehold.partition;
 
+import java.util.List;
+
 /** The live counters of one worker. Thread-safe. */
 public interface PartitionStatistics {
 
@@ -14,4 +16,22 @@ public interface PartitionStatistics {
 
   /** Returns the number of local tasks that threw without being cancelled. */
   long taskFailures();
+
+  /** Returns the partitions whose task keeps failing on this worker, in ascending order. */
+  default List<Integer> failing() {
+    return List.of();
+  }
+
+  /**
+   * Returns the partitions whose local task was cancelled over a TTL ago and is still running, in
+   * ascending order.
+   */
+  default List<Integer> stuck() {
+    return List.of();
+  }
+
+  /** Returns whether this worker has lowered its share because its tasks fail. */
+  default boolean backingOff() {
+    return false;
+  }
 }
