@@ -34,4 +34,13 @@ public interface PartitionStatistics {
   default boolean backingOff() {
     return false;
   }
+
+  /**
+   * Returns the partitions that this worker has seen free for at least a TTL, in ascending order.
+   * The retry interval after the end of a task does not count. Empty while the worker is not part
+   * of the group.
+   */
+  default List<Integer> unowned() {
+    return List.of();
+  }
 }
