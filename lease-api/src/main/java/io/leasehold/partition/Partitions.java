@@ -8,6 +8,7 @@ import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.concurrent.Futures;
+import io.leasehold.concurrent.Restartable;
 import io.leasehold.concurrent.Threads;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonListener;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32;
@@ -57,14 +59,26 @@ public final class Partitions implements AutoCloseable {
 
   private final LeaseSettings settings;
   private final int count;
-  private final Worker worker;
+  private final WorkerRuns workers = new WorkerRuns();
+  private final Restartable runs;
   private final Set<Thread> taskThreads;
 
-  private Partitions(LeaseSettings settings, int count, Worker worker, Set<Thread> taskThreads) {
+  private Partitions(
+      LeaseProvider provider,
+      LeaseSettings settings,
+      int count,
+      Supplier<Worker> newWorker,
+      Set<Thread> taskThreads) {
     this.settings = settings;
     this.count = count;
-    this.worker = worker;
     this.taskThreads = taskThreads;
+    this.runs = new Restartable(settings.name(), () -> begin(newWorker.get(), provider));
+  }
+
+  private Restartable.Run begin(Worker worker, LeaseProvider provider) {
+    workers.add(worker);
+    worker.begin(provider);
+    return worker::shutdown;
   }
 
   /**
@@ -111,14 +125,14 @@ public final class Partitions implements AutoCloseable {
 
   /** Returns the partitions whose task is running here and is not cancelled, in ascending order. */
   public List<Integer> owned() {
-    return worker.slots.running();
+    return workers.latest().map(worker -> worker.slots.running()).orElse(List.of());
   }
 
   /**
    * Returns a partition's worker, without I/O. The result comes from a watch, so it can lag behind
-   * a move, and is stale while the store is unreachable or after this worker has closed.
+   * a move, and is stale while the store is unreachable or after this worker has stopped.
    *
-   * @return empty if the partition is free or its worker is leaving
+   * @return empty if the partition is free or its worker is leaving, and before the first start
    * @throws InvalidLeaseArgumentException if there is no such partition
    */
   public Optional<PartitionOwner> ownerOf(int partition) {
@@ -126,7 +140,7 @@ public final class Partitions implements AutoCloseable {
       throw new InvalidLeaseArgumentException(
           "partition", "must be from 0 to " + (count - 1) + ": " + partition);
     }
-    return worker.view.ownerOf(partition);
+    return workers.latest().flatMap(worker -> worker.view.ownerOf(partition));
   }
 
   /** Returns the partitions for which {@link #ownerOf} is empty, in ascending order. */
@@ -134,9 +148,37 @@ public final class Partitions implements AutoCloseable {
     return IntStream.range(0, count).filter(it -> ownerOf(it).isEmpty()).boxed().toList();
   }
 
-  /** Returns this worker's counters. */
+  /** Returns this worker's live counters, which continue across restarts. */
   public PartitionStatistics statistics() {
-    return worker;
+    return workers;
+  }
+
+  /**
+   * Joins the group after {@link Builder#build} or {@link #stop()}, with a new id, as soon as all
+   * previous tasks have stopped. Does not block. Has no effect if this worker is started or closed.
+   *
+   * @throws IllegalStateException if the provider is closed
+   * @throws UnsupportedOperationException if the provider has no inspector
+   */
+  public void start() {
+    runs.start();
+  }
+
+  /**
+   * Like {@link #shutdown()}, but {@link #start()} can follow.
+   *
+   * @return completes when all partitions are released
+   */
+  public CompletionStage<Void> stop() {
+    return runs.stop();
+  }
+
+  /**
+   * Returns whether this worker was started, and has not been stopped or closed since. Closing only
+   * the provider does not change the result.
+   */
+  public boolean isStarted() {
+    return runs.isStarted();
   }
 
   /**
@@ -146,7 +188,7 @@ public final class Partitions implements AutoCloseable {
    * @return completes when all are released
    */
   public CompletionStage<Void> shutdown() {
-    return worker.shutdown();
+    return runs.close();
   }
 
   /**
@@ -160,7 +202,7 @@ public final class Partitions implements AutoCloseable {
     CompletableFuture<Void> closed = shutdown().toCompletableFuture();
     if (!taskThreads.contains(Thread.currentThread())
         && !Futures.awaitUninterruptibly(closed, settings.ttl())) {
-      worker.log.closeTimedOut(worker.stopping(), settings.ttl());
+      workers.latest().ifPresent(it -> it.log.closeTimedOut(it.stopping(), settings.ttl()));
     }
   }
 
@@ -279,10 +321,27 @@ public final class Partitions implements AutoCloseable {
      * @throws UnsupportedOperationException if the provider has no inspector
      */
     public Partitions start(PartitionTask task) {
+      Partitions partitions = build(task);
+      partitions.start();
+      return partitions;
+    }
+
+    /** Like {@link #start}, for tasks that need no dedicated threads. */
+    public Partitions startAsync(AsyncPartitionTask task) {
+      Partitions partitions = buildAsync(task);
+      partitions.start();
+      return partitions;
+    }
+
+    /**
+     * Returns a worker that does nothing until {@link Partitions#start()}. Spring Boot starts such
+     * a bean after the application's other beans.
+     */
+    public Partitions build(PartitionTask task) {
       requireNonNull(task, "task");
       ThreadFactory factory = threads;
       Set<Thread> running = ConcurrentHashMap.newKeySet();
-      return start(
+      return build(
           running,
           (number, singleton) ->
               singleton
@@ -301,18 +360,30 @@ public final class Partitions implements AutoCloseable {
                       }));
     }
 
-    /** Like {@link #start}, for tasks that need no dedicated threads. */
-    public Partitions startAsync(AsyncPartitionTask task) {
+    /** Like {@link #build}, for tasks that need no dedicated threads. */
+    public Partitions buildAsync(AsyncPartitionTask task) {
       requireNonNull(task, "task");
-      return start(
+      return build(
           Set.of(),
           (number, singleton) ->
               singleton.startAsync(
                   context -> task.start(new TaskContext(context, settings.name(), number, count))));
     }
 
-    private Partitions start(
+    private Partitions build(
         Set<Thread> taskThreads, BiFunction<Integer, Singleton.Builder, Singleton> startTask) {
+      // Copied, because this builder may change before a start.
+      Builder copy =
+          new Builder(provider, settings, count)
+              .maxPerWorker(cap)
+              .priority(priority)
+              .retryInterval(retryInterval)
+              .random(random);
+      copy.timer = timer;
+      return new Partitions(provider, settings, count, () -> copy.worker(startTask), taskThreads);
+    }
+
+    private Worker worker(BiFunction<Integer, Singleton.Builder, Singleton> startTask) {
       // The private timer creates its thread on first use, so a failed start leaves none behind.
       ExecutorTimer own = timer == null ? new ExecutorTimer("partitions-" + settings.name()) : null;
       Timer used = own == null ? requireNonNull(timer) : own;
@@ -329,11 +400,10 @@ public final class Partitions implements AutoCloseable {
                       .random(jitter.split()),
               startTask,
               used);
-      worker.begin(provider);
       if (own != null) {
         var unused = worker.closed().thenRun(own::close);
       }
-      return new Partitions(settings, count, worker, taskThreads);
+      return worker;
     }
   }
 }

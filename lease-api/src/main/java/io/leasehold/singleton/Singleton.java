@@ -7,6 +7,7 @@ import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
+import io.leasehold.concurrent.Restartable;
 import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.concurrent.Threads;
 import io.leasehold.time.DurationText;
@@ -15,6 +16,7 @@ import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -22,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -55,18 +58,47 @@ public final class Singleton implements AutoCloseable {
 
   private final LeaseSettings settings;
   private final LeaseProvider provider;
-  private final SingletonStateMachine stateMachine;
   private final BooleanSupplier onTaskThread;
+  private final Restartable runs;
+
+  /** The latest run; null before the first start. */
+  private volatile @Nullable Run run;
 
   private Singleton(
       LeaseProvider provider,
       LeaseSettings settings,
-      SingletonStateMachine stateMachine,
+      Supplier<SingletonStateMachine> stateMachines,
       BooleanSupplier onTaskThread) {
     this.settings = settings;
     this.provider = provider;
-    this.stateMachine = stateMachine;
     this.onTaskThread = onTaskThread;
+    this.runs = new Restartable(settings.name(), () -> begin(stateMachines.get()));
+  }
+
+  private Run begin(SingletonStateMachine stateMachine) {
+    Run next = new Run(stateMachine);
+    run = next;
+    stateMachine.begin(provider);
+    return next;
+  }
+
+  private static final class Run implements Restartable.Run {
+    private final SingletonStateMachine stateMachine;
+
+    /** Distinguishes a stop from the provider's close, which also ends the state machine. */
+    private volatile boolean stopped;
+
+    Run(SingletonStateMachine stateMachine) {
+      this.stateMachine = stateMachine;
+    }
+
+    @Override
+    public CompletionStage<Void> shutdown() {
+      if (stateMachine.state() != State.CLOSED) {
+        stopped = true;
+      }
+      return stateMachine.shutdown();
+    }
   }
 
   /** The state of a singleton on this node. */
@@ -79,7 +111,10 @@ public final class Singleton implements AutoCloseable {
     STOPPING,
     /** Releasing the lease; no task is running. */
     RELEASING,
-    /** Backing off after a failure, the end of the task, or {@link #stepDown}. */
+    /**
+     * Backing off after a failure, the end of the task, or {@link #stepDown}; or not {@linkplain
+     * #start() started}.
+     */
     RESTING,
     /** Closed. */
     CLOSED
@@ -97,12 +132,16 @@ public final class Singleton implements AutoCloseable {
 
   /** Returns the local state without blocking. */
   public State state() {
-    return stateMachine.state();
+    Run current = run;
+    State state = current == null ? State.CLOSED : current.stateMachine.state();
+    boolean canStart = (current == null || current.stopped) && !runs.isClosed();
+    return state == State.CLOSED && canStart ? State.RESTING : state;
   }
 
   /** Returns the token of the task running on this node, or empty if there is none. */
   public OptionalLong fencingToken() {
-    TaskRun taskRun = stateMachine.taskRun();
+    Run current = run;
+    TaskRun taskRun = current == null ? null : current.stateMachine.taskRun();
     return taskRun != null && taskRun.checkAlive()
         ? OptionalLong.of(taskRun.fencingToken())
         : OptionalLong.empty();
@@ -129,7 +168,38 @@ public final class Singleton implements AutoCloseable {
     if (cooldown == null || cooldown.isNegative()) {
       throw new IllegalArgumentException("cooldown: must not be null or negative: " + cooldown);
     }
-    return stateMachine.stepDown(cooldown);
+    Run current = run;
+    return current == null
+        ? CompletableFuture.completedStage(null)
+        : current.stateMachine.stepDown(cooldown);
+  }
+
+  /**
+   * Starts competing after {@link Builder#build} or {@link #stop()}, as soon as the previous task
+   * has stopped. Does not block. Has no effect if this singleton is started or closed.
+   *
+   * @throws IllegalStateException if the provider is closed
+   */
+  public void start() {
+    runs.start();
+  }
+
+  /**
+   * Like {@link #shutdown()}, but {@link #start()} can follow. A cooldown does not carry over to
+   * the next start.
+   *
+   * @return completes when the task has stopped and the lease is released
+   */
+  public CompletionStage<Void> stop() {
+    return runs.stop();
+  }
+
+  /**
+   * Returns whether this singleton was started, and has not been stopped or closed since. Closing
+   * only the provider does not change the result.
+   */
+  public boolean isStarted() {
+    return runs.isStarted();
   }
 
   /**
@@ -138,7 +208,7 @@ public final class Singleton implements AutoCloseable {
    * @return completes when both are done
    */
   public CompletionStage<Void> shutdown() {
-    return stateMachine.shutdown();
+    return runs.close();
   }
 
   /**
@@ -148,8 +218,9 @@ public final class Singleton implements AutoCloseable {
    */
   @Override
   public void close() {
-    CompletionStage<Void> closed = stateMachine.shutdown();
-    if (onTaskThread.getAsBoolean()) {
+    CompletionStage<Void> closed = shutdown();
+    Run current = run;
+    if (current == null || onTaskThread.getAsBoolean()) {
       return;
     }
     boolean interrupted = Thread.interrupted();
@@ -160,7 +231,7 @@ public final class Singleton implements AutoCloseable {
     } catch (TimeoutException e) {
       LOGGER.log(
           System.Logger.Level.WARNING,
-          stateMachine.hasWorkEnded()
+          current.stateMachine.hasWorkEnded()
               ? "The task of singleton {0} has stopped, but the release was not confirmed within {1}"
               : "The task of singleton {0} is still running {1} after cancellation; its lease will be released when it stops",
           settings.name(),
@@ -243,32 +314,52 @@ public final class Singleton implements AutoCloseable {
      * @throws IllegalStateException if the provider is closed
      */
     public Singleton start(SingletonTask task) {
-      TaskThreads onThreads = new TaskThreads(requireNonNull(task, "task"), threads);
-      return start(onThreads, onThreads::isOnTaskThread);
+      Singleton singleton = build(task);
+      singleton.start();
+      return singleton;
     }
 
     /** Like {@link #start}, for a task that needs no dedicated thread. */
     public Singleton startAsync(AsyncSingletonTask task) {
-      return start(requireNonNull(task, "task"), () -> false);
+      Singleton singleton = buildAsync(task);
+      singleton.start();
+      return singleton;
     }
 
-    private Singleton start(AsyncSingletonTask task, BooleanSupplier onTaskThread) {
+    /**
+     * Returns a singleton that does nothing until {@link Singleton#start()}. Spring Boot starts
+     * such a bean after the application's other beans.
+     */
+    public Singleton build(SingletonTask task) {
+      TaskThreads onThreads = new TaskThreads(requireNonNull(task, "task"), threads);
+      return build(onThreads, onThreads::isOnTaskThread);
+    }
+
+    /** Like {@link #build}, for a task that needs no dedicated thread. */
+    public Singleton buildAsync(AsyncSingletonTask task) {
+      return build(requireNonNull(task, "task"), () -> false);
+    }
+
+    private Singleton build(AsyncSingletonTask task, BooleanSupplier onTaskThread) {
+      // Copied, because the builder may change before a start.
+      Timer shared = timer;
+      SingletonListener events = listener == null ? new SingletonLog(settings.name()) : listener;
+      RetryDelay retryDelay = new RetryDelay(retryInterval, random);
+      return new Singleton(
+          provider, settings, () -> stateMachine(task, events, shared, retryDelay), onTaskThread);
+    }
+
+    private SingletonStateMachine stateMachine(
+        AsyncSingletonTask task,
+        SingletonListener events,
+        @Nullable Timer shared,
+        RetryDelay retryDelay) {
       Lease lease = provider.lease(settings);
-      ExecutorTimer own = timer == null ? new ExecutorTimer("singleton-" + settings.name()) : null;
-      SingletonStateMachine stateMachine =
-          new SingletonStateMachine(
-              lease,
-              task,
-              listener == null ? new SingletonLog(settings.name()) : listener,
-              own == null ? requireNonNull(timer) : own,
-              new RetryDelay(retryInterval, random),
-              () -> {
-                if (own != null) {
-                  own.close();
-                }
-              });
-      stateMachine.begin(provider);
-      return new Singleton(provider, settings, stateMachine, onTaskThread);
+      if (shared != null) {
+        return new SingletonStateMachine(lease, task, events, shared, retryDelay, () -> {});
+      }
+      ExecutorTimer own = new ExecutorTimer("singleton-" + settings.name());
+      return new SingletonStateMachine(lease, task, events, own, retryDelay, own::close);
     }
   }
 }
