@@ -28,6 +28,7 @@ import java.util.function.Supplier;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockExtender;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.Test;
@@ -124,6 +125,25 @@ final class LeaseLockProviderTest {
     assertThat(stored()).isPresent();
 
     lock.unlock();
+    assertThat(stored()).isEmpty();
+  }
+
+  @Test
+  void revokedLockIsUnlockedAfterAFailedExtension() {
+    Runnable task =
+        () -> {
+          long token = stored().orElseThrow().fencingToken();
+          assertThat(cluster.node("observer").inspector().revoke("report", token, "maintenance"))
+              .isCompletedWithValue(true);
+          assertThatThrownBy(() -> LockExtender.extendActiveLock(AT_MOST, Duration.ZERO))
+              .isInstanceOf(LockExtender.LockCanNotBeExtendedException.class);
+          assertThat(stored()).isPresent();
+        };
+
+    new DefaultLockingTaskExecutor(locks)
+        .executeWithLock(
+            task, new LockConfiguration(Instant.EPOCH, "report", AT_MOST, Duration.ZERO));
+
     assertThat(stored()).isEmpty();
   }
 
