@@ -6,8 +6,10 @@ import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.UserPrincipal;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.ArrayList;
@@ -29,10 +31,14 @@ final class BundleFiles {
   private static final Logger LOG = LoggerFactory.getLogger(BundleFiles.class);
 
   private final String password = UUID.randomUUID().toString();
+  private final Path directory;
+  private final UserPrincipal owner;
   private final Path key;
   private final Path trusted;
 
-  private BundleFiles(Path directory) {
+  private BundleFiles(Path directory) throws IOException {
+    this.directory = directory;
+    owner = Files.getOwner(directory);
     key = directory.resolve("key.p12");
     trusted = directory.resolve("trusted.p12");
     key.toFile().deleteOnExit();
@@ -64,9 +70,23 @@ final class BundleFiles {
 
   private void update(String name, SslBundle bundle) {
     try {
+      restoreDirectory();
       write(bundle);
     } catch (IOException | GeneralSecurityException | RuntimeException e) {
       LOG.warn("Cannot use the update of SSL bundle {}; keeping the previous key", name, e);
+    }
+  }
+
+  /** A cleaner may have deleted the directory, after which any user could take its name. */
+  private void restoreDirectory() throws IOException {
+    if (Files.notExists(directory, LinkOption.NOFOLLOW_LINKS)) {
+      Files.move(TlsLocations.privateDirectory(), directory);
+    }
+    if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+        || !owner.equals(Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS))) {
+      throw new IOException(
+          "%s is no longer a directory of user %s; remove it and update the bundle again"
+              .formatted(directory, owner.getName()));
     }
   }
 

@@ -31,6 +31,7 @@ import org.springframework.boot.ssl.SslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.util.FileSystemUtils;
 
 /** SSL bundles, resource locations and the flags' spellings. */
 final class SpringTlsTest {
@@ -104,6 +105,29 @@ final class SpringTlsTest {
                   .updateBundle("n1", context.getBean(SslBundles.class).getBundle("n2"));
 
               assertThat(subject(context)).isEqualTo("CN=n2");
+            });
+  }
+
+  @Test
+  void updateOfTheBundleRestoresADeletedDirectoryButFollowsNoLink(@TempDir Path other) {
+    with(client, "tls.bundle=n1")
+        .run(
+            context -> {
+              Path copies =
+                  context.getBean(RemoteLeasesConfig.class).tls().orElseThrow().key().getParent();
+              var permissions = Files.getPosixFilePermissions(copies);
+              var registry = context.getBean(SslBundleRegistry.class);
+              var next = context.getBean(SslBundles.class).getBundle("n2");
+              FileSystemUtils.deleteRecursively(copies);
+              Files.createSymbolicLink(copies, other);
+              registry.updateBundle("n1", next);
+              assertThat(other).isEmptyDirectory();
+
+              Files.delete(copies);
+              registry.updateBundle("n1", next);
+
+              assertThat(subject(context)).isEqualTo("CN=n2");
+              assertThat(Files.getPosixFilePermissions(copies)).isEqualTo(permissions);
             });
   }
 
