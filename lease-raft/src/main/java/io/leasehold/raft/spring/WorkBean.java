@@ -1,0 +1,34 @@
+package io.leasehold.raft.spring;
+
+import io.leasehold.partition.Partitions;
+import io.leasehold.singleton.Singleton;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+
+/** The lifecycle methods of a {@link Singleton} or {@link Partitions} bean. */
+record WorkBean(String name, Runnable start, Supplier<CompletionStage<Void>> stop) {
+
+  /** Returns empty for any other bean. */
+  static Optional<WorkBean> of(String name, Object bean) {
+    if (bean instanceof Singleton singleton) {
+      return Optional.of(new WorkBean(name, singleton::start, singleton::stop));
+    }
+    if (bean instanceof Partitions partitions) {
+      return Optional.of(new WorkBean(name, partitions::start, partitions::stop));
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the existing singleton-scoped beans of this factory, without those of its parent. */
+  static List<WorkBean> in(ConfigurableListableBeanFactory beans) {
+    return Stream.of(Singleton.class, Partitions.class)
+        .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, false, false)))
+        .filter(beans::containsSingleton)
+        .flatMap(name -> of(name, beans.getBean(name)).stream())
+        .toList();
+  }
+}

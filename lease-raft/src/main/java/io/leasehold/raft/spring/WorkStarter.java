@@ -1,0 +1,76 @@
+package io.leasehold.raft.spring;
+
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Starts the {@link WorkBean}s after all other lifecycle beans, and a lazy one when it is created.
+ */
+final class WorkStarter implements SmartLifecycle, BeanPostProcessor {
+
+  static final String NAME = "leaseholdWorkStarter";
+
+  private enum State {
+    NEW,
+    RUNNING,
+    STOPPED
+  }
+
+  private final ConfigurableListableBeanFactory beans;
+  private volatile State state = State.NEW;
+
+  WorkStarter(ConfigurableListableBeanFactory beans) {
+    this.beans = beans;
+  }
+
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String name) {
+    if (state == State.NEW) {
+      if (sharesLastPhase(bean) && hasSingletonScope(name)) {
+        // Within a phase, Spring starts a bean's dependents after it, and stops them before it.
+        beans.registerDependentBean(name, NAME);
+        beans.registerDependentBean(name, WorkStopper.NAME);
+      }
+    } else {
+      WorkBean.of(name, bean).filter(work -> hasSingletonScope(name)).ifPresent(this::applyState);
+    }
+    return bean;
+  }
+
+  /** Excludes manually started beans, because depending on one would start its dependencies. */
+  private boolean sharesLastPhase(Object bean) {
+    return bean instanceof SmartLifecycle other
+        && !(bean instanceof WorkStopper)
+        && other.isAutoStartup()
+        && other.getPhase() == getPhase();
+  }
+
+  private boolean hasSingletonScope(String name) {
+    return beans.containsBeanDefinition(name) && beans.getMergedBeanDefinition(name).isSingleton();
+  }
+
+  private void applyState(WorkBean work) {
+    if (isRunning()) {
+      work.start().run();
+    } else {
+      var unused = work.stop().get();
+    }
+  }
+
+  @Override
+  public void start() {
+    state = State.RUNNING;
+    WorkBean.in(beans).forEach(this::applyState);
+  }
+
+  @Override
+  public void stop() {
+    state = State.STOPPED;
+  }
+
+  @Override
+  public boolean isRunning() {
+    return state == State.RUNNING;
+  }
+}

@@ -1,0 +1,95 @@
+package io.leasehold.raft.spring;
+
+import io.leasehold.concurrent.Futures;
+import io.leasehold.time.DurationText;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.Ordered;
+
+/**
+ * Stops the {@link WorkBean}s before all other lifecycle beans. Unlike {@link WorkStarter}, it is
+ * running from its creation, so that a failed refresh also stops the beans that started themselves.
+ */
+final class WorkStopper
+    implements SmartLifecycle, ApplicationListener<ContextClosedEvent>, Ordered {
+
+  static final String NAME = "leaseholdWorkStopper";
+
+  private static final Logger LOG = LoggerFactory.getLogger(WorkStopper.class);
+  private static final String TIMEOUT_PROPERTY = "spring.lifecycle.timeout-per-shutdown-phase";
+  private static final Duration BOOT_DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+  private final ConfigurableApplicationContext context;
+  private final WorkStarter starter;
+  private volatile boolean running = true;
+
+  WorkStopper(ConfigurableApplicationContext context, WorkStarter starter) {
+    this.context = context;
+    this.starter = starter;
+  }
+
+  @Override
+  public void start() {
+    running = true;
+  }
+
+  /** Blocks, because Spring would stop the rest of this phase during an asynchronous stop. */
+  @Override
+  public void stop() {
+    running = false;
+    Map<String, CompletableFuture<Void>> stopping = new LinkedHashMap<>();
+    for (WorkBean work : WorkBean.in(context.getBeanFactory())) {
+      stopping.put(work.name(), work.stop().get().toCompletableFuture());
+    }
+    Duration timeout =
+        Binder.get(context.getEnvironment())
+            .bind(TIMEOUT_PROPERTY, Duration.class)
+            .orElseGet(() -> BOOT_DEFAULT_TIMEOUT);
+    var all = CompletableFuture.allOf(stopping.values().toArray(CompletableFuture<?>[]::new));
+    if (!Futures.awaitUninterruptibly(all, timeout)) {
+      stopping.values().removeIf(CompletableFuture::isDone);
+      LOG.warn(
+          "Beans {} have not stopped their tasks and released their leases within {}, so the other beans stop now; make the tasks end on cancellation, or raise {}",
+          stopping.keySet(),
+          DurationText.of(timeout),
+          TIMEOUT_PROPERTY);
+    }
+  }
+
+  @Override
+  public boolean isRunning() {
+    return running;
+  }
+
+  /** Spring's schedulers reject tasks from this event on, which precedes the lifecycle phases. */
+  @Override
+  public void onApplicationEvent(ContextClosedEvent event) {
+    if (context.equals(event.getApplicationContext())) {
+      DestructionOrder.providersAfterExecutors(context.getBeanFactory());
+      if (running) {
+        starter.stop();
+        stop();
+      }
+    }
+  }
+
+  /** Precedes the listeners that have no order, such as those schedulers. */
+  @Override
+  public int getOrder() {
+    return Ordered.LOWEST_PRECEDENCE - 1;
+  }
+
+  @Override
+  public boolean supportsAsyncExecution() {
+    return false;
+  }
+}
