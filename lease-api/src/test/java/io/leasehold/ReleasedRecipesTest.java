@@ -32,8 +32,17 @@ final class ReleasedRecipesTest {
   void namesOwnersValuesAndAssignmentsEqualThoseOfTheRelease() throws IOException {
     try (InputStream fixture = getClass().getResourceAsStream("recipes-f9b15d6.txt")) {
       assertThat(transcript())
-          .isEqualTo(new String(fixture.readAllBytes(), UTF_8).lines().toList());
+          .isEqualTo(withCurrentQueues(new String(fixture.readAllBytes(), UTF_8)).lines().toList());
     }
+  }
+
+  /** Applies the two later changes, on which exclusion does not depend; see MixedReleasesTest. */
+  private static String withCurrentQueues(String released) {
+    return released
+        .replaceAll(
+            "(exports/permits/0 .*)\\Rexports/queue (.*)''",
+            "exports/permits#" + "x".repeat(18) + " $2''\n$1")
+        .replaceAll("(catalog/writer owner=a#x{15})x", "$1t");
   }
 
   List<String> transcript() {

@@ -5,8 +5,10 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseLimits;
+import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
+import io.leasehold.Subscription;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.holder.Arguments;
 import io.leasehold.text.Quoted;
@@ -26,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One call of a recipe. It has its own owner and one deadline, and tracks every lease that the
@@ -39,6 +42,9 @@ final class Acquisition<T extends HeldLease> {
   /** Longer waits have no deadline, which prevents overflow in timers. */
   private static final Duration ENDLESS = Duration.ofDays(36_500);
 
+  /** Limits {@link #deliver} if the store does not respond. */
+  private static final Duration DELIVERY_MAX = Duration.ofMillis(100);
+
   private final Contender contender;
   private final LeaseSettings settings;
   private final String subject;
@@ -51,6 +57,11 @@ final class Acquisition<T extends HeldLease> {
 
   private final List<CompletableFuture<?>> releases = new ArrayList<>();
   private boolean ended;
+
+  /** Completes after {@link #ended} is set, and before the user's actions run. */
+  private final CompletableFuture<Void> decided = new CompletableFuture<>();
+
+  private volatile @Nullable Thread sharedThread;
 
   private Acquisition(Contender contender, String subject, Duration maxWait) {
     this.contender = contender;
@@ -106,9 +117,13 @@ final class Acquisition<T extends HeldLease> {
     var unusedSteps =
         completedFuture(this)
             .thenCompose(recipe)
-            .thenAccept(this::succeed)
+            .thenAccept(held -> deliver(() -> succeed(held)))
             .exceptionallyCompose(failure -> stepFailed(Futures.unwrap(failure)));
     return result;
+  }
+
+  synchronized boolean hasEnded() {
+    return ended;
   }
 
   /** Returns whether this call may queue. */
@@ -121,12 +136,17 @@ final class Acquisition<T extends HeldLease> {
     return handle(settings.withName(name));
   }
 
-  /** Returns a handle for a lease that is acquired only to wait for its holder. */
+  /** Returns a handle for a lease that only orders callers, and so lacks the user's value. */
   Lease gate(String name) {
     return handle(settings.withName(name).withValue(""));
   }
 
-  private Lease handle(LeaseSettings named) {
+  /** Returns this call's settings, from which those for {@link #handle} are derived. */
+  LeaseSettings settings() {
+    return settings;
+  }
+
+  Lease handle(LeaseSettings named) {
     try {
       return contender.provider().lease(named);
     } catch (IllegalStateException closed) {
@@ -147,10 +167,8 @@ final class Acquisition<T extends HeldLease> {
   }
 
   private CompletionStage<Boolean> request(Lease lease, Duration wait) {
-    synchronized (this) {
-      if (ended) {
-        return failedFuture(new CancellationException());
-      }
+    if (hasEnded()) {
+      return failedFuture(new CancellationException());
     }
     CompletionStage<Boolean> response = lease.acquire(wait);
     boolean endedMeanwhile;
@@ -171,8 +189,8 @@ final class Acquisition<T extends HeldLease> {
         });
   }
 
-  private synchronized void forget(Lease lease) {
-    requested.remove(lease);
+  private synchronized boolean forget(Lease lease) {
+    return requested.remove(lease);
   }
 
   private synchronized boolean isRequested(Lease lease) {
@@ -183,7 +201,7 @@ final class Acquisition<T extends HeldLease> {
    * Releases a lease or withdraws its request. The stage never fails, because the provider retries
    * an unconfirmed release.
    */
-  CompletableFuture<?> release(Lease lease) {
+  private CompletableFuture<?> release(Lease lease) {
     forget(lease);
     CompletableFuture<?> done = lease.release().exceptionally(e -> null).toCompletableFuture();
     synchronized (this) {
@@ -191,6 +209,85 @@ final class Acquisition<T extends HeldLease> {
       releases.add(done);
     }
     return done;
+  }
+
+  /** Like {@link #release}, but {@link #keep} does not wait for the response. */
+  void discard(Lease lease) {
+    if (forget(lease)) {
+      var unused = lease.release();
+    }
+  }
+
+  /** Runs steps beside the recipe's main stage. Their failure fails the call. */
+  void inBackground(Supplier<CompletionStage<?>> steps) {
+    var unused =
+        completedFuture(null)
+            .thenCompose(now -> steps.get())
+            .whenComplete(
+                (value, failure) -> {
+                  // A request that this call has withdrawn ends like a timeout.
+                  if (failure != null && !(Futures.unwrap(failure) instanceof TimeoutException)) {
+                    fail(Futures.unwrap(failure));
+                  }
+                });
+  }
+
+  /** Returns a future that the recipe completes when a phase is over, as does the call's end. */
+  CompletableFuture<Void> newPhase() {
+    return decided.copy();
+  }
+
+  /** Starts a phase in which the call holds a lease and waits for events. A loss also ends it. */
+  CompletableFuture<Void> newPhaseHolding(Lease lease) {
+    CompletableFuture<Void> phase = newPhase();
+    Subscription loss = lease.onLost(lost -> phase.complete(null));
+    Subscription close = contender.provider().beforeClose(() -> failOnceClosed(lease, phase));
+    var unused = phase.thenRun(loss::close).thenRun(close::close);
+    if (!lease.checkAlive()) {
+      phase.complete(null);
+    }
+    return phase;
+  }
+
+  /**
+   * A closed provider ends its watches silently, but fails its waiters, so this queues behind the
+   * call's own lease. Failing now would be too early: work that is stopping may need the result.
+   */
+  private CompletionStage<?> failOnceClosed(Lease held, CompletableFuture<Void> phase) {
+    inBackground(
+        () -> {
+          Lease waiter =
+              handle(contender.newCaller().withName(held.settings().name()).withValue(""));
+          var unused = take(waiter);
+          return phase.thenRun(() -> discard(waiter));
+        });
+    return completedFuture(null);
+  }
+
+  /**
+   * Runs a step on a thread that other calls depend on, so the user's actions must not block it.
+   */
+  void onSharedThread(Runnable step) {
+    sharedThread = Thread.currentThread();
+    try {
+      step.run();
+    } finally {
+      sharedThread = null;
+    }
+  }
+
+  /** Completes the result. From a shared thread, a watch's first event provides another thread. */
+  private void deliver(Runnable completion) {
+    if (!Thread.currentThread().equals(sharedThread)) {
+      completion.run();
+      return;
+    }
+    LeaseProvider provider = contender.provider();
+    CompletableFuture<Void> due = new CompletableFuture<>();
+    var unusedCompletion = due.thenRun(completion);
+    Timer.Cancellable fallback = contender.timer().schedule(DELIVERY_MAX, () -> due.complete(null));
+    Subscription watch = provider.inspector().watch(settings.name(), event -> due.complete(null));
+    var unusedCleanUp = due.thenRun(fallback::cancel).thenRun(watch::close);
   }
 
   /**
@@ -216,9 +313,13 @@ final class Acquisition<T extends HeldLease> {
 
   /** Returns the failure of a call that has lost a lease on which it depends. */
   LeaseUnavailableException lost(Lease lease) {
+    String name = Quoted.text(lease.settings().name());
+    return unavailable("lease " + name + " was lost in the meantime", null);
+  }
+
+  LeaseUnavailableException unavailable(String because, @Nullable Throwable cause) {
     return new LeaseUnavailableException(
-        "%s was not acquired, because lease %s was lost in the meantime; try again"
-            .formatted(subject, Quoted.text(lease.settings().name())));
+        "%s was not acquired, because %s; try again".formatted(subject, because), cause);
   }
 
   /** Returns the failure of a call whose wait is over. */
@@ -235,8 +336,15 @@ final class Acquisition<T extends HeldLease> {
     if (lost.isPresent()) {
       var unused = held.release();
       fail(lost(lost.get().lease()));
-    } else if (!end() || !result.complete(held)) {
+    } else if (!end()) {
       var unused = held.release();
+    } else {
+      // A background step may have sent a request since the call to keep.
+      var unusedLate =
+          releaseAllExcept(held.grants().stream().map(HeldLease.Grant::lease).toList());
+      if (!result.complete(held)) {
+        var unused = held.release();
+      }
     }
   }
 
@@ -247,10 +355,10 @@ final class Acquisition<T extends HeldLease> {
     return released.thenRun(() -> fail(failure));
   }
 
-  private void fail(Throwable failure) {
+  void fail(Throwable failure) {
     if (end()) {
       var unused = releaseAllExcept(List.of());
-      result.completeExceptionally(failure);
+      deliver(() -> result.completeExceptionally(failure));
     }
   }
 
@@ -263,6 +371,7 @@ final class Acquisition<T extends HeldLease> {
       ended = true;
     }
     deadline.cancel();
+    decided.complete(null);
     return true;
   }
 }

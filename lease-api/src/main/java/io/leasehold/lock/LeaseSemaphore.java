@@ -10,15 +10,20 @@ import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
+import io.leasehold.Subscription;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -36,23 +41,24 @@ import java.util.stream.IntStream;
  * <p>Every acquire needs a permit of its own, even on the same thread. The count is not stored: if
  * callers disagree, the greatest count in use is the bound, so a rolling deployment can change it.
  *
- * <p>Each permit is a lease, {@code <name>/permits/<slot>}. Waiters queue for {@code <name>/queue},
- * whose holder waits for all permits and keeps the first. That waiter therefore counts as one lease
- * per permit, plus one, towards a remote client's limit. If it dies, it delays the other waiters by
- * up to its TTL.
+ * <p>Each permit is a lease, {@code <name>/permits/<slot>}. A waiter also holds a ticket, {@code
+ * <name>/permits#<id>}, and as many waiters proceed at once as there are free permits. A waiter
+ * that dies keeps one permit from the others for up to its TTL.
  */
 public final class LeaseSemaphore {
 
   /** The maximum number of permits. */
   public static final int PERMITS_MAX = 256;
 
-  private static final String PERMITS = "/permits/";
-  private static final String QUEUE = "/queue";
+  private static final String WATCHED = "/permits";
+  private static final String PERMITS = WATCHED + "/";
+  private static final String TICKETS = WATCHED + "#";
 
   private final Contender contender;
   private final LeaseInspector inspector;
   private final String name;
   private final int permits;
+  private final TicketQueue queue;
 
   private LeaseSemaphore(Contender contender, int permits) {
     if (permits < 1 || permits > PERMITS_MAX) {
@@ -64,6 +70,9 @@ public final class LeaseSemaphore {
     this.inspector = contender.inspectorFor("LeaseSemaphore");
     this.name = contender.settings().name();
     this.permits = permits;
+    this.queue =
+        new TicketQueue(
+            contender, name + TICKETS, name + WATCHED, () -> new SlotTurns(name + PERMITS));
   }
 
   /**
@@ -98,7 +107,7 @@ public final class LeaseSemaphore {
   /**
    * Blocks until a permit is acquired. No permit is held after any exception.
    *
-   * @param maxWait how long to wait; zero succeeds only if a permit is free and nobody is waiting
+   * @param maxWait how long to wait; zero succeeds only if more permits are free than callers wait
    * @throws TimeoutException if no permit was acquired within {@code maxWait}
    * @throws LeaseException if the store is unavailable or its queue is full
    */
@@ -115,49 +124,81 @@ public final class LeaseSemaphore {
         contender,
         "A permit of " + Quoted.text(name),
         maxWait,
-        call -> tryFreeSlot(call, IntStream.range(0, permits).boxed().toList()));
+        call ->
+            call.waits()
+                ? tryAnySlotOrWait(call)
+                : tryFreeSlot(call, IntStream.range(0, permits).boxed().toList()));
   }
 
-  /** Tries the free slots in random order, each at most once, as long as nobody is waiting. */
+  /** Guesses a slot if nobody is waiting, which costs the same for any number of holders. */
+  private CompletionStage<Permit> tryAnySlotOrWait(Acquisition<Permit> call) {
+    if (queue.divertsNewcomers()) {
+      return waitInQueue(call);
+    }
+    return inspector
+        .listPrefix(name + TICKETS, "", 1)
+        .thenCompose(
+            tickets ->
+                tickets.isEmpty()
+                    ? trySlot(call, contender.nextInt(permits), () -> waitInQueue(call))
+                    : waitInQueue(call));
+  }
+
+  /** Tries the free slots in random order, each at most once, while the waiters leave one over. */
   private CompletionStage<Permit> tryFreeSlot(Acquisition<Permit> call, List<Integer> candidates) {
     return inspector
-        .find(name + QUEUE)
-        .thenCombine(
-            inspector.listPrefix(name + PERMITS, "", PERMITS_MAX),
-            (queue, held) -> queue.isPresent() ? List.<Integer>of() : free(candidates, held))
+        .listPrefix(name + WATCHED, "", PERMITS_MAX + permits)
         .thenCompose(
-            free -> {
-              if (free.isEmpty()) {
-                return call.waits() ? waitInQueue(call) : failedFuture(call.timeout());
+            leases -> {
+              Set<String> held = leases.stream().map(LeaseStatus::name).collect(toSet());
+              List<Integer> free = new ArrayList<>(candidates);
+              free.removeIf(slot -> held.contains(nameOf(slot)));
+              if (free.size() <= waitersAmong(leases)) {
+                return failedFuture(call.timeout());
               }
-              List<Integer> others = new ArrayList<>(free);
-              int slot = others.remove(contender.nextInt(others.size()));
-              Lease lease = call.lease(nameOf(slot));
-              return call.tryTake(lease)
-                  .thenCompose(
-                      granted -> granted ? keep(call, lease, slot) : tryFreeSlot(call, others));
+              int slot = free.remove(contender.nextInt(free.size()));
+              return trySlot(call, slot, () -> tryFreeSlot(call, free));
             });
   }
 
-  private List<Integer> free(List<Integer> candidates, List<LeaseStatus> held) {
-    Set<String> names = held.stream().map(LeaseStatus::name).collect(toSet());
-    return candidates.stream().filter(slot -> !names.contains(nameOf(slot))).toList();
+  /** Leaves out callers that have their permit and are releasing their ticket. */
+  private int waitersAmong(List<LeaseStatus> leases) {
+    Set<String> owners = new HashSet<>();
+    leases.stream().filter(queue::isTicket).forEach(ticket -> owners.add(ticket.owner()));
+    leases.stream().filter(it -> !queue.isTicket(it)).forEach(it -> owners.remove(it.owner()));
+    return owners.size();
   }
 
+  private CompletionStage<Permit> trySlot(
+      Acquisition<Permit> call, int slot, Supplier<CompletionStage<Permit>> otherwise) {
+    Lease lease = call.lease(nameOf(slot));
+    return call.tryTake(lease)
+        .thenCompose(granted -> granted ? keep(call, lease, slot) : otherwise.get());
+  }
+
+  /**
+   * Requests each slot that the queue reserves, normally one, and keeps the first grant. A request
+   * that comes too late stays queued for its slot, so callers without tickets cannot starve it.
+   */
   private CompletionStage<Permit> waitInQueue(Acquisition<Permit> call) {
-    return call.take(call.gate(name + QUEUE)).thenCompose(queue -> takeFirstGrant(call));
-  }
-
-  /** Queues for every slot, because listing and then watching could miss a release. */
-  private CompletionStage<Permit> takeFirstGrant(Acquisition<Permit> call) {
-    List<Lease> slots = new ArrayList<>();
-    CompletableFuture<Lease> first = new CompletableFuture<>();
-    while (slots.size() < permits && !first.isDone()) {
-      Lease lease = call.lease(nameOf(slots.size()));
-      slots.add(lease);
-      var unused = call.take(lease).thenAccept(first::complete);
-    }
-    return first.thenCompose(lease -> keep(call, lease, slots.indexOf(lease)));
+    record Granted(Lease lease, int slot) {}
+    Set<Integer> requested = ConcurrentHashMap.newKeySet();
+    CompletableFuture<Granted> first = new CompletableFuture<>();
+    IntConsumer request =
+        slot -> {
+          if (!first.isDone() && requested.add(slot)) {
+            call.inBackground(
+                () ->
+                    call.take(call.lease(nameOf(slot)))
+                        .thenAccept(lease -> first.complete(new Granted(lease, slot))));
+          }
+        };
+    Subscription place = queue.join(call, SlotTurns.request(permits), request);
+    return first.thenCompose(
+        granted -> {
+          place.close();
+          return keep(call, granted.lease(), granted.slot());
+        });
   }
 
   private static CompletionStage<Permit> keep(Acquisition<Permit> call, Lease lease, int slot) {

@@ -5,15 +5,20 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.Lease;
+import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
+import io.leasehold.Subscription;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -35,26 +40,40 @@ import java.util.random.RandomGenerator;
  * than those of all earlier readers and writers.
  *
  * <p>A writer holds the lease {@code <name>/writer}, and each reader holds its own {@code
- * <name>/readers/<id>}. Each side acquires its lease before it looks for the other side, so at
- * least one of them sees the other.
+ * <name>/readers/<id>}. Each side acquires its lease, and then waits for the other side's leases
+ * with lower tokens. All readers behind a writer therefore enter together. Once a second writer
+ * waits, callers first queue with a ticket, {@code <name>/writer#<id>}, which only decides the
+ * order.
  */
 public final class ReadWriteLease {
 
   /** The readers that a writer awaits at a time; well below a remote client's lease limit. */
   static final int PAGE_SIZE = 100;
 
+  private static final int WRITERS_LISTED = 10;
+
   private static final String WRITER = "/writer";
   private static final String READERS = "/readers/";
+  private static final String TICKETS = WRITER + "#";
+
+  /**
+   * Replaces the last hexadecimal digit of the owner of the writer's lease. It tells readers that
+   * the holder ignores those with greater tokens. A writer of release 3 waits for all that it
+   * lists.
+   */
+  private static final String TOKEN_ORDER = "t";
 
   private final Contender contender;
   private final LeaseInspector inspector;
   private final String name;
+  private final TicketQueue queue;
 
   private ReadWriteLease(Contender contender) {
     contender.requireRoomInName(READERS.length() + Contender.ID_LENGTH);
     this.contender = contender;
     this.inspector = contender.inspectorFor("ReadWriteLease");
     this.name = contender.settings().name();
+    this.queue = new TicketQueue(contender, name + TICKETS, name + TICKETS, AccessTurns::new);
   }
 
   /**
@@ -84,7 +103,7 @@ public final class ReadWriteLease {
   /**
    * Blocks until all earlier writers have finished. Nothing is held after any exception.
    *
-   * @param maxWait how long to wait; zero succeeds only if nobody is writing or waiting
+   * @param maxWait how long to wait; zero succeeds only if no writer is writing or waiting
    * @throws TimeoutException if read access was not acquired within {@code maxWait}
    * @throws LeaseException if the store is unavailable or its queue is full
    */
@@ -123,22 +142,112 @@ public final class ReadWriteLease {
   }
 
   private CompletionStage<LeaseScope> read(Acquisition<LeaseScope> call) {
+    if (call.waits() && queue.divertsNewcomers()) {
+      return readInTurn(call);
+    }
     Lease reader = newReader(call);
     return call.take(reader)
-        .thenCompose(taken -> inspector.find(name + WRITER))
+        .thenCompose(taken -> inspector.listPrefix(name + WRITER, "", WRITERS_LISTED))
         .thenCompose(
-            writer -> {
-              if (writer.isEmpty()) {
+            writers -> {
+              long token = tokenOf(reader);
+              // A page that ends in a writer's ticket may hide an earlier one.
+              boolean queued =
+                  (writers.size() == WRITERS_LISTED
+                          && isWritersTicketBefore(writers.get(WRITERS_LISTED - 1), Long.MAX_VALUE))
+                      || writers.stream().anyMatch(it -> isWritersTicketBefore(it, token));
+              if (!queued && writers.stream().noneMatch(it -> isWriterBefore(it, token))) {
                 return keep(call, reader);
               }
-              var unused = call.release(reader); // the writer may be waiting for it
+              if (!call.waits()) {
+                return failedFuture(call.timeout());
+              }
+              if (!queued) {
+                return awaitWriter(call, reader);
+              }
+              call.discard(reader);
               return readInTurn(call);
             });
   }
 
-  /** Registers as a reader while holding the writer's lease, so that later writers list it. */
+  private boolean isWritersTicketBefore(LeaseStatus lease, long token) {
+    return lease.name().startsWith(name + TICKETS + AccessTurns.WRITE)
+        && lease.fencingToken() < token;
+  }
+
+  private boolean isWriterBefore(LeaseStatus lease, long token) {
+    return lease.name().equals(name + WRITER) && lease.fencingToken() < token;
+  }
+
   private CompletionStage<LeaseScope> readInTurn(Acquisition<LeaseScope> call) {
-    Lease turn = call.gate(name + WRITER);
+    return takeInTurn(call, AccessTurns.READ, newReader(call))
+        .thenCompose(reader -> awaitWriter(call, reader));
+  }
+
+  /** Queues, and holds the ticket until the lease is granted, so that tokens follow the queue. */
+  private CompletionStage<Lease> takeInTurn(
+      Acquisition<LeaseScope> call, String request, Lease lease) {
+    CompletableFuture<Integer> turn = new CompletableFuture<>();
+    Subscription place = queue.join(call, request, turn::complete);
+    return turn.thenCompose(now -> call.take(lease)).whenComplete((taken, e) -> place.close());
+  }
+
+  /** What a waiting reader does next. */
+  private enum Next {
+    ENTER,
+    LOOK_AGAIN,
+    PASS_THROUGH_THE_WRITERS_LEASE,
+    START_OVER
+  }
+
+  /**
+   * Waits until no writer has a lower token. Each reader has its own watch, which starts after the
+   * reader's grant, and whose thread the user's actions may block.
+   */
+  private CompletionStage<LeaseScope> awaitWriter(Acquisition<LeaseScope> call, Lease reader) {
+    long token = tokenOf(reader);
+    CompletableFuture<Next> next = new CompletableFuture<>();
+    CompletableFuture<Void> waiting = call.newPhaseHolding(reader);
+    var unused = waiting.thenRun(() -> next.complete(Next.START_OVER));
+    Subscription watch =
+        inspector.watch(name + WRITER, event -> nextAfter(event, token).ifPresent(next::complete));
+    return next.thenCompose(
+        step -> {
+          watch.close();
+          waiting.complete(null);
+          return switch (reader.checkAlive() ? step : Next.START_OVER) {
+            case ENTER -> keep(call, reader);
+            case LOOK_AGAIN -> awaitWriter(call, reader);
+            case PASS_THROUGH_THE_WRITERS_LEASE -> {
+              call.discard(reader); // the writer may be waiting for it
+              yield readBehindOlderWriter(call);
+            }
+            case START_OVER -> {
+              call.discard(reader);
+              yield call.hasEnded() ? failedFuture(new CancellationException()) : read(call);
+            }
+          };
+        });
+  }
+
+  private static Optional<Next> nextAfter(LeaseEvent writer, long readersToken) {
+    return switch (writer.kind()) {
+      case FREE, RELEASED, EXPIRED, TAKEN_OVER -> Optional.of(Next.ENTER);
+      case REVOKED -> Optional.of(Next.LOOK_AGAIN); // the event does not say whether it is free
+      case CURRENT, GRANTED -> {
+        if (writer.fencingToken() > readersToken) {
+          yield Optional.of(Next.ENTER);
+        }
+        yield Objects.requireNonNull(writer.owner()).endsWith(TOKEN_ORDER)
+            ? Optional.empty()
+            : Optional.of(Next.PASS_THROUGH_THE_WRITERS_LEASE);
+      }
+    };
+  }
+
+  /** Registers as a reader while holding the writer's lease, as the readers of release 3 do. */
+  private CompletionStage<LeaseScope> readBehindOlderWriter(Acquisition<LeaseScope> call) {
+    Lease turn = writersLease(call, "");
     return call.take(turn)
         .thenCompose(taken -> call.take(newReader(call)))
         .thenCompose(
@@ -149,37 +258,87 @@ public final class ReadWriteLease {
     return call.lease(name + READERS + contender.newId());
   }
 
-  private CompletionStage<LeaseScope> write(Acquisition<LeaseScope> call) {
-    Lease writer = call.lease(name + WRITER);
-    return call.take(writer)
-        .thenCompose(taken -> awaitReaders(call, ""))
-        .thenCompose(gone -> keep(call, writer));
+  private Lease writersLease(Acquisition<LeaseScope> call, String value) {
+    String owner = call.settings().owner();
+    String marked = owner.substring(0, owner.length() - 1) + TOKEN_ORDER;
+    return call.handle(call.settings().withName(name + WRITER).withOwner(marked).withValue(value));
   }
 
-  /** Waits for the readers whose names follow {@code after}, one page at a time. */
-  private CompletionStage<Void> awaitReaders(Acquisition<LeaseScope> call, String after) {
+  private CompletionStage<LeaseScope> write(Acquisition<LeaseScope> call) {
+    Lease writer = writersLease(call, call.settings().value());
+    if (call.waits() && queue.divertsNewcomers()) {
+      return writeInTurn(call, writer);
+    }
+    return call.tryTake(writer)
+        .thenCompose(
+            granted -> granted ? writeUnlessOthersWait(call, writer) : writeInTurn(call, writer));
+  }
+
+  /** One page normally has both the readers and the tickets, which saves a read. */
+  private CompletionStage<LeaseScope> writeUnlessOthersWait(
+      Acquisition<LeaseScope> call, Lease writer) {
+    return inspector
+        .listPrefix(name + "/", name + READERS, PAGE_SIZE)
+        .thenCompose(
+            page -> {
+              CompletionStage<List<LeaseStatus>> rest =
+                  page.size() < PAGE_SIZE
+                      ? completedFuture(page)
+                      : inspector.listPrefix(name + TICKETS, "", PAGE_SIZE);
+              long token = tokenOf(writer);
+              return rest.thenCompose(
+                  leases ->
+                      leases.stream()
+                              .anyMatch(it -> queue.isTicket(it) && it.fencingToken() < token)
+                          ? writeInTurn(call, writer)
+                          : awaitReaders(call, writer, page));
+            });
+  }
+
+  private CompletionStage<LeaseScope> writeInTurn(Acquisition<LeaseScope> call, Lease writer) {
+    if (!call.waits()) {
+      return failedFuture(call.timeout());
+    }
+    call.discard(writer);
+    return takeInTurn(call, AccessTurns.WRITE, writer)
+        .thenCompose(taken -> awaitReadersAfter(call, writer, ""));
+  }
+
+  private CompletionStage<LeaseScope> awaitReadersAfter(
+      Acquisition<LeaseScope> call, Lease writer, String after) {
     return inspector
         .listPrefix(name + READERS, after, PAGE_SIZE)
-        .thenCompose(
-            page ->
-                awaitPage(call, page)
-                    .thenCompose(
-                        gone ->
-                            page.size() < PAGE_SIZE
-                                ? completedFuture(null)
-                                : awaitReaders(call, page.get(page.size() - 1).name())));
+        .thenCompose(page -> awaitReaders(call, writer, page));
   }
 
-  /** Acquires and releases each reader's lease, which succeeds once that reader has finished. */
-  private CompletionStage<Void> awaitPage(Acquisition<LeaseScope> call, List<LeaseStatus> page) {
-    int idStart = name.length() + READERS.length();
+  /**
+   * Waits for the earlier readers on this page and the following ones. Acquiring a reader's lease
+   * succeeds once that reader has finished.
+   */
+  private CompletionStage<LeaseScope> awaitReaders(
+      Acquisition<LeaseScope> call, Lease writer, List<LeaseStatus> page) {
+    long token = tokenOf(writer);
     return CompletableFuture.allOf(
-        page.stream()
-            .map(LeaseStatus::name)
-            .filter(reader -> reader.indexOf('/', idStart) < 0) // not a recipe with a nested name
-            .map(reader -> call.take(call.gate(reader)).thenCompose(call::release))
-            .map(CompletionStage::toCompletableFuture)
-            .toArray(CompletableFuture<?>[]::new));
+            page.stream()
+                .filter(lease -> isReader(lease.name()) && lease.fencingToken() < token)
+                .map(reader -> call.take(call.gate(reader.name())).thenAccept(call::discard))
+                .map(CompletionStage::toCompletableFuture)
+                .toArray(CompletableFuture<?>[]::new))
+        .thenCompose(
+            gone ->
+                page.size() < PAGE_SIZE
+                    ? keep(call, writer)
+                    : awaitReadersAfter(call, writer, page.get(page.size() - 1).name()));
+  }
+
+  /** Excludes the leases of a recipe with a nested name. */
+  private boolean isReader(String lease) {
+    return lease.startsWith(name + READERS) && lease.indexOf('/', (name + READERS).length()) < 0;
+  }
+
+  /** Returns zero for a lost lease, which then waits for nobody and is rejected as the result. */
+  private static long tokenOf(Lease lease) {
+    return lease.fencingToken().orElse(0);
   }
 
   private static CompletionStage<LeaseScope> keep(Acquisition<LeaseScope> call, Lease lease) {

@@ -52,16 +52,16 @@ public interface LockRecipeRules {
     LockRecipes recipes = new LockRecipes(scene);
     Permit held = scene.await("the permit", recipes.permit(N1, 1));
     var first = recipes.permit(N2, 1);
-    recipes.awaitWaiters("/permits/0", 1);
+    recipes.awaitTickets("/permits#", 1);
     var second = recipes.permit(N3, 1);
-    recipes.awaitWaiters("/queue", 1);
+    recipes.awaitTickets("/permits#", 2);
     // This caller finds a free permit, because its count is greater, and must still queue.
     var third = recipes.permit(N1, 2);
-    recipes.awaitWaiters("/queue", 2);
+    recipes.awaitTickets("/permits#", 3);
 
     recipes.release(held);
     Permit firstPermit = scene.await("the first waiter", first);
-    recipes.awaitWaiters("/permits/0", 1);
+    recipes.awaitTickets("/permits#", 2);
     recipes.assertWaiting(second, third);
     recipes.release(firstPermit);
 
@@ -98,19 +98,23 @@ public interface LockRecipeRules {
     var firstWriter = recipes.write(N2);
     recipes.awaitWaiters("/readers/", 1);
     var secondReader = recipes.read(N3);
-    recipes.awaitWaiters("/writer", 1);
+    scene.until("the second reader has its lease", () -> recipes.stored("/readers/").size() == 2);
+    recipes.assertWaiting(secondReader);
     var secondWriter = recipes.write(N1);
-    recipes.awaitWaiters("/writer", 2);
+    recipes.awaitWaiters("/writer", 1);
+    var thirdReader = recipes.read(N2);
+    recipes.awaitTickets("/writer#", 2);
 
     recipes.release(firstReader);
     LeaseScope writing = scene.await("the first writer", firstWriter);
     recipes.assertWaiting(secondReader, secondWriter);
     recipes.release(writing);
     LeaseScope reading = scene.await("the second reader", secondReader);
-    recipes.assertWaiting(secondWriter);
+    recipes.assertWaiting(secondWriter, thirdReader);
     recipes.release(reading);
 
-    assertThat(scene.await("the second writer", secondWriter).checkAlive()).isTrue();
+    recipes.release(scene.await("the second writer", secondWriter));
+    assertThat(scene.await("the third reader", thirdReader).checkAlive()).isTrue();
   }
 
   @Test
@@ -197,7 +201,8 @@ public interface LockRecipeRules {
               recipes.permit(N2, 1),
               recipes.write(N2),
               recipes.all(N2, LockRecipes.WAIT, "a", "b"));
-      recipes.awaitWaiters("/", 3);
+      recipes.awaitWaiters("/", 2);
+      recipes.awaitTickets("/permits#", 1);
       if (cancel) {
         calls.forEach(call -> call.cancel(false));
       } else {

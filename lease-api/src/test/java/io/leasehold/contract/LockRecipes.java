@@ -103,6 +103,14 @@ final class LockRecipes {
         () -> stored(suffix).stream().mapToInt(LeaseStatus::waiters).sum() == count);
   }
 
+  /** Waits until the given number of tickets start with the scene's name and a suffix. */
+  void awaitTickets(String suffix, int count) {
+    scene.until(
+        count + " tickets for " + suffix,
+        () ->
+            stored(suffix).stream().filter(lease -> !lease.name().endsWith("-")).count() == count);
+  }
+
   /** Revokes a lease and waits until its holder has given it up. */
   void revoke(String suffix) {
     LeaseStatus held = stored(suffix).get(0);

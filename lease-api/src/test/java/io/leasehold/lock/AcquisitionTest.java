@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -263,5 +264,24 @@ final class AcquisitionTest {
     assertThat(failure(fixture.write(fixture.node("n1"), ZERO)))
         .isInstanceOf(TimeoutException.class);
     assertThat(first.checkAlive()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void workThatIsStoppingCanStillWaitForAGrant(Recipe recipe) {
+    Runnable unblock = recipe.block(fixture);
+    LeaseProvider node = fixture.node("n1");
+    List<CompletionStage<Void>> calls = new ArrayList<>();
+    node.beforeClose(
+        () -> {
+          calls.add(recipe.start(fixture, node, FOREVER).thenCompose(HeldLease::release));
+          unblock.run();
+          return calls.get(0);
+        });
+
+    node.close();
+
+    granted(calls.get(0));
+    assertThat(fixture.stored()).isEmpty();
   }
 }

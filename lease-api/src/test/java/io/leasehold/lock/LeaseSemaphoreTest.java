@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.leasehold.InvalidLeaseArgumentException;
+import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
@@ -19,6 +20,7 @@ import io.leasehold.LeaseUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
@@ -42,11 +44,11 @@ final class LeaseSemaphoreTest {
 
     assertThat(fixture.stored())
         .allMatch(lease -> lease.owner().matches("pod#[0-9a-f]{16}"))
-        .extracting(LeaseStatus::name, LeaseStatus::value)
+        .extracting(lease -> lease.name().replaceAll("[0-9a-f]{16}$", "ID"), LeaseStatus::value)
         .containsExactly(
+            tuple("exports/permits#01ID", ""),
             tuple("exports/permits/0", "10.0.0.7"),
-            tuple("exports/permits/1", "10.0.0.7"),
-            tuple("exports/queue", ""));
+            tuple("exports/permits/1", "10.0.0.7"));
     Permit first = granted(calls.get(0));
     assertThat(first.lease().settings().name()).isEqualTo("exports/permits/" + first.slot());
   }
@@ -137,7 +139,8 @@ final class LeaseSemaphoreTest {
   void newcomerDoesNotTakeAFreePermitFromAWaiter() {
     Permit held = granted(fixture.permit(n1, 1, ZERO));
     var waiter = fixture.permit(fixture.slowNode("n2"), 1, FOREVER);
-    fixture.time.advance(STEP); // the waiter has the queue lease, and is not yet queued for a slot
+    fixture.time.advance(
+        STEP.multipliedBy(2)); // the ticket is granted, and the response is on its way
 
     held.close();
 
@@ -147,7 +150,7 @@ final class LeaseSemaphoreTest {
   }
 
   @Test
-  void waiterKeepsOneOfSeveralGrants() {
+  void waiterTakesOneOfSeveralFreePermits() {
     List<Permit> held =
         Stream.generate(() -> granted(fixture.permit(n1, 3, ZERO))).limit(3).toList();
     var waiter = fixture.permit(fixture.slowNode("n2"), 3, FOREVER);
@@ -171,12 +174,12 @@ final class LeaseSemaphoreTest {
   @Test
   void fullQueueRejectsAWaiterAndServesTheOthersInOrder() {
     Permit held = granted(fixture.permit(n1, 1, ZERO));
-    // The first waiter holds the queue lease, so it does not count towards that lease's limit.
+
     var waiters = Stream.generate(() -> fixture.permit(n2, 1, FOREVER)).limit(1_001).toList();
 
     assertThat(failure(fixture.permit(n2, 1, FOREVER)))
         .isInstanceOf(LeaseUnavailableException.class)
-        .hasMessageContaining("exports/queue");
+        .hasMessageContaining("more than 1000 callers are waiting");
     held.close();
     waiters.forEach(waiter -> granted(waiter).close());
     assertThat(fixture.stored()).isEmpty();
@@ -206,5 +209,87 @@ final class LeaseSemaphoreTest {
         .hasMessageEndingWith("use at most 239");
     assertThatThrownBy(() -> LeaseSemaphore.of(n1, longest.withReclaim(true), 1))
         .hasMessageStartingWith("reclaim");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 64, LeaseSemaphore.PERMITS_MAX})
+  void waitersEnterTogetherWithOneGrantEach(int permits) {
+    var held =
+        Stream.generate(() -> granted(fixture.permit(n1, permits, FOREVER)))
+            .limit(permits)
+            .toList();
+    var waiters =
+        IntStream.rangeClosed(0, permits)
+            .mapToObj(i -> fixture.permit(fixture.slowNode("w" + i % 3), permits, FOREVER))
+            .toList();
+    fixture.time.advance(Duration.ofSeconds(1));
+    List<LeaseEvent.Kind> events = new ArrayList<>();
+    n1.inspector().watchAll(event -> events.add(event.kind()));
+
+    held.forEach(Permit::close);
+    fixture.time.advance(STEP.multipliedBy(2)); // the event and the response
+
+    assertThat(waiters.subList(0, permits)).allMatch(waiter -> granted(waiter).checkAlive());
+    assertThat(waiters.get(permits)).isNotDone();
+    assertThat(events).filteredOn(LeaseEvent.Kind.GRANTED::equals).hasSize(permits);
+  }
+
+  @Test
+  void deadWaiterKeepsOnlyOnePermitFromTheOthers() {
+    var held = Stream.generate(() -> granted(fixture.permit(n1, 3, ZERO))).limit(3).toList();
+    var unused = fixture.permit(fixture.node("dead"), 3, FOREVER);
+    fixture.cluster.crash("dead");
+
+    held.forEach(Permit::close);
+
+    assertThat(fixture.permit(n2, 3, FOREVER)).isCompleted();
+    assertThat(fixture.permit(n2, 3, ZERO)).isCompleted();
+    assertThat(failure(fixture.permit(n2, 3, ZERO))).isInstanceOf(TimeoutException.class);
+  }
+
+  @Test
+  void waiterThatLosesItsTicketQueuesAgainAtTheEnd() {
+    Permit held = granted(fixture.permit(n1, 1, ZERO));
+    var first = fixture.permit(n2, 1, FOREVER);
+    String ticket = fixture.storedNames().get(0);
+    var second = fixture.permit(n2, 1, FOREVER);
+
+    fixture.revoke(ticket);
+    held.close();
+
+    assertThat(first).isNotDone();
+    granted(second).close();
+    assertThat(first).isCompleted();
+  }
+
+  @Test
+  void unsafeRevocationAdmitsTheNextWaiter() {
+    Permit held = granted(fixture.permit(n1, 1, ZERO));
+    var waiter = fixture.permit(n2, 1, FOREVER);
+    fixture.cluster.crash("n1");
+
+    granted(n2.inspector().revokeUnsafely("exports/permits/0", held.fencingToken(), "test"));
+
+    assertThat(waiter).isCompleted();
+  }
+
+  @Test
+  void waitersOfTheLongestNameAreAllServed() {
+    var semaphore =
+        LeaseSemaphore.of(
+            fixture.slowNode("n1"),
+            settings("n".repeat(500)),
+            1,
+            fixture.time,
+            new SplittableRandom(1));
+
+    var calls =
+        Stream.generate(() -> semaphore.acquireAsync(FOREVER).thenCompose(Permit::release))
+            .limit(200)
+            .toList();
+    fixture.time.advance(Duration.ofSeconds(5));
+
+    calls.forEach(RecipeFixture::granted);
+    assertThat(fixture.stored()).isEmpty();
   }
 }

@@ -1,6 +1,7 @@
 package io.leasehold.lock;
 
 import static io.leasehold.lock.RecipeFixture.FOREVER;
+import static io.leasehold.lock.RecipeFixture.STEP;
 import static io.leasehold.lock.RecipeFixture.TTL;
 import static io.leasehold.lock.RecipeFixture.failure;
 import static io.leasehold.lock.RecipeFixture.granted;
@@ -10,13 +11,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.InvalidLeaseArgumentException;
+import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseStatus;
 import io.leasehold.LeaseUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,13 +92,14 @@ final class ReadWriteLeaseTest {
   }
 
   @Test
-  void readerThatLosesItsTurnDoesNotJoinTheNextWriter() {
-    LeaseScope first = granted(fixture.write(n1, ZERO));
+  void readerThatLosesItsTurnBehindAnOlderWriterDoesNotJoinTheNext() {
+    Lease first = n1.lease(settings("catalog/writer"));
+    assertThat(granted(first.acquire())).isTrue();
     var reader = fixture.read(fixture.slowNode("n2"), FOREVER);
     fixture.time.advance(Duration.ofSeconds(1));
     var second = fixture.write(n1, FOREVER);
 
-    first.close(); // the reader is granted the writer's lease, and has not registered yet
+    granted(first.release()); // the reader gets the writer's lease, and has not registered yet
     fixture.revoke("catalog/writer");
     fixture.time.advance(Duration.ofSeconds(1));
 
@@ -110,10 +115,9 @@ final class ReadWriteLeaseTest {
 
     fixture.time.advance(Duration.ofSeconds(1));
 
-    assertThat(reader).isNotDone();
-    granted(writer).close();
-    fixture.time.advance(Duration.ofSeconds(1));
-    assertThat(reader).isCompleted();
+    assertThat(writer).isNotDone();
+    var unused = granted(reader).release();
+    assertThat(writer).isCompleted();
   }
 
   @Test
@@ -131,5 +135,91 @@ final class ReadWriteLeaseTest {
     assertThatThrownBy(() -> ReadWriteLease.of(n1, settings("n".repeat(488))))
         .isInstanceOf(InvalidLeaseArgumentException.class)
         .hasMessageEndingWith("has 488 bytes of UTF-8; use at most 487");
+  }
+
+  @Test
+  void ticketsAndTheWritersOwnerAreAStoredFormat() {
+    assertThat(fixture.write(n1, ZERO)).isCompleted();
+    assertThat(fixture.write(n2, FOREVER)).isNotDone();
+    assertThat(fixture.read(n2, FOREVER)).isNotDone();
+
+    assertThat(fixture.stored())
+        .map(
+            it ->
+                (it.name() + " " + it.owner() + " " + it.value())
+                    .replaceAll("[0-9a-f]{16} ", "ID ")
+                    .replaceAll("[0-9a-f]{15}", "ID"))
+        .containsExactly(
+            "catalog/writer pod#IDt ", "catalog/writer#eID pod#ID ", "catalog/writer#sID pod#ID ");
+  }
+
+  @Test
+  void readersBetweenTwoWritersEnterTogetherWithTokensInOrder() {
+    List<List<CompletableFuture<LeaseScope>>> groups = new ArrayList<>();
+    for (int round = 0; round < 3; round++) {
+      groups.add(List.of(fixture.write(n1, FOREVER)));
+      groups.add(
+          IntStream.range(0, 120)
+              .mapToObj(i -> fixture.read(fixture.slowNode("r" + i % 3), FOREVER))
+              .toList());
+      fixture.time.advance(Duration.ofSeconds(1));
+    }
+
+    long earlierToken = 0;
+    while (!groups.isEmpty()) {
+      List<LeaseScope> inside = groups.remove(0).stream().map(RecipeFixture::granted).toList();
+      fixture.time.advance(Duration.ofSeconds(1));
+      assertThat(groups.stream().flatMap(List::stream)).noneMatch(CompletableFuture::isDone);
+      var tokens = inside.stream().mapToLong(LeaseScope::fencingToken).summaryStatistics();
+      assertThat(tokens.getMin()).isGreaterThan(earlierToken);
+      earlierToken = tokens.getMax();
+      inside.forEach(LeaseScope::release);
+      fixture.time.advance(STEP); // one event, and no request
+    }
+    assertThat(fixture.stored()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, ReadWriteLease.PAGE_SIZE})
+  void writerThatFindsTheLeaseFreeDoesNotOvertakeATicket(int unrelatedLeases) {
+    for (int i = 0; i < unrelatedLeases; i++) {
+      granted(n1.lease(settings("catalog/sku-" + i)).acquire());
+    }
+    LeaseScope first = granted(fixture.write(n1, ZERO));
+    var second = fixture.write(fixture.slowNode("n2"), FOREVER);
+    fixture.time.advance(STEP); // the ticket is granted, and the response is on its way
+    first.close();
+
+    var third = fixture.write(n1, FOREVER);
+    fixture.time.advance(Duration.ofSeconds(1));
+
+    assertThat(third).isNotDone();
+    var unused = granted(second).release();
+    assertThat(third).isCompleted();
+  }
+
+  @Test
+  void readerEntersOnlyWhenARevokedWritersLeaseIsFree() {
+    LeaseScope writer = granted(fixture.write(n1, ZERO));
+    var reader = fixture.read(n2, FOREVER);
+    fixture.cluster.disconnect("n1");
+
+    fixture.revoke("catalog/writer");
+    assertThat(reader).isNotDone();
+    granted(n2.inspector().revokeUnsafely("catalog/writer", writer.fencingToken(), "test"));
+
+    assertThat(reader).isCompleted();
+  }
+
+  @Test
+  void readerThatLosesItsLeaseWhileWaitingStartsOver() {
+    LeaseScope writer = granted(fixture.write(n1, ZERO));
+    var reader = fixture.read(n2, FOREVER);
+
+    fixture.revoke(fixture.storedNames().get(0));
+    assertThat(reader).isNotDone();
+    writer.close();
+
+    assertThat(granted(reader).checkAlive()).isTrue();
   }
 }

@@ -9,6 +9,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -91,5 +92,30 @@ final class RecipeContentionTest {
                 round,
                 1,
                 1));
+  }
+
+  @Test
+  void blockedActionOfOneWaiterDoesNotDelayTheOthers() throws Exception {
+    LeaseSemaphore semaphore = LeaseSemaphore.of(leases, settings, 1);
+    Permit held = semaphore.acquire(FOREVER);
+    CompletableFuture<Void> unblocked = new CompletableFuture<>();
+    for (int i = 0; i < ROUNDS; i++) {
+      var unused =
+          semaphore
+              .acquireAsync(FOREVER)
+              .thenAccept(
+                  permit -> {
+                    permit.close();
+                    load.incrementAndGet();
+                    unblocked.join();
+                  });
+    }
+
+    try {
+      var unused = held.release();
+      await().until(() -> load.get() == ROUNDS);
+    } finally {
+      unblocked.complete(null);
+    }
   }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Delays every response, so that a test can act between two steps of a recipe. */
+/** Delays responses and watches, so that a test can act between two steps of a recipe. */
 record SlowProvider(LeaseProvider provider, Timer timer, Duration latency)
     implements LeaseProvider {
 
@@ -26,6 +26,16 @@ record SlowProvider(LeaseProvider provider, Timer timer, Duration latency)
     CompletableFuture<Void> due = new CompletableFuture<>();
     response.whenComplete((value, failure) -> timer.schedule(latency, () -> due.complete(null)));
     return due.thenCompose(now -> response);
+  }
+
+  private Subscription startLate(Supplier<Subscription> watch) {
+    CompletionStage<Subscription> started =
+        delayed(CompletableFuture.completedFuture(watch)).thenApply(Supplier::get);
+    return () -> started.thenAccept(Subscription::close);
+  }
+
+  private Consumer<LeaseEvent> delayedObserver(Consumer<LeaseEvent> observer) {
+    return event -> timer.schedule(latency, () -> observer.accept(event));
   }
 
   @Override
@@ -120,12 +130,12 @@ record SlowProvider(LeaseProvider provider, Timer timer, Duration latency)
 
     @Override
     public Subscription watch(String name, Consumer<LeaseEvent> observer) {
-      return inspector.watch(name, observer);
+      return startLate(() -> inspector.watch(name, delayedObserver(observer)));
     }
 
     @Override
     public Subscription watchAll(Consumer<LeaseEvent> observer) {
-      return inspector.watchAll(observer);
+      return startLate(() -> inspector.watchAll(delayedObserver(observer)));
     }
 
     @Override

@@ -48,6 +48,10 @@ final class RunMember implements AutoCloseable {
     return leases.inspector().find(lease).toCompletableFuture().join();
   }
 
+  List<LeaseStatus> startingWith(String prefix) {
+    return leases.inspector().listPrefix(prefix, "", 100).toCompletableFuture().join();
+  }
+
   void revoke(String lease, String reason) {
     long token = status(lease).orElseThrow().fencingToken();
     leases.inspector().revoke(lease, token, reason).toCompletableFuture().join();

@@ -71,7 +71,7 @@ final class RunPermitsIT {
     assertThat(runs.run("--permits=2", "--wait=300ms", "--conflict-exit-code=9", "true").join())
         .isEqualTo(9);
     CompletableFuture<Integer> c = hold("c", "--wait=1m");
-    awaitWaiter(slot);
+    awaitWaiter();
     assertThat(directory.resolve("c")).doesNotExist();
 
     Files.delete(directory.resolve("a"));
@@ -115,11 +115,11 @@ final class RunPermitsIT {
     Process holder = runs.spawn(runs.stubborn("--permits=1 --ttl=1h --kill-after=200ms"));
     List<ProcessHandle> tree = runs.awaitTree();
     Process waiter = runs.spawn("--permits=1", "--ttl=1h", "true");
-    awaitWaiter(0);
+    awaitWaiter();
 
     waiter.destroy();
     assertThat(waiter.waitFor()).isEqualTo(143);
-    assertThat(member.status(runs.lease() + "/queue")).isEmpty();
+    assertThat(tickets()).isEmpty();
     var survivors = member.survivorsAtHandOver(permit(0), tree);
     holder.destroy();
 
@@ -159,8 +159,12 @@ final class RunPermitsIT {
         .collect(toMap(pair -> pair[0], pair -> pair[1]));
   }
 
-  private void awaitWaiter(int slot) {
-    await().until(() -> status(slot).orElseThrow().waiters() == 1);
+  private void awaitWaiter() {
+    await().until(() -> !tickets().isEmpty());
+  }
+
+  private List<LeaseStatus> tickets() {
+    return member.startingWith(runs.lease() + "/permits#");
   }
 
   private Optional<LeaseStatus> status(int slot) {

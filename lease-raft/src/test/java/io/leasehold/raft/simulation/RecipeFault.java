@@ -69,31 +69,37 @@ enum RecipeFault {
       patch("lock/LeaseSemaphore", "IntStream.range(", "IntStream.rangeClosed(")),
 
   SEMAPHORE_BYPASSES_THE_QUEUE(
-      List.of(contract(111)), patch("lock/LeaseSemaphore", "queue.isPresent()", "false")),
+      List.of(contract(111)),
+      patch("lock/LeaseSemaphore", "tickets.isEmpty()", "true"),
+      patch("lock/SlotTurns", "!byOwner.isEmpty()", "false"),
+      patch("lock/LeaseSemaphore", "contender.nextInt(permits)", "permits - 1")),
 
   WRITER_IGNORES_THE_READERS(
       List.of(contract(112), simulation(READ_WRITE, Rule.ADMISSION, Rule.TOKEN_ORDER)),
-      patch("lock/ReadWriteLease", "awaitReaders(call, \"\")", "completedFuture(null)")),
+      patch("lock/ReadWriteLease", "isReader(lease.name())", "false")),
 
   READER_LOOKS_FIRST(
       List.of(simulation(READ_WRITE, Rule.ADMISSION, Rule.TOKEN_ORDER)),
-      patch("lock/ReadWriteLease", "call.take(reader)", "inspector.find(name + WRITER)"),
       patch(
           "lock/ReadWriteLease",
-          "taken -> inspector.find(name + WRITER)",
+          "call.take(reader)",
+          "inspector.listPrefix(name + WRITER, \"\", 2)"),
+      patch(
+          "lock/ReadWriteLease",
+          "taken -> inspector.listPrefix(name + WRITER, \"\", WRITERS_LISTED)",
           "found -> call.take(reader).thenApply(taken -> found)")),
 
-  READER_DOES_NOT_CHECK_ITS_TURN(
-      List.of(simulationFrom(243, READ_WRITE, Rule.ADMISSION, Rule.TOKEN_ORDER)),
-      patch("lock/ReadWriteLease", "turn.checkAlive()", "true")),
+  READER_TAKES_A_REVOKED_WRITER_FOR_GONE(
+      List.of(simulation(READ_WRITE, Rule.ADMISSION, Rule.TOKEN_ORDER)),
+      patch("lock/ReadWriteLease", "Optional.of(Next.LOOK_AGAIN)", "Optional.of(Next.ENTER)")),
 
-  READER_GIVES_UP_ITS_TURN(
+  READER_OVERTAKES_A_QUEUED_WRITER(
       List.of(contract(113)),
-      patch(
-          "lock/ReadWriteLease",
-          "taken -> call.take(newReader(call))",
-          "taken -> call.release(turn).thenCompose(gone -> call.take(turn))"
-              + ".thenCompose(again -> call.take(newReader(call)))")),
+      patch("lock/AccessTurns", "conflicting.lower(first) != null", "false")),
+
+  WAITER_MISSES_THE_END_OF_THE_INITIAL_STATE(
+      List.of(simulation(SEMAPHORE, Rule.LIVENESS)),
+      patch("lock/TicketQueue", "String marker =", "if (true) return; String marker =")),
 
   NAMES_NOT_SORTED(
       List.of(contract(114), simulation(ACQUIRE_ALL, Rule.LIVENESS)),

@@ -1,0 +1,61 @@
+package io.leasehold.lock;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** A reader proceeds when no earlier writer has a ticket, and a writer when nobody earlier has. */
+final class AccessTurns implements Turns {
+
+  /** "Exclusive" and "shared", so that a listing has the writers' tickets first. */
+  static final String WRITE = "e";
+
+  static final String READ = "s";
+
+  private final NavigableSet<Long> all = new TreeSet<>();
+  private final NavigableSet<Long> writers = new TreeSet<>();
+  private final NavigableMap<Long, Ticket> waiting = new TreeMap<>();
+
+  @Override
+  public void add(Ticket ticket) {
+    all.add(ticket.number());
+    waiting.put(ticket.number(), ticket);
+    if (ticket.request().startsWith(WRITE)) {
+      writers.add(ticket.number());
+    }
+  }
+
+  @Override
+  public void remove(Ticket ticket) {
+    all.remove(ticket.number());
+    waiting.remove(ticket.number());
+    writers.remove(ticket.number());
+  }
+
+  @Override
+  public List<Ticket> advance(long knownUpTo) {
+    List<Ticket> admitted = new ArrayList<>();
+    while (!waiting.isEmpty()) {
+      long first = waiting.firstKey();
+      NavigableSet<Long> conflicting = writers.contains(first) ? all : writers;
+      if (first > knownUpTo || conflicting.lower(first) != null) {
+        break;
+      }
+      admitted.add(waiting.pollFirstEntry().getValue());
+    }
+    return admitted;
+  }
+
+  @Override
+  public int turnOf(Ticket ticket) {
+    return waiting.containsKey(ticket.number()) ? NONE : 0;
+  }
+
+  @Override
+  public boolean divertsNewcomers() {
+    return !writers.isEmpty();
+  }
+}

@@ -1,0 +1,129 @@
+package io.leasehold.lock;
+
+import io.leasehold.LeaseEvent;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The tickets of one queue as a watch has reported them, and the local waiters among them. Methods
+ * return the resulting actions, which the caller runs without a lock. Thread-safe.
+ */
+final class QueueView {
+
+  /** The tickets that may precede a waiter, as for the waiters of a lease. */
+  static final int AHEAD_MAX = 1_000;
+
+  /** Ends the name of a lease that is no ticket, and only causes a change. */
+  static final String MARKER = "-";
+
+  /** A local call with a ticket. */
+  interface Waiter {
+
+    /** The ticket has a {@linkplain Turns#turnOf turn}. This can happen repeatedly. */
+    void proceed(int turn);
+
+    /** The ticket was part of the watch's initial state, whose end only a change reveals. */
+    void causeChange();
+
+    void reject();
+  }
+
+  private final String ticketPrefix;
+  private final Turns turns;
+  private final Map<String, Ticket> byName = new HashMap<>();
+  private final NavigableMap<Long, Ticket> byNumber = new TreeMap<>();
+  private final NavigableMap<Long, Waiter> waiters = new TreeMap<>();
+
+  /** The greatest token in a change. The watch has reported all held leases with lower tokens. */
+  private long knownUpTo;
+
+  QueueView(String ticketPrefix, Turns turns) {
+    this.ticketPrefix = ticketPrefix;
+    this.turns = turns;
+  }
+
+  synchronized boolean divertsNewcomers() {
+    return turns.divertsNewcomers();
+  }
+
+  /** Adds a waiter, whose ticket the watch reports earlier or later. */
+  synchronized Runnable register(long number, Waiter waiter) {
+    waiters.put(number, waiter);
+    Ticket ticket = byNumber.get(number);
+    if (ticket == null) {
+      return () -> {};
+    }
+    if (number > knownUpTo) {
+      return waiter::causeChange;
+    }
+    int turn = turns.turnOf(ticket);
+    if (turn != Turns.NONE) {
+      return () -> waiter.proceed(turn);
+    }
+    return isBeyondTheLimit(number) ? waiter::reject : () -> {};
+  }
+
+  synchronized void unregister(long number) {
+    waiters.remove(number);
+  }
+
+  synchronized List<Runnable> apply(LeaseEvent event) {
+    update(event);
+    List<Runnable> actions = new ArrayList<>();
+    long token = event.fencingToken();
+    if (token > knownUpTo && event.kind() == LeaseEvent.Kind.CURRENT) {
+      Waiter waiter = waiters.get(token);
+      if (waiter != null) {
+        actions.add(waiter::causeChange);
+      }
+    } else if (token > knownUpTo) {
+      for (var newlyKnown : waiters.subMap(knownUpTo, false, token, true).entrySet()) {
+        if (isBeyondTheLimit(newlyKnown.getKey())) {
+          actions.add(newlyKnown.getValue()::reject);
+        }
+      }
+      knownUpTo = token;
+    }
+    for (Ticket ticket : turns.advance(knownUpTo)) {
+      Waiter waiter = waiters.get(ticket.number());
+      if (waiter != null) {
+        int turn = turns.turnOf(ticket);
+        actions.add(() -> waiter.proceed(turn));
+      }
+    }
+    return actions;
+  }
+
+  /** A revoked lease counts as free, because no further event follows an unsafe revocation. */
+  private void update(LeaseEvent event) {
+    boolean held =
+        event.kind() == LeaseEvent.Kind.CURRENT || event.kind() == LeaseEvent.Kind.GRANTED;
+    String owner = held ? event.owner() : null;
+    if (!event.name().startsWith(ticketPrefix)) {
+      turns.holderChanged(event.name(), owner);
+      return;
+    }
+    Ticket ticket =
+        owner == null || event.name().endsWith(MARKER)
+            ? null
+            : new Ticket(
+                event.fencingToken(), owner, event.name().substring(ticketPrefix.length()));
+    Ticket former = ticket == null ? byName.remove(event.name()) : byName.put(event.name(), ticket);
+    if (former != null && !former.equals(ticket)) {
+      byNumber.remove(former.number());
+      turns.remove(former);
+    }
+    if (ticket != null && !ticket.equals(former)) {
+      byNumber.put(ticket.number(), ticket);
+      turns.add(ticket);
+    }
+  }
+
+  private boolean isBeyondTheLimit(long number) {
+    return byNumber.size() - byNumber.tailMap(number).size() > AHEAD_MAX;
+  }
+}

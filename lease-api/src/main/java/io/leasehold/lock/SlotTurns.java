@@ -1,0 +1,122 @@
+package io.leasehold.lock;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reserves a different free slot for each of the first tickets, so that they proceed together
+ * without competing. A ticket whose slot goes to another caller keeps its place and gets the next.
+ */
+final class SlotTurns implements Turns {
+
+  private static final Pattern REQUEST = Pattern.compile("[0-9a-f]{3,}");
+  private static final Pattern NUMBER = Pattern.compile("0|[1-9][0-9]{0,2}");
+
+  private final String slotPrefix;
+  private final NavigableMap<Long, Ticket> waiting = new TreeMap<>();
+  private final Map<String, Ticket> byOwner = new HashMap<>();
+  private final Map<Ticket, Integer> slotByTicket = new HashMap<>();
+  private final Map<Integer, Ticket> ticketBySlot = new HashMap<>();
+  private final BitSet heldOrReserved = new BitSet();
+
+  SlotTurns(String slotPrefix) {
+    this.slotPrefix = slotPrefix;
+  }
+
+  /** Returns a caller's highest slot in two hexadecimal digits, since counts may differ. */
+  static String request(int permits) {
+    return HexFormat.of().toHexDigits(permits - 1L, 2);
+  }
+
+  @Override
+  public void add(Ticket ticket) {
+    if (REQUEST.matcher(ticket.request()).matches()) {
+      waiting.put(ticket.number(), ticket);
+      byOwner.put(ticket.owner(), ticket);
+    }
+  }
+
+  @Override
+  public void remove(Ticket ticket) {
+    waiting.remove(ticket.number());
+    byOwner.remove(ticket.owner(), ticket);
+    Integer slot = slotByTicket.remove(ticket);
+    if (slot != null) {
+      ticketBySlot.remove(slot);
+      heldOrReserved.clear(slot);
+    }
+  }
+
+  @Override
+  public void holderChanged(String name, @Nullable String owner) {
+    int slot = name.startsWith(slotPrefix) ? parse(name.substring(slotPrefix.length())) : NONE;
+    if (slot == NONE) {
+      return;
+    }
+    if (owner == null) {
+      heldOrReserved.set(slot, ticketBySlot.containsKey(slot));
+      return;
+    }
+    Ticket served = byOwner.get(owner);
+    if (served != null) {
+      remove(served); // its release is on the way
+    }
+    Ticket displaced = ticketBySlot.get(slot);
+    if (displaced != null) {
+      remove(displaced);
+      add(displaced);
+    }
+    heldOrReserved.set(slot);
+  }
+
+  @Override
+  public List<Ticket> advance(long knownUpTo) {
+    List<Ticket> admitted = new ArrayList<>();
+    while (!waiting.isEmpty() && waiting.firstKey() <= knownUpTo) {
+      Ticket first = waiting.firstEntry().getValue();
+      int slot = freeSlotFor(first);
+      if (slot == NONE) {
+        break;
+      }
+      waiting.remove(first.number());
+      slotByTicket.put(first, slot);
+      ticketBySlot.put(slot, first);
+      heldOrReserved.set(slot);
+      admitted.add(first);
+    }
+    return admitted;
+  }
+
+  /**
+   * Starts at the ticket's number, so that providers mostly agree even if their histories differ.
+   */
+  private int freeSlotFor(Ticket ticket) {
+    int permits = HexFormat.fromHexDigits(ticket.request(), 0, 2) + 1;
+    int next = heldOrReserved.nextClearBit(Math.floorMod(ticket.number(), permits));
+    int slot = next < permits ? next : heldOrReserved.nextClearBit(0);
+    return slot < permits ? slot : NONE;
+  }
+
+  @Override
+  public int turnOf(Ticket ticket) {
+    return slotByTicket.getOrDefault(ticket, NONE);
+  }
+
+  @Override
+  public boolean divertsNewcomers() {
+    return !byOwner.isEmpty();
+  }
+
+  /** Returns a slot, or {@link #NONE} for the text of an unrelated lease. */
+  private static int parse(String text) {
+    return NUMBER.matcher(text).matches() ? Integer.parseInt(text) : NONE;
+  }
+}

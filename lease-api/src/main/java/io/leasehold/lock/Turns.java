@@ -1,0 +1,34 @@
+package io.leasehold.lock;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which tickets of a {@link TicketQueue} may proceed. Every provider with waiters computes
+ * this from the same events. Exclusion never depends on the result. Not thread-safe.
+ */
+interface Turns {
+
+  /** The result of {@link #turnOf} for a ticket that has to wait. */
+  int NONE = -1;
+
+  void add(Ticket ticket);
+
+  void remove(Ticket ticket);
+
+  /** Records the holder, if any, of a watched lease that is not a ticket. */
+  default void holderChanged(String name, @Nullable String owner) {}
+
+  /**
+   * Gives a turn to every ticket that may now proceed, and returns those tickets.
+   *
+   * @param knownUpTo the number up to which all tickets have been added; later ones must wait
+   */
+  List<Ticket> advance(long knownUpTo);
+
+  /** Returns the slot that a ticket may request, zero if there are no slots, or {@link #NONE}. */
+  int turnOf(Ticket ticket);
+
+  /** Returns whether a newcomer would certainly be sent to the queue. */
+  boolean divertsNewcomers();
+}
