@@ -34,6 +34,10 @@ final class LeaseNames {
     return prefix;
   }
 
+  String partitionPrefix() {
+    return partitions;
+  }
+
   String worker(String workerId) {
     return workers + workerId;
   }

@@ -15,6 +15,7 @@ record Registration(int count, int cap, int priority, String value) {
 
   private static final Pattern TEXT =
       Pattern.compile(VERSION + " (\\d{1,5}) (\\d{1,5}) (-?\\d{1,10}) (.*)", Pattern.DOTALL);
+  private static final Pattern SCHEME = Pattern.compile(VERSION + " (\\d{1,5})");
 
   /** Returns empty for another version, or for a lease that is not a worker's. */
   static Optional<Registration> parse(String text) {
@@ -40,5 +41,11 @@ record Registration(int count, int cap, int priority, String value) {
   /** Returns the value of this worker's partition leases, which outlive its own lease. */
   String scheme() {
     return VERSION + " " + count;
+  }
+
+  /** Returns the count in a {@link #scheme}; empty for another version or any other text. */
+  static Optional<Integer> countInScheme(String text) {
+    Matcher fields = SCHEME.matcher(text);
+    return fields.matches() ? Optional.of(Integer.parseInt(fields.group(1))) : Optional.empty();
   }
 }

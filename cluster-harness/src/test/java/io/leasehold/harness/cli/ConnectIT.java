@@ -10,6 +10,8 @@ import io.leasehold.harness.client.Responses;
 import io.leasehold.harness.wire.MemberReport;
 import io.leasehold.harness.wire.TransferAnswer;
 import io.leasehold.harness.wire.Wire;
+import io.leasehold.partition.GroupStatus;
+import io.leasehold.partition.Partitions;
 import io.leasehold.store.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +21,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -112,6 +115,33 @@ final class ConnectIT {
         .contains("from holder on n2");
     assertThat(as("app", "get", "read/printer"))
         .isEqualTo(new Run(1, "\"read/printer\" is free.\n", ""));
+  }
+
+  @Test
+  void anyClientListsAGroupLargerThanOnePage() {
+    LeaseSettings settings = LeaseSettings.of("mail", "a", Duration.ofMinutes(1));
+    try (Partitions worker =
+        Partitions.builder(cluster.node("n2"), settings, 1_010)
+            .maxPerWorker(1_005)
+            .startAsync(
+                context -> {
+                  CompletableFuture<Void> ended = new CompletableFuture<>();
+                  context.onCancel(() -> ended.complete(null));
+                  return ended;
+                })) {
+      await().atMost(Duration.ofSeconds(30)).until(() -> worker.owned().size() == 1_005);
+
+      assertThat(as("app", "partitions", "mail/").out())
+          .startsWith("Group \"mail\": 1005 of 1010 partitions owned; unowned: ")
+          .containsPattern("a#\\w+ +n2 +REGISTERED +1005 +1010 +1005 +0");
+      assertThat(Wire.read(succeed("partitions", "mail", "--json"), GroupStatus.class).partitions())
+          .map(GroupStatus.Held::partition)
+          .isEqualTo(worker.owned());
+    }
+    Run gone = as("app", "partitions", "mail", "--json");
+    assertThat(gone.code()).isOne();
+    assertThat(gone.out()).isEmpty();
+    assertThat(gone.err()).contains("there is no group \"mail\"").hasLineCount(1);
   }
 
   @Test

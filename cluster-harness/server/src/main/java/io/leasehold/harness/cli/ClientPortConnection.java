@@ -70,14 +70,19 @@ final class ClientPortConnection implements Connection {
 
   @Override
   public List<LeaseRow> leases(String prefix) {
-    List<LeaseRow> rows = new ArrayList<>();
+    return list(prefix).stream().map(LeaseRow::of).toList();
+  }
+
+  /** Reads page by page, so a long result is not a snapshot. */
+  List<LeaseStatus> list(String prefix) {
+    List<LeaseStatus> all = new ArrayList<>();
     List<LeaseStatus> page;
     do {
-      String after = rows.isEmpty() ? "" : rows.get(rows.size() - 1).name();
+      String after = all.isEmpty() ? "" : all.get(all.size() - 1).name();
       page = await(inspector().listPrefix(prefix, after, PAGE_SIZE));
-      page.forEach(lease -> rows.add(LeaseRow.of(lease)));
+      all.addAll(page);
     } while (page.size() == PAGE_SIZE);
-    return rows;
+    return all;
   }
 
   @Override

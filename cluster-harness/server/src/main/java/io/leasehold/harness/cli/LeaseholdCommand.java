@@ -41,6 +41,7 @@ public final class LeaseholdCommand implements Callable<Integer> {
           LeasesCommand.class,
           GetCommand.class,
           WatchCommand.class,
+          PartitionsCommand.class,
           RevokeCommand.class,
           RunCommand.class,
           MembersCommand.class,
