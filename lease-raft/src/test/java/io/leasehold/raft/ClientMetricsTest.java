@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
+import io.leasehold.TimedLease;
 import io.leasehold.raft.internal.lease.HolderSide;
 import io.leasehold.raft.meters.NodeMeters;
 import io.leasehold.store.core.Limits;
@@ -89,6 +90,45 @@ final class ClientMetricsTest {
     assertThat(acquires("indeterminate", false)).isOne();
     assertThat(acquires("unavailable", false)).isOne();
     assertThat(count("leasehold.attempts.failed", "cause", "unanswered")).isPositive();
+  }
+
+  /** The calls of a ShedLock job that ends before its lockAtLeastFor. */
+  @Test
+  void timedLeaseIsCountedAndItsNewExpiryIsNoTakeover() {
+    TimedLease lock = stage.holder.node().timedLease("report", "a");
+    TimedLease other = stage.holder.node().timedLease("report", "b");
+
+    assertThat(stage.result(lock.acquire(Duration.ofSeconds(30)))).isTrue();
+    assertThat(stage.result(other.acquire(Duration.ofSeconds(30)))).isFalse();
+    assertThat(stage.result(lock.expireAfter(Duration.ofSeconds(4)))).isTrue();
+    stage.result(lock.release());
+    stage.result(other.release());
+
+    assertThat(events("taken-over")).isZero();
+    assertThat(events("rescheduled")).isOne();
+    assertThat(acquires("acquired", false)).isOne();
+    assertThat(acquires("refused", false)).isOne();
+    assertThat(timer("leasehold.releases", "outcome", "released").count()).isOne();
+    assertThat(timer("leasehold.releases", "outcome", "not-held").count()).isOne();
+  }
+
+  @Test
+  void failedAndCancelledTimedAcquiresAreCounted() {
+    stage.store.holdBack();
+    Duration duration = Duration.ofSeconds(30);
+    var failed = stage.holder.node().timedLease("report", "a").acquire(duration);
+    stage
+        .holder
+        .node()
+        .timedLease("report", "b")
+        .acquire(duration)
+        .toCompletableFuture()
+        .cancel(false);
+    stage.advance(Duration.ofSeconds(10));
+
+    assertThat(failed).isCompletedExceptionally();
+    assertThat(acquires("unavailable", false)).isOne();
+    assertThat(acquires("cancelled", false)).isOne();
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.leasehold.raft.meters;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.holder.TimedOwner;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.Event;
 import java.util.EnumMap;
@@ -30,6 +31,8 @@ final class EventCounts implements LeaseStore.Watcher {
     RELEASED,
     EXPIRED,
     TAKEN_OVER,
+    /** A timed lease replaced its own grant to change the expiry. */
+    RESCHEDULED,
     REVOKED,
     SKIPPED,
     SESSION_OPENED,
@@ -42,8 +45,11 @@ final class EventCounts implements LeaseStore.Watcher {
         return RELEASED;
       } else if (event instanceof Event.Expired) {
         return EXPIRED;
-      } else if (event instanceof Event.TakenOver) {
-        return TAKEN_OVER;
+      } else if (event instanceof Event.TakenOver taken) {
+        String owner = taken.holder().owner();
+        return owner.equals(taken.by().owner()) && TimedOwner.matches(owner)
+            ? RESCHEDULED
+            : TAKEN_OVER;
       } else if (event instanceof Event.Revoked) {
         return REVOKED;
       } else if (event instanceof Event.Skipped) {

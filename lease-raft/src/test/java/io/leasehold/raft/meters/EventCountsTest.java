@@ -3,6 +3,7 @@ package io.leasehold.raft.meters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.leasehold.holder.TimedOwner;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.Holder;
 import io.leasehold.store.core.SessionId;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 final class EventCountsTest {
 
   private static final Holder HOLDER = new Holder(new SessionId(1, 1), "n1", "a");
+  private static final Holder TIMED = new Holder(new SessionId(1, 2), "n1", TimedOwner.of("a", 7));
   private static final int CALLS = 1_000;
 
   private final List<Event> all =
@@ -24,6 +26,7 @@ final class EventCountsTest {
           new Event.Released("x", HOLDER, 1),
           new Event.Expired("x", HOLDER, 1),
           new Event.TakenOver("x", HOLDER, 1, HOLDER),
+          new Event.TakenOver("x", TIMED, 1, TIMED),
           new Event.Revoked("x", HOLDER, 1, "maintenance", true),
           new Event.Skipped("x", HOLDER, 1),
           new Event.SessionOpened(HOLDER),
@@ -33,12 +36,23 @@ final class EventCountsTest {
 
   @Test
   void everyEventHasAKindOfItsOwn() {
-    assertThat(all.stream().map(Object::getClass))
+    assertThat(all.stream().map(Object::getClass).distinct())
         .containsExactlyInAnyOrder(Event.class.getPermittedSubclasses());
     Set<EventCounts.Kind> kinds = EnumSet.noneOf(EventCounts.Kind.class);
     all.forEach(event -> kinds.add(EventCounts.Kind.of(event)));
 
     assertThat(kinds).containsExactly(EventCounts.Kind.values());
+  }
+
+  @Test
+  void onlyATimedLeaseThatReplacesItselfIsRescheduled() {
+    Holder pod = new Holder(new SessionId(1, 3), "n1", "shop/order-consumer-1");
+
+    assertThat(
+            List.of(
+                new Event.TakenOver("x", TIMED, 1, HOLDER), new Event.TakenOver("x", pod, 1, pod)))
+        .map(EventCounts.Kind::of)
+        .containsOnly(EventCounts.Kind.TAKEN_OVER);
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.leasehold.harness.wire.EventText;
 import io.leasehold.harness.wire.EventView;
 import io.leasehold.harness.wire.SeenEvent;
 import io.leasehold.harness.wire.Wire;
+import io.leasehold.holder.TimedOwner;
 import io.leasehold.text.Quoted;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -11,6 +12,7 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -63,9 +65,16 @@ final class WatchCommand implements Callable<Integer> {
       // Stdout closes in `watch | head -1`. The writer does not see the errors of System.out.
       while (!out.checkError() && !System.out.checkError()) {
         EventView event = events.next();
-        if (name == null || event.name() == null || name.equals(event.name())) {
-          out.println(format(event));
+        if (!json.enabled() && endsTimedGrant(event)) {
+          EventView next = events.next(); // A grant always follows a takeover.
+          if (isRegrant(event, next)) {
+            print(out, next, EventText.of(next) + " (new expiry of a timed lease)");
+            continue;
+          }
+          print(out, event, colored(event));
+          event = next;
         }
+        print(out, event, colored(event));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -78,10 +87,25 @@ final class WatchCommand implements Callable<Integer> {
     spec.commandLine().getErr().flush();
   }
 
-  private String format(EventView event) {
-    return json.enabled()
-        ? Wire.text(SeenEvent.at(Instant.now().truncatedTo(ChronoUnit.MILLIS), event))
-        : LocalTime.now(ZoneId.systemDefault()).format(TIME) + "  " + colored(event);
+  private static boolean endsTimedGrant(EventView event) {
+    return event.event().equals("taken-over")
+        && event.owner() != null
+        && TimedOwner.matches(event.owner());
+  }
+
+  private static boolean isRegrant(EventView ended, EventView next) {
+    return next.event().equals("granted")
+        && Objects.equals(ended.name(), next.name())
+        && Objects.equals(ended.owner(), next.owner());
+  }
+
+  private void print(PrintWriter out, EventView event, String text) {
+    if (name == null || event.name() == null || name.equals(event.name())) {
+      out.println(
+          json.enabled()
+              ? Wire.text(SeenEvent.at(Instant.now().truncatedTo(ChronoUnit.MILLIS), event))
+              : LocalTime.now(ZoneId.systemDefault()).format(TIME) + "  " + text);
+    }
   }
 
   private String colored(EventView event) {

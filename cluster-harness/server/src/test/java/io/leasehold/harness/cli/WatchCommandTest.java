@@ -8,6 +8,7 @@ import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.http.HttpNodes;
 import io.leasehold.harness.wire.EventView;
 import io.leasehold.harness.wire.Wire;
+import io.leasehold.holder.TimedOwner;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -46,6 +47,31 @@ final class WatchCommandTest {
       watch.awaitOutput("\"printer\" lost by a on n1, token 2: REVOKED, ");
       assertThat(watch.out()).doesNotContain("other");
       assertThat(watch.err()).isEmpty();
+    }
+  }
+
+  @Test
+  void newExpiryOfATimedLeaseIsNotShownAsATakeover() throws IOException {
+    String owner = TimedOwner.of("a", 7);
+    String line =
+        "data: {\"event\":\"%s\",\"name\":\"report\",\"owner\":\"%s\",\"node\":\"n1\",\"fencingToken\":%s}\n\n";
+    String events =
+        line.formatted("taken-over", owner, 1)
+            + line.formatted("granted", owner, 2)
+            + line.formatted("taken-over", owner, 2)
+            + line.formatted("granted", "b", 3);
+    HttpHandler stream =
+        exchange -> {
+          sendLeader(exchange, 1);
+          exchange.getResponseBody().write(events.getBytes(StandardCharsets.UTF_8));
+          exchange.getResponseBody().flush();
+        };
+    try (FakeServer server = new FakeServer(stream);
+        Watching text = new Watching("--http=" + server.address());
+        Watching json = new Watching("--http=" + server.address(), "--json")) {
+      text.awaitOutput("token 2 (new expiry of a timed lease)", "taken over from", "granted to b");
+      assertThat(text.out()).containsOnlyOnce("taken over");
+      json.awaitOutput("taken-over", "granted", "taken-over", "granted");
     }
   }
 

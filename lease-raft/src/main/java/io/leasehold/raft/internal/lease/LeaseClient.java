@@ -8,6 +8,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
 import io.leasehold.holder.Arguments;
+import io.leasehold.holder.TimedOwner;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.Timeouts;
 import io.leasehold.raft.internal.session.AdminClient;
@@ -23,7 +24,6 @@ import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Timer;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
@@ -100,12 +100,12 @@ public final class LeaseClient {
     Arguments.check("name", LeaseLimits.faultInName(name));
     Arguments.check("owner", LeaseLimits.faultInOwner(owner));
     // The lease moves between sessions by reclaim, which must never match another handle's owner.
-    String uniqueOwner = owner + "/" + HexFormat.of().toHexDigits(newIds.get().low());
+    String uniqueOwner = TimedOwner.of(owner, newIds.get().low());
     Arguments.check(
         "owner",
         LeaseLimits.faultInOwner(uniqueOwner)
             .map(fault -> fault + ", including the 17 that a timed lease appends"));
-    return new RaftTimedLease(timedCalls, runtime, admin, name, uniqueOwner);
+    return new RaftTimedLease(timedCalls, context, name, uniqueOwner);
   }
 
   public LeaseInspector inspector() {

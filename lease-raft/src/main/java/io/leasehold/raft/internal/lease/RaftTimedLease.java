@@ -2,13 +2,13 @@ package io.leasehold.raft.internal.lease;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.leasehold.LeaseException;
 import io.leasehold.LeaseLimits;
 import io.leasehold.TimedLease;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.holder.Arguments;
 import io.leasehold.raft.internal.lease.TimedCalls.PendingCall;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
-import io.leasehold.raft.internal.session.AdminClient;
 import io.leasehold.raft.internal.session.TimedSession;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
@@ -36,7 +36,7 @@ final class RaftTimedLease implements TimedLease {
 
   private final TimedCalls calls;
   private final ClientRuntime runtime;
-  private final AdminClient admin;
+  private final ClientContext client;
   private final String name;
   private final String owner;
   private CompletionStage<Boolean> lastOperation = completedFuture(true);
@@ -44,11 +44,10 @@ final class RaftTimedLease implements TimedLease {
 
   private record TimedGrant(TimedSession session, long token, Duration ttl) {}
 
-  RaftTimedLease(
-      TimedCalls calls, ClientRuntime runtime, AdminClient admin, String name, String owner) {
+  RaftTimedLease(TimedCalls calls, ClientContext client, String name, String owner) {
     this.calls = calls;
-    this.runtime = runtime;
-    this.admin = admin;
+    this.client = client;
+    this.runtime = client.runtime();
     this.name = name;
     this.owner = owner;
   }
@@ -56,11 +55,25 @@ final class RaftTimedLease implements TimedLease {
   @Override
   public CompletionStage<Boolean> acquire(Duration duration) {
     Arguments.check("duration", LeaseLimits.faultInTtl(duration));
-    return calls.call(
-        name,
-        call ->
-            enqueue(
-                () -> inNewSession(call, duration, session -> acquireIn(session, duration, call))));
+    var measure = new CallMetrics.OfAcquire(client, name, false, runtime.nowNanos());
+    CompletionStage<Boolean> result =
+        calls.call(
+            name,
+            call ->
+                enqueue(
+                    () ->
+                        inNewSession(
+                            call, duration, session -> acquireIn(session, duration, call))));
+    var unused =
+        result.whenComplete(
+            (held, failure) -> {
+              if (failure == null || Futures.unwrap(failure) instanceof LeaseException) {
+                measure.answered(held, failure == null ? null : Futures.unwrap(failure));
+              } else {
+                measure.endedByOwner();
+              }
+            });
+    return result; // not a dependent stage, whose cancellation would not reach the call
   }
 
   @Override
@@ -71,6 +84,7 @@ final class RaftTimedLease implements TimedLease {
 
   @Override
   public CompletionStage<Void> release() {
+    long calledNanos = runtime.nowNanos();
     return calls
         .call(
             name,
@@ -78,6 +92,10 @@ final class RaftTimedLease implements TimedLease {
               call.mayTakeEffect();
               return enqueue(this::dropGrant);
             })
+        .whenComplete(
+            (held, failure) ->
+                new CallMetrics.OfRelease(client, name, Boolean.TRUE.equals(held), calledNanos)
+                    .answered(null, failure))
         .thenAccept(held -> {});
   }
 
@@ -152,7 +170,8 @@ final class RaftTimedLease implements TimedLease {
 
   /** Reads instead of confirming, which would renew the grant for its old duration. */
   private CompletionStage<Boolean> isInForce(TimedGrant held, PendingCall call) {
-    return admin
+    return client
+        .admin()
         .read("a read of the lease")
         .thenComposeAsync(view -> view.find(name), runtime::offload)
         .handleAsync(
@@ -214,12 +233,11 @@ final class RaftTimedLease implements TimedLease {
     return completedFuture(true);
   }
 
+  /** Completes with whether there was a grant. */
   private CompletionStage<Boolean> dropGrant() {
     TimedGrant held = grant;
     grant = null;
-    return held == null
-        ? completedFuture(false)
-        : held.session().close().thenApply(closed -> false);
+    return held == null ? completedFuture(false) : held.session().close().thenApply(closed -> true);
   }
 
   private static CompletionStage<Boolean> discard(TimedSession session) {

@@ -1,0 +1,39 @@
+package io.leasehold.holder;
+
+import io.leasehold.Internal;
+import java.util.HexFormat;
+
+/**
+ * The stored owner of a timed lease on Raft: the application's owner, a slash and 16 hex digits.
+ *
+ * @hidden
+ */
+@Internal
+public final class TimedOwner {
+
+  private static final int DIGITS = 16;
+
+  private TimedOwner() {}
+
+  /** Returns the owner for the handle with this unique id. */
+  public static String of(String owner, long id) {
+    return owner + "/" + HexFormat.of().toHexDigits(id);
+  }
+
+  /**
+   * Returns whether an owner has this form. Only for display, because any owner may. Allocates
+   * nothing.
+   */
+  public static boolean matches(String owner) {
+    int start = owner.length() - DIGITS;
+    if (start < 2 || owner.charAt(start - 1) != '/') {
+      return false;
+    }
+    for (int i = start; i < owner.length(); i++) {
+      if (!HexFormat.isHexDigit(owner.charAt(i))) {
+        return false;
+      }
+    }
+    return true;
+  }
+}
