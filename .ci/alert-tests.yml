@@ -304,3 +304,117 @@ tests:
             exp_annotations:
               summary: "A TLS certificate of n1 in shop is about to expire or invalid"
               remedy: *CertificateExpiring
+
+  - name: partitions are unowned briefly, and then for minutes, beside a stopped worker
+    interval: 1m
+    input_series:
+      - series: 'leasehold_partitions_unowned{group="mail", instance="a"}'
+        values: 0 4 4 0 0 4x4 0
+      - series: 'leasehold_partitions_unowned{group="mail", instance="b"}'
+        values: 0 4 4 0 0 4x4 0
+      - series: 'leasehold_partitions_unowned{group="mail", instance="c"}'
+        values: 0x10
+    alert_rule_test:
+      - {alertname: LeaseholdPartitionsUnowned, eval_time: 2m, exp_alerts: []}
+      - {alertname: LeaseholdPartitionsUnowned, eval_time: 6m, exp_alerts: []}
+      - alertname: LeaseholdPartitionsUnowned
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: critical, group: mail}
+            exp_annotations:
+              summary: "Partitions of mail have no owner: 4"
+              remedy: &PartitionsUnowned "Run leasehold partitions with the group's name. If every worker is at its cap, start more workers or raise maxPerWorker. Otherwise check the workers' logs for failing tasks and rejected acquires."
+      - {alertname: LeaseholdPartitionsUnowned, eval_time: 10m, exp_alerts: []}
+
+  - name: one worker fails with gaps and then backs off, and another fails briefly
+    interval: 1m
+    input_series:
+      - series: 'leasehold_partitions_failing{group="mail", instance="a"}'
+        values: 0 4 0 4 0 4 0x15
+      - series: 'leasehold_partitions_backing_off{group="mail", instance="a"}'
+        values: 0x5 1x8 0x6
+      - series: 'leasehold_partitions_failing{group="mail", instance="b"}'
+        values: 0 1 1 0x18
+    alert_rule_test:
+      - {alertname: LeaseholdPartitionsFailing, eval_time: 5m, exp_alerts: []}
+      - alertname: LeaseholdPartitionsFailing
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, group: mail, instance: a}
+            exp_annotations:
+              summary: "Tasks of mail keep failing on a"
+              remedy: &PartitionsFailing "Its log has the partitions and the exceptions. If only this instance fails, repair or replace it. If all do, check the partition's data and the services that the task uses."
+      - alertname: LeaseholdPartitionsFailing
+        eval_time: 14m
+        exp_alerts:
+          - exp_labels: {severity: warning, group: mail, instance: a}
+            exp_annotations:
+              summary: "Tasks of mail keep failing on a"
+              remedy: *PartitionsFailing
+      - {alertname: LeaseholdPartitionsFailing, eval_time: 18m, exp_alerts: []}
+
+  - name: one task stops late, and another stays stuck
+    interval: 1m
+    input_series:
+      - series: 'leasehold_partitions_stuck{group="mail", instance="a"}'
+        values: 0 1 0 2x3 0
+    alert_rule_test:
+      - {alertname: LeaseholdPartitionsStuck, eval_time: 1m, exp_alerts: []}
+      - {alertname: LeaseholdPartitionsStuck, eval_time: 3m, exp_alerts: []}
+      - alertname: LeaseholdPartitionsStuck
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: critical, group: mail, instance: a}
+            exp_annotations:
+              summary: "Cancelled tasks of mail do not stop on a: 2"
+              remedy: &PartitionsStuck "A partition is never taken by force. The instance's log and health name the partitions: take a thread dump, then restart it. Give blocking calls a timeout, or close their sockets in onCancel."
+      - {alertname: LeaseholdPartitionsStuck, eval_time: 7m, exp_alerts: []}
+
+  - name: a group is redeployed, then its workers exit or stop, and one returns
+    interval: 1m
+    input_series:
+      - series: 'leasehold_partitions_workers{group="mail", instance="a"}'
+        values: 1x4 stale
+      - series: 'leasehold_partitions_workers{group="mail", instance="b"}'
+        values: _x8 2x6 stale
+      - series: 'leasehold_partitions_workers{group="mail", instance="c"}'
+        values: _x8 2x6 1x4 0x100 1x5
+      - series: 'leasehold_partitions_workers{group="other", instance="a"}'
+        values: 1x130
+      - series: 'leasehold_partitions_workers{group="unused", instance="a"}'
+        values: 0x130
+    alert_rule_test:
+      - {alertname: LeaseholdPartitionWorkersGone, eval_time: 7m, exp_alerts: []}
+      - {alertname: LeaseholdPartitionWorkersGone, eval_time: 11m, exp_alerts: []}
+      - {alertname: LeaseholdPartitionWorkersGone, eval_time: 24m, exp_alerts: []}
+      - alertname: LeaseholdPartitionWorkersGone
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: critical, group: mail}
+            exp_annotations:
+              summary: "No worker of mail is running, or none can be scraped"
+              remedy: &PartitionWorkersGone "Start the workers, or fix the scrape. If the group was retired or renamed, silence this alert for its name for seven days."
+      - alertname: LeaseholdPartitionWorkersGone
+        eval_time: 2h
+        exp_alerts:
+          - exp_labels: {severity: critical, group: mail}
+            exp_annotations:
+              summary: "No worker of mail is running, or none can be scraped"
+              remedy: *PartitionWorkersGone
+      - {alertname: LeaseholdPartitionWorkersGone, eval_time: 122m, exp_alerts: []}
+
+  - name: all workers exit in one of two clusters with the same group
+    interval: 1m
+    input_series:
+      - series: 'leasehold_partitions_workers{cluster="shop", group="mail", instance="a"}'
+        values: 1x4 stale
+      - series: 'leasehold_partitions_workers{cluster="other", group="mail", instance="b"}'
+        values: 1x60
+    alert_rule_test:
+      - alertname: LeaseholdPartitionWorkersGone
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: critical, group: mail, cluster: shop}
+            exp_annotations:
+              summary: "No worker of mail is running, or none can be scraped"
+              remedy: *PartitionWorkersGone

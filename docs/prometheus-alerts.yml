@@ -1,4 +1,4 @@
-# Prometheus alerts for Leasehold members and clients. metrics.md describes the meters.
+# Prometheus alerts for Leasehold members, clients and partition workers. metrics.md describes the meters.
 groups:
   - name: leasehold
     rules:
@@ -97,3 +97,43 @@ groups:
         annotations:
           summary: "A TLS certificate of {{ $labels.node }} in {{ $labels.cluster }} is about to expire or invalid"
           remedy: "Renew the file that the log of this member or client names; no restart is needed (security.md, Renewal and rotation). After the expiry, new connections fail and leases are lost."
+
+      - alert: LeaseholdPartitionsUnowned
+        expr: max by (cluster, group) (leasehold_partitions_unowned) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Partitions of {{ $labels.group }} have no owner: {{ $value }}"
+          remedy: "Run leasehold partitions with the group's name. If every worker is at its cap, start more workers or raise maxPerWorker. Otherwise check the workers' logs for failing tasks and rejected acquires."
+
+      # The window bridges the gaps while a failing partition moves or its worker tries again.
+      - alert: LeaseholdPartitionsFailing
+        expr: max_over_time(leasehold_partitions_failing[2m]) > 0 or max_over_time(leasehold_partitions_backing_off[2m]) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Tasks of {{ $labels.group }} keep failing on {{ $labels.instance }}"
+          remedy: "Its log has the partitions and the exceptions. If only this instance fails, repair or replace it. If all do, check the partition's data and the services that the task uses."
+
+      - alert: LeaseholdPartitionsStuck
+        expr: leasehold_partitions_stuck > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Cancelled tasks of {{ $labels.group }} do not stop on {{ $labels.instance }}: {{ $value }}"
+          remedy: "A partition is never taken by force. The instance's log and health name the partitions: take a thread dump, then restart it. Give blocking calls a timeout, or close their sockets in onCancel."
+
+      # Only workers report unowned partitions, so this compares with the groups of the last seven days.
+      - alert: LeaseholdPartitionWorkersGone
+        expr: |
+          max by (cluster, group) (max_over_time(leasehold_partitions_workers[7d])) > 0
+          unless on (cluster, group) leasehold_partitions_workers > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No worker of {{ $labels.group }} is running, or none can be scraped"
+          remedy: "Start the workers, or fix the scrape. If the group was retired or renamed, silence this alert for its name for seven days."

@@ -1,6 +1,5 @@
 package io.leasehold.raft;
 
-import io.leasehold.partition.PartitionStatistics;
 import io.leasehold.partition.Partitions;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -21,24 +20,43 @@ public final class PartitionMeters implements AutoCloseable {
 
   private static final String PREFIX = "leasehold.partitions.";
 
+  private final Partitions worker;
   private final MeterRegistry registry;
   private final Tags tags;
   private final List<Meter> meters = new ArrayList<>();
 
   private PartitionMeters(Partitions worker, MeterRegistry registry, Tags tags) {
+    this.worker = worker;
     this.registry = registry;
     this.tags = tags.and("group", worker.name());
-    PartitionStatistics statistics = worker.statistics();
     gauge("owned", "Partitions whose task runs on this worker", () -> worker.owned().size());
-    gauge("stopping", "Cancelled tasks that have not stopped yet", statistics::stopping);
-    gauge("unassigned", "Partitions that no worker holds", () -> worker.unassigned().size());
-    gauge("workers", "Workers in the group", statistics::workers);
-    counter("starts", "Task starts on this worker", statistics, PartitionStatistics::taskStarts);
+    gauge(
+        "stopping",
+        "Cancelled tasks that have not stopped yet",
+        () -> worker.statistics().stopping());
+    gauge(
+        "stuck",
+        "Cancelled tasks that are still running after a TTL",
+        () -> worker.statistics().stuck().size());
+    whileRunning(
+        "failing",
+        "Partitions whose task keeps failing on this worker",
+        () -> worker.statistics().failing().size());
+    whileRunning(
+        "backing.off",
+        "1 while this worker has lowered its share because its tasks fail",
+        () -> worker.statistics().backingOff() ? 1 : 0);
+    whileRunning("unassigned", "Partitions that no worker holds", () -> worker.unassigned().size());
+    whileRunning(
+        "unowned",
+        "Partitions that have been free for a TTL",
+        () -> worker.statistics().unowned().size());
+    whileRunning("workers", "Workers in the group", () -> worker.statistics().workers());
+    counter("starts", "Task starts on this worker", it -> (double) it.statistics().taskStarts());
     counter(
         "failures",
         "Tasks that threw without being cancelled",
-        statistics,
-        PartitionStatistics::taskFailures);
+        it -> (double) it.statistics().taskFailures());
   }
 
   /**
@@ -56,13 +74,14 @@ public final class PartitionMeters implements AutoCloseable {
         Gauge.builder(PREFIX + name, value).description(description).tags(tags).register(registry));
   }
 
-  private void counter(
-      String name,
-      String description,
-      PartitionStatistics source,
-      ToDoubleFunction<PartitionStatistics> count) {
+  /** A worker that is not running does not follow the group, so its view is empty or stale. */
+  private void whileRunning(String name, String description, Supplier<Number> value) {
+    gauge(name, description, () -> worker.isStarted() ? value.get() : 0);
+  }
+
+  private void counter(String name, String description, ToDoubleFunction<Partitions> count) {
     meters.add(
-        FunctionCounter.builder(PREFIX + name, source, count)
+        FunctionCounter.builder(PREFIX + name, worker, count)
             .description(description)
             .tags(tags)
             .register(registry));

@@ -77,14 +77,14 @@ final class MetricsIT {
     return types;
   }
 
-  /** The same as the document has it. */
-  private static Map<String, String> documented() throws IOException {
+  /** Returns the documented families of a partition worker, or else those of a node. */
+  private static Map<String, String> documented(boolean ofWorker) throws IOException {
     PrometheusNamingConvention naming = new PrometheusNamingConvention();
     return found(
             "(?m)^\\| `(leasehold\\.[^`]+)` \\| (\\w+) \\| ([\\w-]+) \\|",
             Files.readString(DOCS.resolve("metrics.md")))
         .stream()
-        .filter(row -> !row.group(1).startsWith("leasehold.partitions.")) // not a node's own
+        .filter(row -> row.group(1).startsWith("leasehold.partitions.") == ofWorker)
         .collect(
             toMap(
                 row -> {
@@ -115,7 +115,7 @@ final class MetricsIT {
       Map<String, String> exported = families(metrics(node));
       exported.keySet().removeIf(name -> !name.startsWith("leasehold_"));
 
-      assertThat(exported).isEqualTo(documented());
+      assertThat(exported).isEqualTo(documented(false));
     }
   }
 
@@ -135,6 +135,7 @@ final class MetricsIT {
       asked.addAll(named(expression));
     }
 
+    series.addAll(documented(true).keySet()); // MetersDocumentTest compares these with a worker
     asked.remove("leasehold_remote_connected"); // only clients export it; see RemoteLeasesIT
 
     assertThat(asked).hasSizeGreaterThan(30);

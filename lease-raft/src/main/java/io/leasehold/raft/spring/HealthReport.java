@@ -2,14 +2,17 @@ package io.leasehold.raft.spring;
 
 import io.leasehold.raft.ClientHealth;
 import io.leasehold.raft.NodeHealth;
+import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /** A node's or client's health in the actuator's terms, independent of the Spring Boot version. */
 record HealthReport(String status, Map<String, Object> details) {
@@ -18,6 +21,20 @@ record HealthReport(String status, Map<String, Object> details) {
 
   /** Longer than the check's own timeout; reached only if no callback thread is free. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /**
+   * Returns the check of the member or client. After AOT processing, the role may differ from the
+   * one that matched a bean's condition.
+   */
+  static Callable<HealthReport> check(ConfigurableListableBeanFactory beans) {
+    WorkerBeans workers = new WorkerBeans(beans);
+    RaftLeases member = beans.getBeanProvider(RaftLeases.class).getIfUnique();
+    if (member != null) {
+      return () -> of(member.health()).with(workers);
+    }
+    RemoteLeases client = beans.getBean(RemoteLeases.class);
+    return () -> of(client).with(workers);
+  }
 
   /** Waits for a health check. A node that serves is up, even if it is degraded. */
   static HealthReport of(CompletionStage<NodeHealth> check)
@@ -48,5 +65,24 @@ record HealthReport(String status, Map<String, Object> details) {
     client.warning().ifPresent(warning -> details.put("warning", warning));
     health.problem().ifPresent(problem -> details.put("reason", problem));
     return new HealthReport(health.serves() ? "UP" : "DOWN", details);
+  }
+
+  /** For a provider that has no health check. The actuator ranks this status below all others. */
+  static HealthReport unchecked() {
+    return new HealthReport(
+        "UNKNOWN", Map.of("reason", "only a single RaftLeases or RemoteLeases bean is checked"));
+  }
+
+  /**
+   * Adds the workers' problems as warnings. They never change the status: all instances see an
+   * unowned partition, so a probe would take all of them out of service.
+   */
+  HealthReport with(WorkerBeans workers) {
+    Map<String, Object> all = new LinkedHashMap<>(details);
+    workers
+        .warnings()
+        .forEach(
+            warning -> all.merge("warning", warning, (earlier, next) -> earlier + "; " + next));
+    return new HealthReport(status, all);
   }
 }

@@ -1,9 +1,12 @@
 package io.leasehold.raft.spring;
 
+import io.leasehold.LeaseProvider;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
@@ -21,14 +24,24 @@ public final class LeaseholdBoot3HealthAutoConfiguration {
   @Bean
   @ConditionalOnSingleCandidate(RaftLeases.class)
   @ConditionalOnMissingBean(name = "leaseholdHealthIndicator")
-  HealthIndicator leaseholdHealthIndicator(RaftLeases leases) {
-    return new Boot3HealthIndicator(() -> HealthReport.of(leases.health()));
+  HealthIndicator leaseholdHealthIndicator(ConfigurableListableBeanFactory beans) {
+    return new Boot3HealthIndicator(HealthReport.check(beans));
   }
 
   @Bean("leaseholdHealthIndicator")
   @ConditionalOnSingleCandidate(RemoteLeases.class)
   @ConditionalOnMissingBean(name = "leaseholdHealthIndicator")
-  HealthIndicator remoteHealthIndicator(RemoteLeases leases) {
-    return new Boot3HealthIndicator(() -> HealthReport.of(leases));
+  HealthIndicator remoteHealthIndicator(ConfigurableListableBeanFactory beans) {
+    return new Boot3HealthIndicator(HealthReport.check(beans));
+  }
+
+  /**
+   * Keeps a health group that includes {@code leasehold} valid, as in a test with in-memory leases.
+   */
+  @Bean("leaseholdHealthIndicator")
+  @ConditionalOnBean(LeaseProvider.class)
+  @Conditional(OnHealthNameFreeCondition.class)
+  HealthIndicator otherProviderHealthIndicator(ConfigurableListableBeanFactory beans) {
+    return new Boot3HealthIndicator(() -> HealthReport.unchecked().with(new WorkerBeans(beans)));
   }
 }

@@ -6,6 +6,8 @@ import io.leasehold.raft.ClusterAdmin;
 import io.leasehold.raft.ClusterStatus;
 import io.leasehold.raft.MemberStatus;
 import io.leasehold.raft.NodeHealth;
+import io.leasehold.raft.RaftLeases;
+import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.Role;
 import io.leasehold.time.DurationText;
 import java.time.Duration;
@@ -16,10 +18,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 
-/** Shows this instance's health and the status of all members. Maps suit every JSON library. */
+/**
+ * Shows this instance's health and partitions, and the status of all members. Maps suit every JSON
+ * library.
+ */
 @Endpoint(id = "leasehold")
 final class LeaseholdEndpoint {
 
@@ -29,11 +35,14 @@ final class LeaseholdEndpoint {
   private final Role role;
   private final Callable<HealthReport> health;
   private final ClusterAdmin admin;
+  private final WorkerBeans workers;
 
-  LeaseholdEndpoint(Role role, Callable<HealthReport> health, ClusterAdmin admin) {
-    this.role = role;
-    this.health = health;
-    this.admin = admin;
+  LeaseholdEndpoint(ConfigurableListableBeanFactory beans) {
+    RaftLeases member = beans.getBeanProvider(RaftLeases.class).getIfUnique();
+    this.role = member != null ? Role.MEMBER : Role.CLIENT;
+    this.admin = member != null ? member.admin() : beans.getBean(RemoteLeases.class).admin();
+    this.health = HealthReport.check(beans);
+    this.workers = new WorkerBeans(beans);
   }
 
   @ReadOperation
@@ -43,6 +52,7 @@ final class LeaseholdEndpoint {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("role", role.toString());
     fields.put("health", Map.of("status", own.status(), "details", own.details()));
+    fields.put("partitions", workers.describe());
     try {
       fields.put("cluster", describe(cluster.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)));
     } catch (ExecutionException e) {

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
-import io.leasehold.raft.Role;
 import java.util.stream.Stream;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -31,9 +31,8 @@ public final class LeaseholdEndpointAutoConfiguration {
   @ConditionalOnSingleCandidate(RaftLeases.class)
   @Conditional(IdIsFree.class)
   @ConditionalOnMissingBean(name = "leaseholdEndpoint")
-  LeaseholdEndpoint leaseholdEndpoint(RaftLeases leases) {
-    return new LeaseholdEndpoint(
-        Role.MEMBER, () -> HealthReport.of(leases.health()), leases.admin());
+  LeaseholdEndpoint leaseholdEndpoint(ConfigurableListableBeanFactory beans) {
+    return new LeaseholdEndpoint(beans);
   }
 
   @Bean("leaseholdEndpoint")
@@ -41,8 +40,8 @@ public final class LeaseholdEndpointAutoConfiguration {
   @ConditionalOnSingleCandidate(RemoteLeases.class)
   @Conditional(IdIsFree.class)
   @ConditionalOnMissingBean(name = "leaseholdEndpoint")
-  LeaseholdEndpoint remoteEndpoint(RemoteLeases leases) {
-    return new LeaseholdEndpoint(Role.CLIENT, () -> HealthReport.of(leases), leases.admin());
+  LeaseholdEndpoint remoteEndpoint(ConfigurableListableBeanFactory beans) {
+    return new LeaseholdEndpoint(beans);
   }
 
   /** Two endpoints with one id would fail the start. */

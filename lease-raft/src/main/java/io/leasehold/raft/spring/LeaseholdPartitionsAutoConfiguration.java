@@ -3,7 +3,6 @@ package io.leasehold.raft.spring;
 import io.leasehold.partition.Partitions;
 import io.leasehold.raft.PartitionMeters;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.Arrays;
 import java.util.List;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
@@ -13,10 +12,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 
-/**
- * Registers the meters of the {@link Partitions} beans in the application's registry, if any. Skips
- * the beans that do not exist yet, because creating one would start its tasks.
- */
+/** Registers the meters of the {@link Partitions} beans in the application's registry, if any. */
 @AutoConfiguration
 @ConditionalOnProperty(name = "leasehold.enabled", havingValue = "true", matchIfMissing = true)
 @ConditionalOnBean(Partitions.class)
@@ -38,11 +34,10 @@ public final class LeaseholdPartitionsAutoConfiguration
     registries.ifUnique(
         registry ->
             registered =
-                Arrays.stream(beans.getBeanNamesForType(Partitions.class, false, false))
-                    .filter(beans::containsSingleton)
-                    .map(name -> beans.getBean(name, Partitions.class))
-                    .map(worker -> PartitionMeters.register(worker, registry))
-                    .toList());
+                new WorkerBeans(beans)
+                    .existing().stream()
+                        .map(worker -> PartitionMeters.register(worker, registry))
+                        .toList());
   }
 
   @Override

@@ -106,7 +106,7 @@ final class LeaseholdAutoConfigurationTest {
       withWorker.run(context -> assertThat(context).hasNotFailed());
       withWorker
           .withBean(MeterRegistry.class, () -> registry)
-          .run(context -> assertThat(registry.getMeters()).hasSize(6));
+          .run(context -> assertThat(registry.getMeters()).hasSize(10));
 
       assertThat(registry.getMeters()).isEmpty();
     }
@@ -335,6 +335,7 @@ final class LeaseholdAutoConfigurationTest {
             new FilteredClassLoader(
                 LockRegistry.class.getPackageName(),
                 HealthIndicator.class.getPackageName(),
+                "org.springframework.boot.actuate",
                 LockProvider.class.getPackageName()))
         .run(
             context -> {

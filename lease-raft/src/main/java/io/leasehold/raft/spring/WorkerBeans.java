@@ -1,0 +1,99 @@
+package io.leasehold.raft.spring;
+
+import io.leasehold.partition.PartitionStatistics;
+import io.leasehold.partition.Partitions;
+import io.leasehold.text.Quoted;
+import io.leasehold.text.Ranges;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+
+/** Reports on the application's {@link Partitions} beans, without I/O. */
+final class WorkerBeans {
+
+  private final ConfigurableListableBeanFactory beans;
+
+  WorkerBeans(ConfigurableListableBeanFactory beans) {
+    this.beans = beans;
+  }
+
+  /** Skips the beans that do not exist yet, because creating one could start its tasks. */
+  List<Partitions> existing() {
+    return Stream.of(beans.getBeanNamesForType(Partitions.class, false, false))
+        .filter(beans::containsSingleton)
+        .map(beans::getBean)
+        .filter(Partitions.class::isInstance) // a bean method may return null
+        .map(Partitions.class::cast)
+        .toList();
+  }
+
+  /** Returns one message per lasting problem. */
+  List<String> warnings() {
+    return existing().stream()
+        .flatMap(
+            worker ->
+                Problems.of(worker).messages().stream()
+                    .map(message -> "group " + Quoted.text(worker.name()) + ": " + message))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the endpoint's fields for each worker. */
+  List<Map<String, Object>> describe() {
+    return existing().stream().map(WorkerBeans::describe).toList();
+  }
+
+  private static Map<String, Object> describe(Partitions worker) {
+    Problems problems = Problems.of(worker);
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("group", worker.name());
+    fields.put("count", worker.count());
+    fields.put("started", worker.isStarted());
+    fields.put("workers", worker.isStarted() ? worker.statistics().workers() : 0);
+    fields.put("owned", worker.owned());
+    fields.put("unowned", problems.unowned());
+    fields.put("failing", problems.failing());
+    fields.put("stuck", problems.stuck());
+    fields.put("backingOff", problems.backingOff());
+    return fields;
+  }
+
+  private record Problems(
+      List<Integer> unowned, List<Integer> failing, List<Integer> stuck, boolean backingOff) {
+
+    /** Only a stuck task is still a problem once its worker has stopped. */
+    static Problems of(Partitions worker) {
+      PartitionStatistics now = worker.statistics();
+      return worker.isStarted()
+          ? new Problems(now.unowned(), now.failing(), now.stuck(), now.backingOff())
+          : new Problems(List.of(), List.of(), now.stuck(), false);
+    }
+
+    List<String> messages() {
+      List<String> messages = new ArrayList<>();
+      if (!unowned.isEmpty()) {
+        messages.add(
+            "unowned partitions: "
+                + Ranges.of(unowned)
+                + " (check the workers' logs and maxPerWorker)");
+      }
+      if (!failing.isEmpty()) {
+        messages.add(
+            "failing partitions: " + Ranges.of(failing) + " (this instance's log has the cause)");
+      }
+      if (!stuck.isEmpty()) {
+        messages.add(
+            "stuck partitions: "
+                + Ranges.of(stuck)
+                + " (their tasks ignore cancellation; unblock them or restart this instance)");
+      }
+      if (backingOff) {
+        messages.add("this worker has lowered its share because its tasks fail (see its log)");
+      }
+      return messages;
+    }
+  }
+}
