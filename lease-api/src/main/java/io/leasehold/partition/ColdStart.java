@@ -9,6 +9,7 @@ import java.time.Duration;
 final class ColdStart {
 
   private static final Duration PAUSE_PER_THOUSAND = Duration.ofMillis(200);
+  private static final Duration BACKLOG_PER_THOUSAND = Duration.ofSeconds(4);
   private static final int PAUSES_MAX = 5;
 
   /** The watch events that a group's pending acquires of free partitions may cause. */
@@ -52,5 +53,10 @@ final class ColdStart {
     return (long) free * workers <= EVENTS_MAX
         ? ACQUIRES_MAX
         : Math.max(1, Math.min(ACQUIRES_MAX, EVENTS_MAX / workers / workers));
+  }
+
+  /** Returns how long the pacing may keep healthy workers from taking their partitions. */
+  static Duration backlog(int count) {
+    return BACKLOG_PER_THOUSAND.multipliedBy(count / 1_000);
   }
 }

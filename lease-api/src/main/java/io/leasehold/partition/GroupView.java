@@ -24,7 +24,11 @@ final class GroupView {
   record Peer(String id, long token, @Nullable Registration registration) {}
 
   /** A worker with this worker's version and count. */
-  record Ranked(String id, long token, Registration registration) {}
+  record Ranked(String id, long token, Registration registration) {
+    Ranked withCap(int cap) {
+      return new Ranked(id, token, registration.withCap(cap));
+    }
+  }
 
   private static final Comparator<Ranked> RANK_ORDER =
       Comparator.comparing((Ranked it) -> it.registration().priority(), Comparator.reverseOrder())
@@ -36,6 +40,7 @@ final class GroupView {
   private final int count;
   private final String scheme;
   private final Map<String, Peer> peers = new ConcurrentHashMap<>();
+  private final Set<String> failing = new HashSet<>();
   private final Set<Integer> heldUnderOtherScheme = new HashSet<>();
 
   GroupView(LeaseNames names, Registration own) {
@@ -45,10 +50,14 @@ final class GroupView {
     this.holders = new Holders(count);
   }
 
+  /** No further event follows an unsafe revocation, so every revocation counts as the end. */
+  static boolean isHeld(LeaseEvent event) {
+    return event.kind() == Kind.CURRENT || event.kind() == Kind.GRANTED;
+  }
+
   /** Applies an event, and returns whether it may change the plan. */
   boolean apply(LeaseEvent event, Plan plan) {
-    // No further event follows an unsafe revocation, so every revocation counts as the end.
-    boolean held = event.kind() == Kind.CURRENT || event.kind() == Kind.GRANTED;
+    boolean held = isHeld(event);
     OptionalInt number = names.partitionIn(event.name());
     if (number.isEmpty()) {
       return applyToWorker(event, held);
@@ -69,6 +78,12 @@ final class GroupView {
   }
 
   private boolean applyToWorker(LeaseEvent event, boolean held) {
+    String reporter = names.failingIn(event.name());
+    if (!reporter.isEmpty()) {
+      return (held && reporter.equals(event.owner()))
+          ? failing.add(reporter)
+          : failing.remove(reporter);
+    }
     String id = names.workerIn(event.name());
     if (!held) {
       return peers.remove(id) != null;
@@ -82,6 +97,15 @@ final class GroupView {
 
   boolean hasWorkers() {
     return !peers.isEmpty();
+  }
+
+  /** Returns whether a worker reports that all its tasks fail. */
+  boolean isFailing(String id) {
+    return failing.contains(id);
+  }
+
+  boolean hasWorker(String id) {
+    return peers.containsKey(id);
   }
 
   boolean hasWorker(String id, long token) {

@@ -61,6 +61,11 @@ final class Holders {
     return byPartition[partition] == null;
   }
 
+  int heldBy(String id) {
+    Entry entry = byId.get(id);
+    return entry == null ? 0 : entry.partitions;
+  }
+
   int held() {
     return held;
   }

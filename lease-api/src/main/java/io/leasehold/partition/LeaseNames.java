@@ -14,11 +14,16 @@ final class LeaseNames {
   private final String prefix;
   private final String partitions;
   private final String workers;
+  private final String failing;
+  private final String present;
 
   LeaseNames(String group) {
     this.prefix = group + "/";
     this.partitions = prefix + "partitions/";
     this.workers = prefix + "workers/";
+    // No longer than the workers' prefix, which limits the length of a group's name.
+    this.failing = prefix + "failing/";
+    this.present = prefix + "present/";
   }
 
   /** Returns the owner of a worker's leases. The suffix separates workers with the same owner. */
@@ -45,6 +50,29 @@ final class LeaseNames {
   /** Returns the rest of the name if it is in the workers' range, and otherwise an empty string. */
   String workerIn(String name) {
     return name.startsWith(workers) ? name.substring(workers.length()) : "";
+  }
+
+  /** Returns the lease that a worker holds while all its tasks fail. */
+  String failing(String workerId) {
+    return failing + workerId;
+  }
+
+  /** Like {@link #workerIn}, for {@link #failing}. */
+  String failingIn(String name) {
+    return name.startsWith(failing) ? name.substring(failing.length()) : "";
+  }
+
+  /**
+   * Returns the lease with which a worker shows that it is alive. Its value is the id of the next
+   * worker with the same owner.
+   */
+  String present(String workerId) {
+    return present + workerId;
+  }
+
+  /** Like {@link #workerIn}, for {@link #present}. */
+  String presentIn(String name) {
+    return name.startsWith(present) ? name.substring(present.length()) : "";
   }
 
   String partition(int number) {

@@ -9,7 +9,8 @@ public interface PartitionTask {
    * Must then return promptly, because the partition is released only afterwards.
    *
    * <p>A task that returns or throws without being cancelled releases its partition, and starts
-   * again after the {@linkplain Partitions.Builder#retryInterval retry interval}.
+   * again after the {@linkplain Partitions.Builder#retryInterval retry interval}. After three
+   * failures in a row, other workers try the partition.
    *
    * @throws Exception on any failure, which is logged
    */

@@ -399,6 +399,7 @@ public final class Partitions implements AutoCloseable {
                       .timer(used)
                       .random(jitter.split()),
               startTask,
+              retry,
               used);
       if (own != null) {
         var unused = worker.closed().thenRun(own::close);

@@ -3,6 +3,7 @@ package io.leasehold.partition;
 import io.leasehold.partition.GroupView.Ranked;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** An {@link Assignment} in terms of worker ids, as one worker computed it. Immutable. */
@@ -53,6 +54,10 @@ final class Plan {
 
   boolean isOwn(int partition) {
     return own.get(partition);
+  }
+
+  IntStream ownStream() {
+    return own.stream();
   }
 
   int[] own() {

@@ -34,6 +34,10 @@ record Registration(int count, int cap, int priority, String value) {
     }
   }
 
+  Registration withCap(int newCap) {
+    return new Registration(count, newCap, priority, value);
+  }
+
   String text() {
     return VERSION + " " + count + " " + cap + " " + priority + " " + value;
   }

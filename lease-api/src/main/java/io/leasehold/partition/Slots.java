@@ -3,17 +3,17 @@ package io.leasehold.partition;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;
 import io.leasehold.singleton.SingletonListener;
-import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class Slots {
 
-  /** Lets the successor queue while the task still runs, which shortens the time without one. */
-  private static final Duration STOP_DELAY = Duration.ofMillis(250);
-
   /** Notified on the event queue when a task starts, is cancelled or ends, or a slot is removed. */
   interface Changes {
     void changed(int partition, boolean started);
+
+    /** Reports a task that ended without being cancelled, and the length of its run in ticks. */
+    default void ended(int partition, boolean failed, long lasted) {}
   }
 
   private final BiFunction<Integer, SingletonListener, Singleton> starter;
   private final WorkerLog log;
   private final Executor events;
-  private final Timer timer;
+  private final WorkerClock clock;
   private final Changes changes;
   private final Map<Integer, Slot> slots = new ConcurrentSkipListMap<>();
   private final LongAdder starts = new LongAdder();
@@ -46,27 +46,65 @@ final class Slots {
   Slots(
       BiFunction<Integer, SingletonListener, Singleton> starter,
       WorkerLog log,
-      Timer timer,
+      WorkerClock clock,
       Executor events,
       Changes changes) {
     this.starter = starter;
     this.log = log;
     this.events = events;
-    this.timer = timer;
+    this.clock = clock;
     this.changes = changes;
   }
 
   /**
-   * Gives up the other partitions: leaves their queues now, and stops their tasks after a delay.
+   * Gives up the other partitions, unless their task is running.
    *
-   * @param wanted asked again after the delay
+   * @return the unwanted partitions whose task keeps running, in ascending order
    */
-  void retain(IntPredicate wanted) {
+  List<Integer> retain(IntPredicate wanted) {
+    List<Integer> surplus = new ArrayList<>();
     for (Slot slot : slots.values()) {
       if (!wanted.test(slot.partition)) {
-        slot.giveUp(wanted);
+        if (slot.isRunning()) {
+          surplus.add(slot.partition);
+        } else {
+          slot.close(); // also an unreported task, since the plan may not have counted it in the
+          // cap
+        }
       }
     }
+    return surplus;
+  }
+
+  /** Stops a partition's task and releases it, or leaves its queue. */
+  void close(int partition) {
+    Slot slot = slots.get(partition);
+    if (slot != null) {
+      slot.close();
+    }
+  }
+
+  /** Makes up for dropped events. */
+  void reconcile() {
+    slots.values().forEach(Slot::reconcile);
+  }
+
+  /** Returns for how many ticks a partition's task has been running, or -1 if it is not. */
+  long runningFor(int partition) {
+    Slot slot = slots.get(partition);
+    return slot != null && slot.isRunning() ? clock.since(slot.startedAt) : -1;
+  }
+
+  IntStream partitions() {
+    return slots.keySet().stream().mapToInt(Integer::intValue);
+  }
+
+  boolean has(int partition) {
+    return slots.containsKey(partition);
+  }
+
+  List<Integer> stuck() {
+    return select(slot -> slot.stuck);
   }
 
   /** Stops all tasks and releases their partitions, and leaves all queues. */
@@ -79,14 +117,17 @@ final class Slots {
    * task that never stops delays no other partition.
    *
    * @param acquiresMax the most free partitions to request at a time
+   * @param cap the most partitions to run or request
    */
-  void add(int[] partitions, IntPredicate isFree, int acquiresMax) {
+  void add(int[] partitions, IntPredicate isFree, int acquiresMax, int cap) {
     int acquiring = select(slot -> !slot.hasStarted && isFree.test(slot.partition)).size();
+    int room = cap - select(slot -> !slot.closing).size();
     for (int partition : partitions) {
-      if (!slots.containsKey(partition) && (!isFree.test(partition) || acquiring++ < acquiresMax)) {
+      if (room > 0 && !has(partition) && (!isFree.test(partition) || acquiring++ < acquiresMax)) {
+        room--;
         Slot slot = new Slot(partition);
+        slots.put(partition, slot); // first, so that a full heap leaves no singleton without a slot
         slot.singleton = starter.apply(partition, slot);
-        slots.put(partition, slot);
       }
     }
   }
@@ -132,48 +173,56 @@ final class Slots {
     private final int partition;
     private volatile @Nullable SingletonContext run;
     private volatile boolean hasStarted;
+    private volatile boolean stuck;
 
-    /** Null once closing has begun. */
+    /** Null if it could not be started. */
     private @Nullable Singleton singleton;
 
     /** The last run whose start the event queue has processed. */
     private @Nullable SingletonContext reported;
 
-    private boolean stopScheduled;
+    private long startedAt;
+    private boolean closing;
 
     Slot(int partition) {
       this.partition = partition;
     }
 
-    /** Stops an unreported task immediately, since the plan may not have counted it in the cap. */
-    void giveUp(IntPredicate wanted) {
+    boolean isRunning() {
       SingletonContext current = run;
-      if (current == null || !current.equals(reported) || !current.checkAlive()) {
-        close();
-      } else if (!stopScheduled) {
-        stopScheduled = true;
-        var unused = timer.schedule(STOP_DELAY, () -> events.execute(() -> closeUnless(wanted)));
-      }
+      return !closing && current != null && current.equals(reported) && current.checkAlive();
     }
 
-    private void closeUnless(IntPredicate wanted) {
-      stopScheduled = false;
-      if (!wanted.test(partition)) {
-        close();
+    void reconcile() {
+      SingletonContext current = run;
+      if (singleton == null || singleton.state() == Singleton.State.CLOSED) {
+        remove();
+      } else if (closing) {
+        var unused = singleton.shutdown();
+      } else if (current != null && !current.equals(reported)) {
+        report(current);
       }
     }
 
     void close() {
-      if (singleton != null) {
-        CompletionStage<Void> closed = singleton.shutdown();
-        singleton = null;
-        var unused = closed.thenRun(() -> events.execute(this::remove));
+      if (singleton == null) {
+        remove();
+      } else if (!closing) {
+        closing = true;
+        var unused = singleton.shutdown().thenRun(() -> events.execute(this::remove));
       }
     }
 
     private void remove() {
-      slots.remove(partition);
-      changes.changed(partition, false);
+      if (slots.remove(partition, this)) {
+        changes.changed(partition, false);
+      }
+    }
+
+    private void report(SingletonContext context) {
+      reported = context;
+      startedAt = clock.now();
+      changes.changed(partition, true);
     }
 
     @Override
@@ -181,11 +230,7 @@ final class Slots {
       run = context;
       hasStarted = true;
       starts.increment();
-      events.execute(
-          () -> {
-            reported = context;
-            changes.changed(partition, true);
-          });
+      events.execute(() -> report(context));
     }
 
     @Override
@@ -194,11 +239,21 @@ final class Slots {
     }
 
     @Override
+    public void stuck(Duration ttl) {
+      stuck = true;
+      log.stuck(partition, ttl);
+    }
+
+    @Override
     public void ended(boolean cancelled, @Nullable Throwable cause) {
       run = null;
+      stuck = false;
       if (!cancelled) {
         failures.add(cause == null ? 0 : 1);
         log.taskEnded(partition, cause);
+        events.execute(() -> changes.ended(partition, cause != null, clock.since(startedAt)));
+      } else if (cause != null) {
+        log.stopFailed(partition, cause);
       }
       events.execute(() -> changes.changed(partition, false));
     }

@@ -12,20 +12,27 @@ import io.leasehold.partition.GroupView.Ranked;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;
 import io.leasehold.singleton.SingletonListener;
+import io.leasehold.time.Periodic;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One worker's lifecycle: registers, follows the group, and competes for the partitions that the
- * plan assigns to it. Exclusion rests on the partitions' leases alone, never on the plan. Private
+ * One worker's lifecycle: registers, follows the group, and competes for the partitions of its
+ * {@link Share}. Exclusion rests on the partitions' leases alone, never on the plan. Private
  * methods run on the event queue.
+ *
+ * <p>Events only make the worker act sooner. Every tick compares the wanted state with the actual
+ * one, so a dropped event causes no more than a delay.
  */
 final class Worker implements PartitionStatistics {
 
@@ -41,31 +48,38 @@ final class Worker implements PartitionStatistics {
   final Slots slots;
   final WorkerLog log;
 
+  private record Problems(List<Integer> failing, List<Integer> unowned, boolean backingOff) {
+    static final Problems NONE = new Problems(List.of(), List.of(), false);
+  }
+
   private final LeaseSettings settings;
   private final Registration registration;
   private final LeaseNames names;
   private final String id;
   private final Singletons singletons;
   private final Timer timer;
+  private final WorkerClock clock;
+  private final Periodic ticks;
   private final ColdStart coldStart;
+  private final Share share;
+  private final Announcement membership;
+  private final Announcement failure;
+  private final Announcement presence;
   private final EventQueue events = new EventQueue();
   private final List<Subscription> subscriptions = new ArrayList<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-  private Plan plan = Plan.NONE;
+  private volatile Problems problems = Problems.NONE;
+  private @Nullable GroupWatch watch;
+  private @Nullable Successors successors;
+  private Breaker.State loggedState = Breaker.State.HEALTHY;
 
-  /** Whether something has happened that the plan did not foresee. */
-  private boolean stale = true;
-
-  private @Nullable Singleton membership;
-
-  /** The grant of this worker's own lease, while it lasts. */
-  private @Nullable SingletonContext registered;
+  /** The tick at which the scheduled plan counts as dropped; zero if there is none. */
+  private long planDeadline;
 
   private boolean begun;
-  private boolean planScheduled;
+  private boolean joining;
   private boolean closing;
-  private boolean hasLeft;
 
   /**
    * @param settings the group's name, and this worker's id as the owner
@@ -76,6 +90,7 @@ final class Worker implements PartitionStatistics {
       Registration registration,
       Singletons singletons,
       BiFunction<Integer, Singleton.Builder, Singleton> startTask,
+      Duration retryInterval,
       Timer timer) {
     this.settings = settings;
     this.registration = registration;
@@ -83,6 +98,8 @@ final class Worker implements PartitionStatistics {
     this.id = settings.owner();
     this.singletons = singletons;
     this.timer = timer;
+    this.clock = new WorkerClock(settings.ttl(), retryInterval);
+    this.ticks = new Periodic(timer, clock.tick, () -> events.execute(this::tick));
     this.coldStart = new ColdStart(registration.count());
     this.view = new GroupView(names, registration);
     this.log = new WorkerLog(settings.name(), timer);
@@ -93,22 +110,48 @@ final class Worker implements PartitionStatistics {
                 startTask.apply(
                     number, singletons.builder(shared.withName(names.partition(number)), listener)),
             log,
-            timer,
+            clock,
             events::execute,
-            this::slotChanged);
+            new SlotChanges());
+    this.share = new Share(id, registration, names, view, slots, clock, log);
+    this.membership = announcement(names.worker(id), Membership::new);
+    this.failure = announcement(names.failing(id), value -> new LeaseFailures());
+    this.presence = announcement(names.present(id), value -> new LeaseFailures());
+  }
+
+  private Announcement announcement(String name, Function<String, SingletonListener> listeners) {
+    return new Announcement(
+        value ->
+            singletons.builder(settings.withName(name).withValue(value), listeners.apply(value)),
+        () -> events.execute(this::changed));
   }
 
   /** Joins the group. Throws if the provider is closed or cannot watch. */
   void begin(LeaseProvider provider) {
     LeaseInspector inspector = provider.inspector();
-    var unusedHandle = provider.lease(ownLease()); // fails if the provider is closed
-    Subscription watch =
-        inspector.watchPrefix(names.prefix(), it -> events.execute(() -> observed(it)));
+    var unusedHandle =
+        provider.lease(
+            settings
+                .withName(names.worker(id))
+                .withValue(registration.text())); // fails if the provider is closed
+    GroupWatch opened =
+        new GroupWatch(
+            inspector, names.prefix(), events::execute, this::observed, log::watchRestarted);
+    opened.open();
     Subscription hook = provider.beforeClose(this::stopWork); // runs before the singletons' hooks
     events.execute(
         () -> {
           begun = true;
-          subscriptions.addAll(List.of(watch, hook));
+          watch = opened;
+          successors =
+              new Successors(
+                  number -> inspector.find(names.partition(number)),
+                  slots::close,
+                  clock,
+                  timer,
+                  events::execute);
+          subscriptions.addAll(List.of(opened, hook));
+          ticks.start();
           if (closing) {
             leave();
           } else if (coldStart.pause().isZero() || view.hasWorkers()) {
@@ -126,25 +169,20 @@ final class Worker implements PartitionStatistics {
    * registers once the watch has reached the workers' leases, or after a pause if there are none.
    */
   private void register() {
-    if (!begun || closing || membership != null) {
-      return;
+    if (begun) {
+      joining = true;
+      announce();
     }
+  }
+
+  private void announce() {
     try {
-      membership =
-          singletons.builder(ownLease(), new Membership()).startAsync(Worker::untilCancelled);
+      membership.reconcile(closing ? null : registration.withCap(share.breaker.cap()).text());
+      failure.reconcile(closing || share.breaker.isHealthy() ? null : "");
+      presence.reconcile(closing ? null : share.probation.awaitingThisWorker().orElse(null));
     } catch (IllegalStateException providerClosed) {
       close();
     }
-  }
-
-  private LeaseSettings ownLease() {
-    return settings.withName(names.worker(id)).withValue(registration.text());
-  }
-
-  private static CompletionStage<Void> untilCancelled(SingletonContext context) {
-    CompletableFuture<Void> ended = new CompletableFuture<>();
-    context.onCancel(() -> ended.complete(null));
-    return ended;
   }
 
   /** Each singleton makes the provider wait for its own task, so there is nothing to wait for. */
@@ -182,41 +220,76 @@ final class Worker implements PartitionStatistics {
     return slots.failures();
   }
 
+  @Override
+  public List<Integer> failing() {
+    return problems.failing();
+  }
+
+  @Override
+  public List<Integer> stuck() {
+    return slots.stuck();
+  }
+
+  @Override
+  public boolean backingOff() {
+    return problems.backingOff();
+  }
+
+  @Override
+  public List<Integer> unowned() {
+    return problems.unowned();
+  }
+
   private void observed(LeaseEvent event) {
-    if (!closing && view.apply(event, plan)) {
-      if (view.hasWorkers()) {
-        register();
+    if (!closing && share.apply(event)) {
+      if (view.hasWorkers() && !names.workerIn(event.name()).isEmpty()) {
+        register(); // also answers a newcomer without waiting for the next plan
       }
-      stale = true;
       changed();
     }
   }
 
-  private void slotChanged(int partition, boolean started) {
-    stale |= started != plan.isOwn(partition);
+  private void tick() {
+    clock.advance();
+    slots.reconcile();
+    if (closing) {
+      leave();
+      return;
+    }
+    if (clock.now() > clock.ticks(coldStart.pause())) {
+      register();
+    }
+    share.tick(isRegistered() && view.conflict().isEmpty() && !view.isHeldUnderOtherScheme());
+    problems = new Problems(share.failing(), share.unowned(), share.breaker.isBackingOff());
     changed();
+    if (watch != null && clock.now() % clock.ttl == 0) {
+      watch.audit();
+    }
   }
 
   private void changed() {
     if (closing) {
       finishIfStopped();
-    } else if (!planScheduled && membership != null) {
+    } else if (joining && clock.now() >= planDeadline) {
       schedulePlan(PLAN_DELAY);
     }
   }
 
   private void schedulePlan(Duration delay) {
-    planScheduled = true;
+    planDeadline = clock.now() + clock.ticks(delay) + clock.ttl;
     var unused = timer.schedule(delay, () -> events.execute(this::rebalance));
   }
 
+  /** Workers sort after partitions, so the watch has reported those before this worker's lease. */
+  private boolean isRegistered() {
+    OptionalLong token = membership.token();
+    return token.isPresent() && view.hasWorker(id, token.getAsLong());
+  }
+
   private void rebalance() {
-    planScheduled = false;
-    // Workers sort after partitions, so the watch has reported those before this worker's lease.
-    if (closing
-        || registered == null
-        || !registered.checkAlive()
-        || !view.hasWorker(id, registered.fencingToken())) {
+    planDeadline = 0;
+    announce();
+    if (closing || !isRegistered()) {
       return;
     }
     Optional<Peer> conflict = view.conflict();
@@ -231,85 +304,119 @@ final class Worker implements PartitionStatistics {
       schedulePlan(pause);
       return;
     }
-    if (stale) {
-      stale = false;
-      Plan before = plan;
-      plan = Plan.of(workers, view.holders, id, slots.held());
-      log.planned(before, plan);
+    try {
+      offer(share.reconcile(workers));
+    } catch (IllegalStateException providerClosed) {
+      close();
     }
-    slots.retain(partition -> plan.isOwn(partition));
-    if (!view.isHeldUnderOtherScheme()) {
-      int free = registration.count() - view.holders.held();
-      try {
-        slots.add(plan.own(), view.holders::isFree, ColdStart.acquiresMax(free, workers.size()));
-      } catch (IllegalStateException providerClosed) {
-        close();
-      }
+    if (loggedState != share.breaker.state()) {
+      announce();
+      loggedState = share.breaker.state();
+      log.breakerChanged(loggedState);
+    }
+  }
+
+  private void offer(Set<Integer> partitions) {
+    if (successors != null) {
+      successors.offer(partitions);
     }
   }
 
   private void withdraw() {
-    plan = Plan.NONE;
-    stale = true;
-    slots.closeAll();
+    share.withdraw();
+    offer(Set.of());
   }
 
   private void close() {
     if (!closing) {
       closing = true;
       if (begun) {
+        Plan last = share.plan();
         leave();
+        log.leaving(last); // Last, so that a failing log handler cannot prevent the handover.
       }
     }
   }
 
-  /** Releases the worker's lease first, so that successors queue while the tasks stop. */
+  /**
+   * Releases the worker's lease first, so that successors queue while the tasks stop. Idempotent.
+   */
   private void leave() {
-    Plan last = plan;
+    problems = Problems.NONE;
     subscriptions.forEach(Subscription::close);
-    CompletionStage<Void> released =
-        membership == null ? CompletableFuture.completedFuture(null) : membership.shutdown();
-    var unused =
-        released.thenRun(
-            () ->
-                events.execute(
-                    () -> {
-                      hasLeft = true;
-                      finishIfStopped();
-                    }));
+    subscriptions.clear();
+    announce();
     withdraw();
-    log.leaving(last); // Last, so that a failing log handler cannot prevent the handover.
+    finishIfStopped();
   }
 
   private void finishIfStopped() {
-    if (hasLeft && slots.isEmpty()) {
-      events.defer(() -> closed.complete(null));
+    if (slots.isEmpty()
+        && membership.isReleased()
+        && failure.isReleased()
+        && presence.isReleased()) {
+      events.defer(
+          () -> {
+            ticks.cancel();
+            closed.complete(null);
+          });
     }
   }
 
-  /** Follows this worker's own lease. Without it, the others no longer plan for this worker. */
-  private final class Membership implements SingletonListener {
-    private boolean isFirstAttempt = true;
+  private final class SlotChanges implements Slots.Changes {
+    @Override
+    public void changed(int partition, boolean started) {
+      share.slotChanged(partition, started);
+      Worker.this.changed();
+    }
 
     @Override
-    public void started(SingletonContext context) {
-      isFirstAttempt = false;
-      events.execute(
-          () -> {
-            registered = context;
-            changed();
-          });
+    public void ended(int partition, boolean failed, long lasted) {
+      share.taskEnded(partition, failed, lasted);
     }
+  }
+
+  private class LeaseFailures implements SingletonListener {
+    @Override
+    public void started(SingletonContext context) {}
 
     @Override
     public void cancelled(String why) {}
 
     @Override
+    public void ended(boolean cancelled, @Nullable Throwable cause) {}
+
+    @Override
+    public void acquireFailed(Throwable cause) {
+      log.acquireFailed(cause);
+    }
+
+    @Override
+    public void releaseFailed(Throwable cause) {
+      log.releaseFailed(cause);
+    }
+  }
+
+  /** Follows this worker's own lease. Without it, the others no longer plan for this worker. */
+  private final class Membership extends LeaseFailures {
+    private final String value;
+    private boolean isFirstAttempt = true;
+
+    Membership(String value) {
+      this.value = value;
+    }
+
+    @Override
+    public void started(SingletonContext context) {
+      isFirstAttempt = false;
+      events.execute(Worker.this::changed);
+    }
+
+    @Override
     public void ended(boolean cancelled, @Nullable Throwable cause) {
       events.execute(
           () -> {
-            registered = null;
-            if (!closing) {
+            if (!closing && membership.announces(value)) { // otherwise only the cap is changing
               log.unregistered();
               withdraw();
             }
@@ -321,14 +428,9 @@ final class Worker implements PartitionStatistics {
       if (isFirstAttempt && cause instanceof LeaseException) {
         log.joinDelayed(cause);
       } else {
-        log.acquireFailed(cause);
+        super.acquireFailed(cause);
       }
       isFirstAttempt = false;
-    }
-
-    @Override
-    public void releaseFailed(Throwable cause) {
-      log.releaseFailed(cause);
     }
   }
 }

@@ -96,13 +96,64 @@ final class WorkerLog {
 
   void taskEnded(int partition, @Nullable Throwable cause) {
     String text =
-        "%sthe task of partition %s %s; restarting it after the retry interval"
+        "%sthe task of partition %s %s; it will be started again"
             .formatted(prefix, partition, cause == null ? "returned" : "failed");
     if (cause == null) {
       LOGGER.log(limited(Level.INFO, "returned"), text);
     } else {
       LOGGER.log(limited(Level.WARNING, cause.getClass().getName()), text, cause);
     }
+  }
+
+  void stopFailed(int partition, Throwable cause) {
+    LOGGER.log(
+        limited(Level.WARNING, "stopping " + cause.getClass().getName()),
+        prefix + "the task of partition " + partition + " failed while stopping",
+        cause);
+  }
+
+  void stuck(int partition, Duration ttl) {
+    LOGGER.log(
+        Level.WARNING,
+        prefix
+            + "the task of partition %s is stuck: it was cancelled %s ago; end its blocking call in onCancel, or restart this process"
+                .formatted(partition, DurationText.of(ttl)));
+  }
+
+  void breakerChanged(Breaker.State state) {
+    String text =
+        switch (state) {
+          case HEALTHY -> "no longer failing; this worker accepts its full share";
+          case FAILING -> "all tasks of this worker are failing; retrying";
+          case OPEN ->
+              "all tasks of this worker keep failing; leaving its partitions to the other workers until a later attempt succeeds. See the tasks' exceptions";
+          case PROBING -> "trying a minimal share again";
+        };
+    LOGGER.log(state == Breaker.State.OPEN ? Level.WARNING : Level.INFO, prefix + text);
+  }
+
+  void adopting(int partition, @Nullable String planned) {
+    LOGGER.log(
+        limited(Level.WARNING, "adopting"),
+        prefix
+            + "adopting partition %s, which has been free for over a TTL%s"
+                .formatted(
+                    partition, planned == null ? "" : "; check worker " + Quoted.text(planned)));
+  }
+
+  void onProbation(String id) {
+    LOGGER.log(
+        limited(Level.INFO, "probation"),
+        prefix
+            + "worker %s may have restarted after a crash; it gets its share once it has stayed up"
+                .formatted(Quoted.text(id)));
+  }
+
+  void watchRestarted() {
+    LOGGER.log(
+        Level.WARNING,
+        prefix
+            + "the watch has missed a change for a TTL; restarting it. Check for a full heap or a blocked callback executor");
   }
 
   void releaseFailed(Throwable cause) {

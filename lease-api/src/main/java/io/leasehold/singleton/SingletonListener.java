@@ -1,6 +1,7 @@
 package io.leasehold.singleton;
 
 import io.leasehold.Internal;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,13 @@ public interface SingletonListener {
   /** Reports that the task is about to be cancelled. */
   void cancelled(String why);
 
-  /** Reports the end of the task, with its failure if any, before the lease is released. */
+  /** Reports that the task is still running one TTL after its cancellation. */
+  default void stuck(Duration ttl) {}
+
+  /**
+   * Reports the end of the task, with its failure if any, before the lease is released. The
+   * interrupt of a cancelled task is not a failure.
+   */
   void ended(boolean cancelled, @Nullable Throwable cause);
 
   /** Reports an unconfirmed release, which is retried in the background. */

@@ -2,6 +2,8 @@ package io.leasehold.singleton;
 
 import io.leasehold.LeaseException;
 import io.leasehold.concurrent.ShutdownSafeLogger;
+import io.leasehold.time.DurationText;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -59,11 +61,23 @@ final class SingletonLog implements SingletonListener {
   }
 
   @Override
+  public void stuck(Duration ttl) {
+    LOGGER.log(
+        System.Logger.Level.WARNING,
+        "The task of singleton %s is stuck: it was cancelled %s ago; end its blocking call in onCancel, or restart this process"
+            .formatted(name, DurationText.of(ttl)));
+  }
+
+  @Override
   public void ended(boolean cancelled, @Nullable Throwable cause) {
     if (cancelled) {
-      return;
-    }
-    if (cause == null) {
+      if (cause != null) {
+        LOGGER.log(
+            System.Logger.Level.WARNING,
+            "The task of singleton " + name + " failed while stopping",
+            cause);
+      }
+    } else if (cause == null) {
       LOGGER.log(
           System.Logger.Level.INFO,
           "The task of singleton {0} has ended; releasing the lease",

@@ -9,6 +9,7 @@ import io.leasehold.Subscription;
 import io.leasehold.concurrent.EventQueue;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.singleton.Singleton.State;
+import io.leasehold.time.Periodic;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * A singleton's lifecycle. Events from the lease, the task, the timer and the user are handled one
  * at a time on an {@link EventQueue}. Private methods run on that queue, except for {@link
  * #stopWork}; the others are thread-safe.
+ *
+ * <p>An {@link Error} can drop any event, so {@link #reconcile} periodically compares the state
+ * with the lease and the task.
  */
 final class SingletonStateMachine {
 
@@ -30,7 +34,14 @@ final class SingletonStateMachine {
   /** Prevents overflow, since timers count in nanoseconds. */
   private static final Duration COOLDOWN_MAX = Duration.ofDays(36_500);
 
+  /** A pending acquire is repeated after this many TTLs, in case its failure was dropped. */
+  private static final int ACQUIRE_TTLS = 10;
+
+  /** A release is left to the provider's retries after this many TTLs. */
+  private static final int RELEASE_TTLS = 2;
+
   private final Lease lease;
+  private final Periodic checks;
   private final SingletonListener listener;
   private final AsyncSingletonTask task;
   private final Timer timer;
@@ -46,6 +57,14 @@ final class SingletonStateMachine {
   private volatile @Nullable TaskRun taskRun;
   private Timer.Cancellable alarm = () -> {};
   private Duration rest = Duration.ZERO;
+
+  /** The time in the current state, rounded up to whole checks. */
+  private Duration inState = Duration.ZERO;
+
+  /** The task's stage, until a callback is attached to it. */
+  private @Nullable CompletionStage<?> unobserved;
+
+  private boolean grantSeen;
   private long attempts;
   private long lostToken = -1;
   private boolean closing;
@@ -67,6 +86,9 @@ final class SingletonStateMachine {
     this.timer = timer;
     this.retryDelay = retryDelay;
     this.atEnd = atEnd;
+    this.checks =
+        new Periodic(
+            timer, lease.settings().renewalInterval(), () -> events.execute(this::reconcile));
   }
 
   State state() {
@@ -81,6 +103,7 @@ final class SingletonStateMachine {
   void begin(LeaseProvider provider) {
     events.execute(
         () -> {
+          checks.start();
           subscriptions.add(lease.onLost(lost -> events.execute(() -> lost(lost))));
           subscriptions.add(provider.beforeClose(this::stopWork));
           compete();
@@ -112,9 +135,56 @@ final class SingletonStateMachine {
     return workEnded.isDone();
   }
 
+  private void enter(State next) {
+    state = next;
+    inState = Duration.ZERO;
+    grantSeen = false;
+  }
+
+  private void reconcile() {
+    Duration elapsed = inState;
+    Duration ttl = lease.settings().ttl();
+    inState = inState.plus(lease.settings().renewalInterval());
+    TaskRun current = taskRun;
+    if (closing) {
+      close();
+    }
+    if (current != null) {
+      checkTask(current);
+    } else if (state == State.COMPETING && lease.checkAlive()) {
+      if (grantSeen) {
+        granted();
+      } else {
+        grantSeen = true; // the acquire's callback may still be on its way
+      }
+    } else if (state == State.COMPETING && elapsed.compareTo(ttl.multipliedBy(ACQUIRE_TTLS)) > 0) {
+      compete(); // shares a pending attempt, and so keeps its place in the queue
+    } else if (state == State.RELEASING && elapsed.compareTo(ttl.multipliedBy(RELEASE_TTLS)) > 0) {
+      CompletionStage<Void> unusedRelease = lease.release();
+      afterRelease();
+    } else if (state == State.RESTING && elapsed.compareTo(rest) > 0) {
+      compete();
+    }
+  }
+
+  /**
+   * No loss is reported if the lease is released through another handle, or by a provider that does
+   * not wait for the task.
+   */
+  private void checkTask(TaskRun current) {
+    observe(current);
+    if (current.hasStopped()) {
+      ended(current);
+    } else if (state == State.STOPPING) {
+      current.cancel();
+    } else if (!current.isHeld()) {
+      cancel(current, "the lease is no longer held");
+    }
+  }
+
   private void compete() {
     rest = Duration.ZERO;
-    state = State.COMPETING;
+    enter(State.COMPETING);
     long attempt = ++attempts;
     lease
         .acquire(QUEUE_WAIT)
@@ -128,8 +198,8 @@ final class SingletonStateMachine {
       return; // withdrawn by a release, which also undoes any grant
     }
     if (granted == null) {
-      listener.acquireFailed(Futures.unwrap(requireNonNull(failure)));
       rest(retryDelay.next());
+      listener.acquireFailed(Futures.unwrap(requireNonNull(failure)));
     } else if (granted) {
       granted();
     } else {
@@ -145,19 +215,26 @@ final class SingletonStateMachine {
     }
     TaskRun begun = new TaskRun(lease, token);
     taskRun = begun;
-    state = State.RUNNING;
-    listener.started(begun);
-    CompletionStage<?> run;
+    enter(State.RUNNING);
     try {
-      run = task.start(begun);
-    } catch (Exception | Error failure) {
-      run = CompletableFuture.failedFuture(failure);
+      listener.started(begun);
+      unobserved = requireNonNull(task.start(begun), "The task returned no stage");
+    } catch (Throwable failure) {
+      begun.stopped(failure);
+      events.execute(() -> ended(begun));
     }
-    if (run == null) {
-      run = CompletableFuture.failedFuture(new NullPointerException("The task returned no stage"));
+    observe(begun);
+  }
+
+  private void observe(TaskRun current) {
+    if (unobserved != null) {
+      unobserved.whenComplete(
+          (done, failure) -> {
+            current.stopped(failure);
+            events.execute(() -> ended(current));
+          });
+      unobserved = null;
     }
-    run.whenComplete((done, failure) -> events.execute(() -> ended(begun, failure)));
-    scheduleLeaseCheck(begun);
   }
 
   private void lost(LeaseLost lost) {
@@ -168,62 +245,59 @@ final class SingletonStateMachine {
     }
   }
 
-  /**
-   * Polls the lease, because no loss is reported if it is released through another handle, or by a
-   * provider that does not wait for the task.
-   */
-  private void scheduleLeaseCheck(TaskRun running) {
-    alarm =
-        timer.schedule(
-            lease.settings().renewalInterval(),
-            () ->
-                events.execute(
-                    () -> {
-                      if (taskRun == running && state == State.RUNNING) {
-                        if (running.isHeld()) {
-                          scheduleLeaseCheck(running);
-                        } else {
-                          cancel(running, "the lease is no longer held");
-                        }
-                      }
-                    }));
-  }
-
   private void cancel(TaskRun current, String why) {
     if (state == State.RUNNING) {
-      alarm.cancel();
-      state = State.STOPPING;
+      alarm =
+          timer.schedule(lease.settings().ttl(), () -> events.execute(() -> reportStuck(current)));
+      enter(State.STOPPING);
       listener.cancelled(why);
       current.cancel();
     }
   }
 
-  private void ended(TaskRun over, @Nullable Throwable failure) {
+  private void reportStuck(TaskRun cancelled) {
+    if (!cancelled.hasStopped()) {
+      listener.stuck(lease.settings().ttl());
+    }
+  }
+
+  private void ended(TaskRun over) {
+    if (taskRun != over) {
+      return;
+    }
     alarm.cancel();
-    if (state == State.RUNNING) {
+    boolean cancelled = state != State.RUNNING;
+    if (!cancelled) {
       rest = retryDelay.next();
     }
-    listener.ended(state != State.RUNNING, failure == null ? null : Futures.unwrap(failure));
-    over.cancel();
-    taskRun = null;
-    release();
+    Throwable failure = over.failure();
+    boolean expected = cancelled && failure != null && Interrupts.explain(failure);
+    try {
+      listener.ended(cancelled, expected ? null : failure);
+    } finally {
+      over.cancel();
+      taskRun = null;
+      release();
+    }
   }
 
   /** Releases the lease or withdraws the acquire. No task is running at this point. */
   private void release() {
-    state = State.RELEASING;
+    enter(State.RELEASING);
+    long attempt = ++attempts;
     signalWorkEnded();
     lease
         .release()
-        .whenComplete(
-            (done, failure) ->
-                events.execute(
-                    () -> {
-                      if (failure != null) {
-                        listener.releaseFailed(Futures.unwrap(failure));
-                      }
-                      afterRelease();
-                    }));
+        .whenComplete((done, failure) -> events.execute(() -> onReleaseResult(attempt, failure)));
+  }
+
+  private void onReleaseResult(long attempt, @Nullable Throwable failure) {
+    if (failure != null) {
+      listener.releaseFailed(Futures.unwrap(failure));
+    }
+    if (state == State.RELEASING && attempt == attempts) {
+      afterRelease();
+    }
   }
 
   private void signalWorkEnded() {
@@ -235,8 +309,9 @@ final class SingletonStateMachine {
   private void afterRelease() {
     if (closing) {
       signalWorkEnded();
-      state = State.CLOSED;
       subscriptions.forEach(Subscription::close);
+      enter(State.CLOSED);
+      checks.cancel();
       atEnd.run();
       events.defer(() -> closed.complete(null));
     } else if (rest.isZero()) {
@@ -254,7 +329,7 @@ final class SingletonStateMachine {
 
   private void rest(Duration pause) {
     rest = pause;
-    state = State.RESTING;
+    enter(State.RESTING);
     long attempt = ++attempts;
     alarm =
         timer.schedule(
@@ -286,9 +361,6 @@ final class SingletonStateMachine {
   }
 
   private void close() {
-    if (closing) {
-      return;
-    }
     closing = true;
     switch (state) {
       case RESTING -> {

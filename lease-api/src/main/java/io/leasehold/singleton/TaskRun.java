@@ -1,10 +1,12 @@
 package io.leasehold.singleton;
 
 import io.leasehold.Lease;
+import io.leasehold.concurrent.Futures;
 import io.leasehold.concurrent.ShutdownSafeLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One run of the task, under one grant. Thread-safe. */
 final class TaskRun implements SingletonContext {
@@ -17,6 +19,8 @@ final class TaskRun implements SingletonContext {
   private final List<Runnable> actions = new ArrayList<>();
   private volatile boolean cancelled;
   private volatile boolean over;
+  private volatile boolean stopped;
+  private volatile @Nullable Throwable failure;
 
   TaskRun(Lease lease, long fencingToken) {
     this.lease = lease;
@@ -67,15 +71,32 @@ final class TaskRun implements SingletonContext {
     runLogged(action);
   }
 
+  /** Records the end of the task without allocating, so that a full heap cannot hide it. */
+  void stopped(@Nullable Throwable cause) {
+    failure = cause;
+    stopped = true;
+  }
+
+  boolean hasStopped() {
+    return stopped;
+  }
+
+  @Nullable Throwable failure() {
+    Throwable cause = failure;
+    return cause == null ? null : Futures.unwrap(cause);
+  }
+
   /** Cancels the task. Idempotent. */
   void cancel() {
-    List<Runnable> due;
+    Runnable[] due;
     synchronized (lock) {
       cancelled = true;
-      due = List.copyOf(actions);
+      due = actions.toArray(new Runnable[0]);
       actions.clear();
     }
-    due.forEach(TaskRun::runLogged);
+    for (Runnable action : due) {
+      runLogged(action);
+    }
   }
 
   private static void runLogged(Runnable action) {

@@ -1,5 +1,6 @@
 package io.leasehold.singleton;
 
+import io.leasehold.concurrent.FullHeap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
@@ -19,27 +20,47 @@ final class TaskThreads implements AsyncSingletonTask {
 
   @Override
   public CompletionStage<?> start(SingletonContext context) {
-    CompletableFuture<Void> ended = new CompletableFuture<>();
-    Thread thread = threads.newThread(() -> run(context, ended));
+    Run run = new Run(context);
+    Thread thread = threads.newThread(run);
     if (thread == null) {
       throw new IllegalStateException("The thread factory returned null");
     }
-    thread.start();
     context.onCancel(thread::interrupt);
-    return ended;
+    thread.start(); // last, because a failure of this method releases the lease
+    return run.ended;
   }
 
   boolean isOnTaskThread() {
     return running == Thread.currentThread();
   }
 
-  private void run(SingletonContext context, CompletableFuture<Void> ended) {
-    running = Thread.currentThread();
-    try {
-      task.run(context);
-      ended.complete(null);
-    } catch (Throwable failure) { // any throwable means that the task has stopped
-      ended.completeExceptionally(failure);
+  private final class Run implements Runnable {
+    final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final SingletonContext context;
+    private final Runnable report = FullHeap.retrying(this::complete);
+    private @Nullable Throwable failure;
+
+    Run(SingletonContext context) {
+      this.context = context;
+    }
+
+    @Override
+    public void run() {
+      try {
+        running = Thread.currentThread();
+        task.run(context);
+      } catch (Throwable thrown) { // any throwable means that the task has stopped
+        failure = thrown;
+      }
+      report.run();
+    }
+
+    private void complete() {
+      if (failure == null) {
+        ended.complete(null);
+      } else {
+        ended.completeExceptionally(failure);
+      }
     }
   }
 }

@@ -32,6 +32,7 @@ final class PartitionGroup implements AutoCloseable {
   private final List<Run> runs = new CopyOnWriteArrayList<>();
   private final List<String> violations = new CopyOnWriteArrayList<>();
   private volatile boolean stopsOnCancel = true;
+  private volatile Set<String> failing = Set.of();
 
   /** Aborts the rule if the backend cannot run partitions. */
   PartitionGroup(Scene scene, int count) {
@@ -78,6 +79,11 @@ final class PartitionGroup implements AutoCloseable {
     return worker;
   }
 
+  /** Adds a worker that registers, but whose timer never fires. */
+  Partitions joinWithoutWorking(String node) {
+    return join(node, builder -> builder.timer((delay, task) -> () -> {}));
+  }
+
   void leave(String node) {
     scene.await("the shutdown of " + node, workers.remove(node).shutdown());
   }
@@ -85,6 +91,11 @@ final class PartitionGroup implements AutoCloseable {
   void crash(String node) {
     crashed.add(node);
     scene.cluster().crash(node);
+  }
+
+  /** Makes the tasks that start on these nodes fail. */
+  void failOn(String... nodes) {
+    failing = Set.of(nodes);
   }
 
   /** Lets cancelled tasks run until {@link Run#stop} is called. */
@@ -108,6 +119,9 @@ final class PartitionGroup implements AutoCloseable {
             run.stop();
           }
         });
+    if (failing.contains(node)) {
+      run.stopped.completeExceptionally(new IllegalStateException("injected failure"));
+    }
     return run.stopped;
   }
 

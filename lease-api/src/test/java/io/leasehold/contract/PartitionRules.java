@@ -10,6 +10,7 @@ import io.leasehold.contract.ContractCluster.Capability;
 import io.leasehold.contract.PartitionGroup.Run;
 import io.leasehold.partition.PartitionOwner;
 import io.leasehold.partition.Partitions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
@@ -102,7 +103,7 @@ public interface PartitionRules {
     Scene scene = scene();
     scene.require(Capability.CRASH);
     try (PartitionGroup group = new PartitionGroup(scene, 6)) {
-      group.join(N1);
+      Partitions survivor = group.join(N1);
       group.awaitLoads(6, 0, 0);
       group.join(N2);
       group.join(N3);
@@ -111,6 +112,7 @@ public interface PartitionRules {
       group.crash(N3);
 
       group.awaitLoads(3, 3, 0);
+      scene.until("the crashed worker is gone", () -> survivor.statistics().workers() == 2);
     }
   }
 
@@ -173,6 +175,45 @@ public interface PartitionRules {
           scene.await("the leases", scene.inspector(N1).listPrefix(scene.name() + "/", "", 10));
       assertThat(held).extracting(LeaseStatus::node).containsOnly(scene.cluster().reportedName(N1));
       group.awaitLoads(4, 0, 0);
+    }
+  }
+
+  @Test
+  @DisplayName("R118 A worker whose tasks all keep failing leaves its share to healthy workers")
+  default void failingWorkerGivesUpItsShare() {
+    try (PartitionGroup group = new PartitionGroup(scene(), 4)) {
+      group.failOn(N1);
+      Partitions bad = group.join(N1);
+      scene().until("repeated failures", () -> !bad.statistics().failing().isEmpty());
+      assertThat(bad.statistics().backingOff()).as("the only worker keeps trying").isFalse();
+
+      group.join(N2);
+      group.awaitLoads(0, 4, 0);
+    }
+  }
+
+  @Test
+  @DisplayName("R119 A running task is stopped for a move only once a successor has queued")
+  default void taskKeepsRunningWithoutASuccessor() {
+    try (PartitionGroup group = new PartitionGroup(scene(), 2)) {
+      Partitions worker = group.join(N1);
+      group.awaitLoads(2, 0, 0);
+
+      group.joinWithoutWorking(N2);
+      scene().until("the registration", () -> worker.statistics().workers() == 2);
+      scene().always(Duration.ofMillis(500), "both tasks run", () -> worker.owned().size() == 2);
+    }
+  }
+
+  @Test
+  @DisplayName("R120 A partition that stays free is adopted by a worker with room")
+  default void freePartitionIsAdopted() {
+    try (PartitionGroup group = new PartitionGroup(scene(), 2)) {
+      Partitions idle = group.joinWithoutWorking(N2);
+      scene().until("the registration", () -> idle.statistics().workers() == 1);
+
+      group.join(N1);
+      group.awaitLoads(2, 0, 0);
     }
   }
 }

@@ -6,12 +6,15 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.time.VirtualTime;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** Workers on the in-memory store in virtual time, with a record of their tasks. */
@@ -27,6 +30,9 @@ final class Group implements AutoCloseable {
 
   /** The partitions whose tasks ignore cancellation until the test ends them. */
   IntPredicate stuck = partition -> false;
+
+  /** Called with each task as it starts. */
+  Consumer<Run> onStart = run -> {};
 
   private final SplittableRandom random = new SplittableRandom(1);
   private final List<String> overlaps = new ArrayList<>();
@@ -65,7 +71,34 @@ final class Group implements AutoCloseable {
             ended.complete(null);
           }
         });
+    onStart.accept(runs.get(runs.size() - 1));
     return ended;
+  }
+
+  /** Makes the matching tasks, running and future, throw after a time. */
+  void failAfter(Duration delay, Predicate<Run> which) {
+    onStart =
+        run -> {
+          if (which.test(run)) {
+            var unused =
+                time.schedule(
+                    delay, () -> run.ended().completeExceptionally(new IOException("injected")));
+          }
+        };
+    runs.forEach(onStart);
+  }
+
+  void heal() {
+    onStart = run -> {};
+  }
+
+  void advance(int seconds) {
+    time.advance(Duration.ofSeconds(seconds));
+  }
+
+  void crash(String node) {
+    cluster.crash(node);
+    runs.removeIf(run -> run.node().equals(node));
   }
 
   List<Run> runsOf(int partition) {
@@ -104,8 +137,8 @@ final class Group implements AutoCloseable {
 
   @Override
   public void close() {
-    runs.forEach(run -> run.ended().complete(null));
     stuck = partition -> false;
+    List.copyOf(runs).forEach(run -> run.ended().complete(null));
     cluster.close();
     assertThat(overlaps).isEmpty();
   }

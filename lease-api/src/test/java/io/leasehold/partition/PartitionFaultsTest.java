@@ -185,4 +185,36 @@ final class PartitionFaultsTest {
     assertThat(b.owned()).containsExactly(0, 1, 2, 3);
     assertThat(warnings.messages()).isEmpty();
   }
+
+  @Test
+  void stuckTaskIsReportedAfterATtl() {
+    Partitions a = group.join("a", 2);
+    group.stuck = partition -> true;
+    group.join("b", 2);
+    group.advance(9);
+    assertThat(a.statistics().stuck()).isEmpty();
+
+    group.advance(1);
+    assertThat(a.statistics().stuck()).containsExactly(1);
+    assertThat(warnings.messages()).singleElement().asString().contains("partition 1 is stuck");
+
+    group.last(1).ended().complete(null);
+    assertThat(a.statistics().stuck()).isEmpty();
+  }
+
+  @Test
+  void cancelledTasksExceptionIsLoggedUnlessItIsTheInterrupt() {
+    Partitions a = group.join("a", 2);
+    group.stuck = partition -> true;
+    group.leave(a);
+
+    group.last(0).ended().completeExceptionally(new InterruptedException());
+    group.last(1).ended().completeExceptionally(new IOException("checkpoint"));
+
+    assertThat(warnings.messages())
+        .singleElement()
+        .asString()
+        .contains("partition 1 failed while stopping");
+    assertThat(a.statistics().taskFailures()).isZero();
+  }
 }

@@ -19,7 +19,7 @@ final class SlotsTest {
       new Slots(
           this::start,
           new WorkerLog("orders", group.time),
-          group.time,
+          new WorkerClock(Group.TTL, Group.TTL),
           events::add,
           (partition, started) -> {});
 
@@ -37,7 +37,7 @@ final class SlotsTest {
   }
 
   private void add(int partition) {
-    slots.add(new int[] {partition}, free -> true, 1);
+    slots.add(new int[] {partition}, free -> true, 1, 2);
     group.settle();
   }
 
@@ -48,7 +48,7 @@ final class SlotsTest {
     add(1);
     assertThat(slots.running()).containsExactly(0, 1);
 
-    slots.retain(partition -> false);
+    assertThat(slots.retain(partition -> false)).containsExactly(0);
 
     assertThat(slots.running()).containsExactly(0);
   }

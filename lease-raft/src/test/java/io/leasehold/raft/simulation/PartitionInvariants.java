@@ -86,6 +86,8 @@ final class PartitionInvariants {
     workers.forEach(worker -> workers.forEach(other -> checkBalance(worker, other)));
     checkStore(workers.size());
     workers.forEach(this::checkView);
+    workers.forEach(
+        worker -> checkReport(worker, worker.partitions.statistics().workers(), workers.size()));
   }
 
   private void checkBalance(SimulatedWorker worker, SimulatedWorker other) {

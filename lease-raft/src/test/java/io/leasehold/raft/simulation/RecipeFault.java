@@ -19,8 +19,8 @@ enum RecipeFault {
       List.of(contract(103), simulation(PARTITIONS, Rule.TASK_BEFORE_RELEASE, Rule.ONE_TASK)),
       patch(
           "singleton/SingletonStateMachine",
-          "state = State.STOPPING;",
-          "state = State.STOPPING; lease.release();")),
+          "enter(State.STOPPING);",
+          "enter(State.STOPPING); lease.release();")),
 
   WHOLE_REMAINDER_TO_ONE_WORKER(
       List.of(contract(104), simulation(PARTITIONS, Rule.BALANCE)),
@@ -34,7 +34,7 @@ enum RecipeFault {
       patch("partition/Assignment", "room[holder] > 0", "false")),
 
   EXPIRED_WORKER_KEEPS_ITS_SHARE(
-      List.of(contract(106), simulation(PARTITIONS, Rule.LIVENESS)),
+      List.of(contract(106), simulation(PARTITIONS, Rule.BALANCE, Rule.INSPECTION)),
       patch(
           "partition/GroupView",
           "peers.remove(id)",
@@ -57,10 +57,19 @@ enum RecipeFault {
       patch("partition/Worker", "provider.beforeClose(this::stopWork)", "() -> {}"),
       patch("singleton/SingletonStateMachine", "provider.beforeClose(this::stopWork)", "() -> {}")),
 
+  FAILING_WORKER_KEEPS_ITS_CAP(
+      List.of(contract(118)), patch("partition/Breaker", "enter(State.OPEN);", "")),
+
+  TASK_STOPPED_WITHOUT_A_SUCCESSOR(
+      List.of(contract(119)), patch("partition/Successors", "it.waiters() > 0", "true")),
+
+  FREE_PARTITION_NOT_ADOPTED(
+      List.of(contract(120)), patch("partition/Share", "mayAdopt = active", "mayAdopt = false")),
+
   RELEASE_MISSED_IN_A_WATCH_RESTART(
       List.of(simulationFrom(Plan.FIRST_REMOTE_SEED, PARTITIONS, Rule.LIVENESS, Rule.INSPECTION)),
       patch(
-          "partition/Worker",
+          "partition/Share",
           "view.apply(event, plan)",
           "event.kind() != LeaseEvent.Kind.FREE && view.apply(event, plan)")),
 

@@ -1,0 +1,138 @@
+package io.leasehold.partition;
+
+import io.leasehold.LeaseEvent;
+import io.leasehold.LeaseInspector;
+import io.leasehold.LeaseStatus;
+import io.leasehold.Subscription;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A watch of a group's leases that repairs itself. An {@link Error} can drop an event, so each
+ * audit compares one page of the store with the events so far. If a difference remains until the
+ * next audit, the watch starts again. Confined to the worker's event queue after {@link #open}.
+ */
+final class GroupWatch implements Subscription {
+
+  private static final int PAGE_SIZE = 256;
+
+  private final LeaseInspector inspector;
+  private final String prefix;
+  private final Executor events;
+  private final Consumer<LeaseEvent> observer;
+  private final Runnable onRestart;
+  private final Map<String, Long> tokens = new HashMap<>();
+  private final Set<String> differing = new HashSet<>();
+
+  /** The leases with an event since the pending read began, which that read may not include. */
+  private @Nullable Set<String> changed;
+
+  private Subscription watch = () -> {};
+  private String cursor = "";
+  private long generation;
+  private long audits;
+
+  GroupWatch(
+      LeaseInspector inspector,
+      String prefix,
+      Executor events,
+      Consumer<LeaseEvent> observer,
+      Runnable onRestart) {
+    this.inspector = inspector;
+    this.prefix = prefix;
+    this.events = events;
+    this.observer = observer;
+    this.onRestart = onRestart;
+  }
+
+  void open() {
+    long opened = generation;
+    watch =
+        inspector.watchPrefix(
+            prefix,
+            event ->
+                events.execute(
+                    () -> {
+                      if (opened == generation) {
+                        deliver(event);
+                      }
+                    }));
+  }
+
+  private void deliver(LeaseEvent event) {
+    observer.accept(event); // first, so that the audit notices if this fails
+    if (GroupView.isHeld(event)) {
+      tokens.put(event.name(), event.fencingToken());
+    } else {
+      tokens.remove(event.name());
+    }
+    differing.remove(event.name());
+    if (changed != null) {
+      changed.add(event.name());
+    }
+  }
+
+  /** Reads the next page. If that fails, the next audit reads it again. */
+  void audit() {
+    long audit = ++audits;
+    Set<String> ignored = new HashSet<>();
+    changed = ignored;
+    var unused =
+        inspector
+            .listPrefix(prefix, cursor, PAGE_SIZE)
+            .thenAccept(
+                page ->
+                    events.execute(
+                        () -> {
+                          if (audit == audits) {
+                            compare(page, ignored);
+                          }
+                        }));
+  }
+
+  private void compare(List<LeaseStatus> page, Set<String> ignored) {
+    changed = null;
+    if (!differing.isEmpty()) {
+      restart();
+      return;
+    }
+    String last = page.size() < PAGE_SIZE ? "" : page.get(page.size() - 1).name();
+    tokens.keySet().stream()
+        .filter(name -> LeaseInspector.NAME_ORDER.compare(name, cursor) > 0)
+        .filter(name -> last.isEmpty() || LeaseInspector.NAME_ORDER.compare(name, last) <= 0)
+        .forEach(differing::add);
+    for (LeaseStatus lease : page) {
+      if (lease.revoked() || tokens.getOrDefault(lease.name(), -1L) == lease.fencingToken()) {
+        differing.remove(lease.name());
+      } else {
+        differing.add(lease.name());
+      }
+    }
+    differing.removeAll(ignored);
+    cursor = last;
+  }
+
+  /** A new watch reports only the held leases, so all known ones are first reported as free. */
+  private void restart() {
+    close();
+    for (String name : List.copyOf(tokens.keySet())) {
+      deliver(new LeaseEvent(LeaseEvent.Kind.FREE, name, null, null, 0));
+    }
+    open();
+    differing.clear();
+    onRestart.run();
+  }
+
+  @Override
+  public void close() {
+    generation++;
+    audits++;
+    watch.close();
+  }
+}

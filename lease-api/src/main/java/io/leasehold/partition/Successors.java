@@ -1,0 +1,128 @@
+package io.leasehold.partition;
+
+import io.leasehold.LeaseStatus;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
+
+/**
+ * Finds out which of the partitions on offer have a waiter. Watches do not report waiters, so this
+ * polls, less often the longer nobody comes. Confined to the worker's event queue.
+ */
+final class Successors {
+
+  /** Usually enough for the successor to queue. */
+  private static final Duration FIRST_DELAY = Duration.ofMillis(250);
+
+  /** Stays well below a remote client's limit of pending reads. */
+  private static final int READS_MAX = 64;
+
+  private final class Offer {
+    final int partition;
+    Duration delay = FIRST_DELAY;
+    long activeAt = clock.now();
+
+    Offer(int partition) {
+      this.partition = partition;
+    }
+
+    boolean isOpen() {
+      return equals(offers.get(partition));
+    }
+  }
+
+  private final IntFunction<CompletionStage<Optional<LeaseStatus>>> finder;
+  private final IntConsumer onQueued;
+  private final WorkerClock clock;
+  private final Timer timer;
+  private final Executor events;
+  private final Map<Integer, Offer> offers = new HashMap<>();
+  private final Queue<Offer> due = new ArrayDeque<>();
+  private final Set<Offer> reading = new HashSet<>();
+
+  Successors(
+      IntFunction<CompletionStage<Optional<LeaseStatus>>> finder,
+      IntConsumer onQueued,
+      WorkerClock clock,
+      Timer timer,
+      Executor events) {
+    this.finder = finder;
+    this.onQueued = onQueued;
+    this.clock = clock;
+    this.timer = timer;
+    this.events = events;
+  }
+
+  /**
+   * Replaces the partitions on offer, and renews each offer whose timer or response was dropped.
+   */
+  void offer(Set<Integer> partitions) {
+    long silenceMax = 2 * clock.ttl + clock.ticks(FIRST_DELAY);
+    offers
+        .values()
+        .removeIf(
+            it -> !partitions.contains(it.partition) || clock.since(it.activeAt) > silenceMax);
+    reading.removeIf(it -> !it.isOpen());
+    for (int partition : partitions) {
+      if (!offers.containsKey(partition)) {
+        Offer offer = new Offer(partition);
+        offers.put(partition, offer);
+        readLater(offer);
+      }
+    }
+    readDue();
+  }
+
+  private void readLater(Offer offer) {
+    offer.activeAt = clock.now();
+    var unused =
+        timer.schedule(
+            offer.delay,
+            () ->
+                events.execute(
+                    () -> {
+                      due.add(offer);
+                      readDue();
+                    }));
+  }
+
+  private void readDue() {
+    while (reading.size() < READS_MAX && !due.isEmpty()) {
+      Offer offer = due.remove();
+      if (offer.isOpen()) {
+        reading.add(offer);
+        var unused =
+            finder
+                .apply(offer.partition)
+                .handle(
+                    (lease, failure) ->
+                        failure == null && lease.filter(it -> it.waiters() > 0).isPresent())
+                .thenAccept(queued -> events.execute(() -> onResponse(offer, queued)));
+      }
+    }
+  }
+
+  private void onResponse(Offer offer, boolean queued) {
+    reading.remove(offer);
+    if (offer.isOpen() && queued) {
+      offers.remove(offer.partition);
+      onQueued.accept(offer.partition);
+    } else if (offer.isOpen()) {
+      if (clock.ticks(offer.delay) < clock.ttl / 4) {
+        offer.delay = offer.delay.multipliedBy(2);
+      }
+      readLater(offer);
+    }
+    readDue();
+  }
+}
