@@ -86,8 +86,8 @@ final class LockClient {
         stopped ? Duration.ZERO : mix.holdOfRecipe(ttl),
         () -> {
           grant.end();
-          var unused =
-              held.release().whenComplete((done, failure) -> later(Duration.ZERO, this::start));
+          var unused = held.release(); // not awaited, because a full heap can drop its callback
+          start();
         });
   }
 

@@ -45,7 +45,8 @@ final class PartitionWork implements AsyncPartitionTask {
         Map.of(Recipe.PARTITION.lease(context.partition()), context.fencingToken());
     RecordedGrant grant = RecordedGrant.start(holder, token, context::isHeld);
     Duration linger = mix.linger(ttl);
-    context.onCancel(() -> later(linger, () -> stop(grant, stopped, false)));
+    Runnable stop = () -> stop(grant, stopped, false); // allocated before the heap can be full
+    context.onCancel(() -> later(linger, stop));
     if (started++ % 3 == 0) {
       later(mix.untilFailure(), () -> stop(grant, stopped, true));
     } else {

@@ -51,7 +51,7 @@ final class RecipeWork {
     tasks = new PartitionWork(holder, ttl, mix);
   }
 
-  /** Joins the partitions' group and starts the clients. May be called again after a stop. */
+  /** Joins the partitions' group and starts the clients. */
   synchronized void start() {
     partitions =
         Partitions.builder(leases, settings("orders", holder.node(), ttl), Recipe.PARTITIONS)
@@ -72,21 +72,32 @@ final class RecipeWork {
     clients.forEach(LockClient::stop);
     Partitions worker = partitions;
     partitions = null;
-    pending.forEach(acquire -> acquire.cancel(false));
+    cancelAcquires();
     if (worker != null) {
       var unused = worker.shutdown();
     }
+  }
+
+  /**
+   * Stands in for the timeout of acquires that lost a step to a full heap. Their clients try again.
+   */
+  void cancelAcquires() {
+    pending.forEach(acquire -> acquire.cancel(false));
   }
 
   @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
   private <T> CompletionStage<T> tracked(CompletionStage<T> acquire) {
     CompletableFuture<T> future = acquire.toCompletableFuture();
     pending.add(future);
-    var unused = future.whenComplete((held, failure) -> pending.remove(future));
+
     if (partitions == null) {
       future.cancel(false);
     }
-    return future;
+    return future.whenComplete(
+        (held, failure) -> {
+          HeapExhaustion.awaitEnd();
+          pending.remove(future);
+        });
   }
 
   void forgetGrants() {

@@ -203,11 +203,9 @@ public final class WorkloadCommand implements Callable<Integer> {
     Runtime.getRuntime().halt(0);
   }
 
-  /** A full heap can drop a callback, and with it a recipe's next step, so the recipes pause. */
   private static void exhaustHeap(Duration length, Work work) {
-    work.recipes().stop();
     HeapExhaustion.run(length);
-    work.recipes().start();
+    work.recipes().cancelAcquires();
   }
 
   /** All that this node does with leases. Confined to the workload's timer. */
