@@ -10,8 +10,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,8 @@ public record GroupStatus(
   /** A participant's relation to the group. */
   public enum State {
     REGISTERED,
+    /** Reports that all its tasks fail. */
+    FAILING,
     /** Has no valid registration, but still holds a lease. */
     LEAVING,
     /** Gets no partitions, because its count or version is not the oldest worker's. */
@@ -95,11 +99,16 @@ public record GroupStatus(
     if (registered.isEmpty() && count.isEmpty()) {
       return Optional.empty();
     }
+    Set<String> failing =
+        list.apply(names.failing("")).stream()
+            .filter(it -> names.failingIn(it.name()).equals(it.owner()))
+            .map(LeaseStatus::owner)
+            .collect(Collectors.toSet());
     return Optional.of(
         new GroupStatus(
             group,
             count.orElse(null),
-            participants(registered, held, count),
+            participants(registered, failing, held, count),
             held.entrySet().stream().map(it -> grant(it.getKey(), it.getValue())).toList(),
             IntStream.range(0, count.orElse(0))
                 .filter(it -> !held.containsKey(it))
@@ -108,7 +117,10 @@ public record GroupStatus(
   }
 
   private static List<Participant> participants(
-      List<LeaseStatus> registered, Map<Integer, LeaseStatus> held, Optional<Integer> count) {
+      List<LeaseStatus> registered,
+      Set<String> failing,
+      Map<Integer, LeaseStatus> held,
+      Optional<Integer> count) {
     Map<String, List<Integer>> shares = new HashMap<>();
     held.forEach(
         (number, lease) ->
@@ -116,11 +128,15 @@ public record GroupStatus(
     Map<String, Participant> byId = new LinkedHashMap<>();
     for (LeaseStatus lease : registered) {
       Optional<Registration> settings = Registration.parse(lease.value());
-      State state =
-          settings.map(Registration::count).equals(count) ? State.REGISTERED : State.MISMATCHED;
-      byId.put(
-          lease.owner(),
-          participant(lease, lease.revoked() ? State.LEAVING : state, settings, shares));
+      State state;
+      if (lease.revoked()) {
+        state = State.LEAVING;
+      } else if (!settings.map(Registration::count).equals(count)) {
+        state = State.MISMATCHED;
+      } else {
+        state = failing.contains(lease.owner()) ? State.FAILING : State.REGISTERED;
+      }
+      byId.put(lease.owner(), participant(lease, state, settings, shares));
     }
     for (LeaseStatus lease : held.values()) {
       if (!byId.containsKey(lease.owner())) {

@@ -5,16 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.leasehold.LeaseLimits;
+import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.harness.wire.Wire;
+import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.partition.GroupStatus;
 import io.leasehold.partition.GroupStatus.Held;
 import io.leasehold.partition.GroupStatus.Participant;
 import io.leasehold.partition.GroupStatus.State;
+import io.leasehold.partition.Partitions;
+import io.leasehold.time.VirtualTime;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class PartitionsCommandTest {
@@ -110,6 +117,45 @@ final class PartitionsCommandTest {
             tuple("new", State.MISMATCHED),
             tuple("script", State.FOREIGN),
             tuple("gone", State.LEAVING));
+  }
+
+  @Test
+  void workerWhoseTasksAllFailIsShownAsFailing() {
+    VirtualTime time = new VirtualTime();
+    try (InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time)) {
+      for (String owner : List.of("a", "b", "broken")) {
+        Partitions.builder(cluster.node(owner), LeaseSettings.of("mail", owner, TTL), 12)
+            .timer(time)
+            .random(new SplittableRandom(owner.hashCode()))
+            .startAsync(
+                context -> {
+                  CompletableFuture<Void> ended = new CompletableFuture<>();
+                  context.onCancel(() -> ended.complete(null));
+                  if (owner.equals("broken")) {
+                    var unused =
+                        time.schedule(
+                            Duration.ofSeconds(3),
+                            () -> ended.completeExceptionally(new IOException("planned")));
+                  }
+                  return ended;
+                });
+      }
+      time.advance(Duration.ofSeconds(40));
+      cluster
+          .node("a")
+          .inspector()
+          .list("", 100)
+          .toCompletableFuture()
+          .join()
+          .forEach(lease -> leases.put(lease.name(), lease));
+    }
+
+    assertThat(find("mail").workers())
+        .extracting(Participant::node, Participant::state, it -> it.partitions().size())
+        .containsExactlyInAnyOrder(
+            tuple("a", State.REGISTERED, 6),
+            tuple("b", State.REGISTERED, 6),
+            tuple("broken", State.FAILING, 0));
   }
 
   @Test

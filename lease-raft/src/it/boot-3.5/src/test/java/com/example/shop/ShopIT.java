@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.example.support.JavaProcess;
 import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.memory.InMemoryLeases;
+import io.leasehold.partition.Partitions;
 import io.leasehold.singleton.Singleton;
 import java.io.IOException;
 import java.net.URI;
@@ -12,12 +15,15 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 
@@ -51,6 +57,49 @@ final class ShopIT {
   void reportsTheClusterStatus() {
     assertThat(actuator("leasehold"))
         .contains("\"role\":\"member\"", "\"members\":[{\"id\":\"n1\"", "\"role\":\"LEADER\"");
+  }
+
+  @Test
+  void namesUnownedPartitionsAndStaysUp() {
+    LeaseSettings settings = LeaseSettings.of("mail", "a", Duration.ofSeconds(1));
+    try (Partitions worker =
+        Partitions.builder(shop.getBean(LeaseProvider.class), settings, 3)
+            .maxPerWorker(0)
+            .start(context -> {})) {
+      shop.getBeanFactory().registerSingleton("mail", worker);
+
+      await()
+          .atMost(JavaProcess.TIMEOUT)
+          .untilAsserted(
+              () -> {
+                assertThat(actuator("health/leasehold"))
+                    .contains("\"status\":\"UP\"", "unowned partitions: 0-2");
+                assertThat(actuator("leasehold"))
+                    .contains("\"group\":\"mail\"", "\"unowned\":[0,1,2]");
+              });
+    }
+  }
+
+  @EnableAutoConfiguration
+  static class InMemory {
+
+    @Bean
+    LeaseProvider leases() {
+      return InMemoryLeases.create();
+    }
+  }
+
+  @Test
+  void readinessGroupWorksWithInMemoryLeases(@TempDir Path directory) throws IOException {
+    try (var application =
+        SingleNode.start(
+            InMemory.class,
+            directory,
+            "management.endpoint.health.probes.enabled=true",
+            "management.endpoint.health.group.readiness.include=readinessState,leasehold",
+            "management.endpoint.health.group.readiness.show-details=never")) {
+      assertThat(actuator(application, "health/readiness")).isEqualTo("{\"status\":\"UP\"}");
+    }
   }
 
   @Test
@@ -94,6 +143,8 @@ final class ShopIT {
     report.send();
 
     assertThat(report.sent()).isEqualTo(1);
+    assertThat(actuator("metrics/leasehold.events?tag=kind:taken-over")).contains("\"value\":0.0");
+    assertThat(actuator("metrics/leasehold.events?tag=kind:rescheduled")).contains("\"value\":1.0");
     assertThat(isHeld("daily-report")).isTrue();
   }
 
@@ -107,7 +158,11 @@ final class ShopIT {
   }
 
   private static String actuator(String path) {
-    String port = shop.getEnvironment().getRequiredProperty("local.server.port");
+    return actuator(shop, path);
+  }
+
+  private static String actuator(ConfigurableApplicationContext application, String path) {
+    String port = application.getEnvironment().getRequiredProperty("local.server.port");
     URI uri = URI.create("http://127.0.0.1:" + port + "/actuator/" + path);
     return HttpClient.newHttpClient()
         .sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
