@@ -18,6 +18,7 @@ final class Cluster implements Subject, AutoCloseable {
 
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration RECIPE_TIMEOUT = Duration.ofSeconds(90);
 
   /**
    * The parameters of a round.
@@ -41,6 +42,11 @@ final class Cluster implements Subject, AutoCloseable {
 
   /** Starts the processes and waits for a leader. The caller closes the cluster in any case. */
   void start(Path parent, List<Scenario> scenarios) throws IOException, InterruptedException {
+    start(parent, scenarios, true);
+  }
+
+  private void start(Path parent, List<Scenario> scenarios, boolean limitCallerHeap)
+      throws IOException, InterruptedException {
     Store store = candidate.store();
     boolean tls = scenarios.get(0).setting == Scenario.Setting.TLS;
     boolean remote = scenarios.stream().filter(this::supports).anyMatch(Scenario::isRemote);
@@ -53,7 +59,10 @@ final class Cluster implements Subject, AutoCloseable {
     int count = store.isEmbedded() ? Site.NODES + (remote ? 1 : 0) : 1;
     for (int i = 0; i < count; i++) {
       workers.add(
-          new WorkerProcess(candidate, new Site(store.name(), i, folder, ports, clientPorts, tls)));
+          new WorkerProcess(
+              candidate,
+              new Site(store.name(), i, folder, ports, clientPorts, tls),
+              limitCallerHeap || i < count - 1));
     }
     for (WorkerProcess worker : workers) {
       worker.receive(Boolean.class, START_TIMEOUT);
@@ -63,6 +72,26 @@ final class Cluster implements Subject, AutoCloseable {
     for (ProcessHandle process : processes) {
       cpu.add(process.pid());
     }
+  }
+
+  /**
+   * Starts the members and a JVM for remote callers, and returns the client ports. That JVM has the
+   * default heap, because each of Curator's waiters keeps a list of all the others.
+   */
+  int[] startForRecipes(Path parent) throws IOException, InterruptedException {
+    start(parent, List.of(Scenario.REMOTE_64), false);
+    WorkerProcess callers = workers.get(workers.size() - 1);
+    callers.send(new Worker.FindClientPorts());
+    return callers.receive(int[].class, TIMEOUT);
+  }
+
+  RecipeRound runRecipe(List<RecipeRow.Arrival> arrivals) throws IOException, InterruptedException {
+    leader(true);
+    WorkerProcess callers = workers.get(workers.size() - 1);
+    CpuTime before = cpu.read();
+    callers.send(new Worker.RunRecipe(arrivals, load.connections));
+    RecipeCalls.Outcome outcome = callers.receive(RecipeCalls.Outcome.class, RECIPE_TIMEOUT);
+    return new RecipeRound(arrivals, outcome, cpu.read().minus(before));
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 
 /** Builds and controls {@code delay-line.c}, which delays packets and syncs of a process tree. */
@@ -76,6 +77,28 @@ final class DelayLine {
     if (network != routed) {
       Programs.run(folder, "ip rule " + (network ? "add" : "del") + " pref 1 iif lo lookup 1");
       routed = network;
+    }
+  }
+
+  /** Delays only the packets that are sent from these ports, and from those of earlier calls. */
+  void delayResponses(int[] ports, Duration delay) throws IOException {
+    packetNanos = delay.toNanos();
+    set(false, false);
+    for (int port : ports) {
+      Programs.run(folder, "ip rule add pref 1 iif lo sport " + port + " lookup 1");
+      requireDelayed(port);
+    }
+  }
+
+  /** Connects several times, because a busy machine makes some undelayed attempts slow too. */
+  private void requireDelayed(int port) throws IOException {
+    for (int i = 0; i < 10; i++) {
+      long start = System.nanoTime();
+      new Socket(Site.HOST, port).close();
+      if (System.nanoTime() - start < packetNanos) {
+        throw new IOException(
+            "Port " + port + " responded without the delay; check that 'ip rule' supports sport");
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package io.leasehold.bench.compare;
 
 import io.leasehold.bench.load.Contender;
+import java.util.List;
 import java.util.Optional;
 
 /** One worker's access to a running store. */
@@ -13,6 +14,16 @@ public interface Endpoint {
    *     embedded member ignores it
    */
   Contender contender(int connection, String lease, String owner);
+
+  /** Creates a client's recipes, if the store {@linkplain Store#hasRecipes has them}. */
+  default RecipeLock recipeLock(int connection, String name) {
+    throw new UnsupportedOperationException("this endpoint has no recipes");
+  }
+
+  /** The ports on which the members serve the clients of {@link #recipeLock}. */
+  default List<Integer> clientPorts() {
+    throw new UnsupportedOperationException("this endpoint has no recipes");
+  }
 
   /** The leader's node number, from 0, or empty during an election. Called on worker 0 only. */
   Optional<Integer> leader();

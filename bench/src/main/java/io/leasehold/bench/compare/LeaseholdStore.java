@@ -3,6 +3,8 @@ package io.leasehold.bench.compare;
 import io.leasehold.LeaseSettings;
 import io.leasehold.bench.load.Contender;
 import io.leasehold.bench.load.NodeTarget;
+import io.leasehold.lock.LeaseSemaphore;
+import io.leasehold.lock.ReadWriteLease;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.raft.RemoteLeases;
@@ -36,14 +38,15 @@ final class LeaseholdStore implements Store {
   }
 
   @Override
+  public boolean hasRecipes() {
+    return true;
+  }
+
+  @Override
   public Endpoint open(Site site) {
     int node = site.worker();
     if (node == Site.NODES) {
-      return new Remote(
-          site.clientPorts().stream()
-              .map(port -> Site.HOST + ":" + port)
-              .collect(Collectors.joining(",")),
-          new HashMap<>());
+      return new Remote(site.clientPorts(), new HashMap<>());
     }
     List<Member> members =
         IntStream.range(0, Site.NODES)
@@ -64,14 +67,38 @@ final class LeaseholdStore implements Store {
   }
 
   /** Each client gets all seeds and chooses its member itself. */
-  private record Remote(String seeds, Map<Integer, RemoteLeases> clients) implements Endpoint {
+  private record Remote(List<Integer> clientPorts, Map<Integer, RemoteLeases> clients)
+      implements Endpoint {
 
     @Override
     public Contender contender(int connection, String lease, String owner) {
-      RemoteLeases client =
-          clients.computeIfAbsent(
-              connection, key -> RemoteLeases.connect(RemoteLeasesConfig.of(CLUSTER, seeds)));
-      return new NodeTarget.Handle(client.lease(LeaseSettings.of(lease, owner, TTL)));
+      return new NodeTarget.Handle(client(connection).lease(LeaseSettings.of(lease, owner, TTL)));
+    }
+
+    @Override
+    public RecipeLock recipeLock(int connection, String name) {
+      RemoteLeases client = client(connection);
+      LeaseSettings settings = LeaseSettings.of(name, "client" + connection, TTL);
+      ReadWriteLease lock = ReadWriteLease.of(client, settings);
+      LeaseSemaphore semaphore =
+          LeaseSemaphore.of(client, settings.withName(name + "-semaphore"), RecipeLock.PERMITS);
+      return (access, maxWait) ->
+          switch (access) {
+            case READ -> lock.acquireRead(maxWait);
+            case WRITE -> lock.acquireWrite(maxWait);
+            case PERMIT -> semaphore.acquire(maxWait);
+          };
+    }
+
+    private RemoteLeases client(int connection) {
+      return clients.computeIfAbsent(
+          connection, key -> RemoteLeases.connect(RemoteLeasesConfig.of(CLUSTER, seeds())));
+    }
+
+    private String seeds() {
+      return clientPorts.stream()
+          .map(port -> Site.HOST + ":" + port)
+          .collect(Collectors.joining(","));
     }
 
     @Override

@@ -23,6 +23,11 @@ public interface Store {
     return false;
   }
 
+  /** Whether the store's clients provide a {@link RecipeLock}. */
+  default boolean hasRecipes() {
+    return false;
+  }
+
   /** Starts one worker's part of the store, which runs until the worker exits. */
   Endpoint open(Site site);
 

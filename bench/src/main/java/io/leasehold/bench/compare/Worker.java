@@ -41,7 +41,9 @@ final class Worker {
     @JsonSubTypes.Type(FindLeader.class),
     @JsonSubTypes.Type(Prepare.class),
     @JsonSubTypes.Type(Run.class),
-    @JsonSubTypes.Type(RunPaced.class)
+    @JsonSubTypes.Type(RunPaced.class),
+    @JsonSubTypes.Type(FindClientPorts.class),
+    @JsonSubTypes.Type(RunRecipe.class)
   })
   sealed interface Request {}
 
@@ -57,6 +59,12 @@ final class Worker {
   /** Runs one cycle per period, and returns the {@link PacedCycles#run latencies}. */
   record RunPaced(CallerId caller, long start, long period, int cycles) implements Request {}
 
+  /** Returns the {@link Endpoint#clientPorts}. */
+  record FindClientPorts() implements Request {}
+
+  /** Runs calls and returns their {@link RecipeCalls.Outcome}. */
+  record RunRecipe(List<RecipeRow.Arrival> arrivals, int connections) implements Request {}
+
   record CallerId(int number, int connection, Names names) {}
 
   /** The leases that a caller uses. */
@@ -68,6 +76,7 @@ final class Worker {
 
   private final int number;
   private final Endpoint endpoint;
+  private final RecipeCalls recipeCalls;
   private final Map<CallerId, Contender> contenders = new HashMap<>();
 
   private Worker(Site site) {
@@ -78,6 +87,7 @@ final class Worker {
             .findFirst()
             .orElseThrow()
             .open(site);
+    recipeCalls = new RecipeCalls(endpoint);
   }
 
   public static void main(String[] args) {
@@ -120,6 +130,12 @@ final class Worker {
     if (request instanceof RunPaced paced) {
       return new PacedCycles(System::nanoTime, LockSupport::parkNanos)
           .run(contender(paced.caller), paced.start, paced.period, paced.cycles);
+    }
+    if (request instanceof FindClientPorts) {
+      return endpoint.clientPorts();
+    }
+    if (request instanceof RunRecipe recipe) {
+      return recipeCalls.run(recipe.arrivals, recipe.connections);
     }
     Run run = (Run) request;
     Executor backoff = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);

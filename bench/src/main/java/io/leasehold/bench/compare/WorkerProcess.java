@@ -27,9 +27,9 @@ final class WorkerProcess {
   private int outstanding;
 
   /** Starts a worker, whose first response reports that its endpoint is open. */
-  WorkerProcess(Candidate candidate, Site site) throws IOException {
+  WorkerProcess(Candidate candidate, Site site, boolean limitHeap) throws IOException {
     name = site.folder().getFileName() + "-" + site.worker();
-    List<String> options = new ArrayList<>(List.of(HEAP));
+    List<String> options = new ArrayList<>(limitHeap ? List.of(HEAP) : List.of());
     candidate.jvmOptions().forEach(option -> options.add(option.replace("{}", name)));
     ProcessBuilder builder =
         new ProcessBuilder(Programs.java(options, candidate.classPath(), Worker.class))

@@ -13,6 +13,9 @@ final class CompareTest {
   @CsvSource({
     "--stores=redis, Unknown store 'redis'",
     "--rows=leader-2, leader-64",
+    "--recipes=mutex, read-write",
+    "--recipes --stores=floor, No recipes for store 'floor'",
+    "--recipes --rows=dc-1, --rows does not apply",
     "--rounds=0, --rounds is 0",
     "--duration=1ms, at least 50ms",
     "--build=old=missing.jar, No Leasehold classes in 'missing.jar'",
@@ -23,7 +26,7 @@ final class CompareTest {
   void invalidOptionIsRejectedBeforeAnyStoreStarts(String option, String message) {
     StringWriter errors = new StringWriter();
 
-    int exit = Compare.commandLine().setErr(new PrintWriter(errors)).execute(option);
+    int exit = Compare.commandLine().setErr(new PrintWriter(errors)).execute(option.split(" "));
 
     assertThat(exit).isEqualTo(2);
     assertThat(errors.toString().lines().findFirst().orElseThrow()).contains(message);

@@ -2,6 +2,7 @@ package io.leasehold.bench.compare.peers;
 
 import io.leasehold.bench.compare.Certificates;
 import io.leasehold.bench.compare.Endpoint;
+import io.leasehold.bench.compare.RecipeLock;
 import io.leasehold.bench.compare.Site;
 import io.leasehold.bench.compare.Store;
 import io.leasehold.bench.load.Contender;
@@ -16,8 +17,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
+import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
+import org.apache.curator.framework.recipes.locks.Lease;
 import org.apache.zookeeper.client.FourLetterWordMain;
 import org.apache.zookeeper.common.X509Exception;
 
@@ -31,6 +38,11 @@ public final class ZooKeeper implements Store {
   @Override
   public String name() {
     return "zookeeper";
+  }
+
+  @Override
+  public boolean hasRecipes() {
+    return true;
   }
 
   @Override
@@ -89,12 +101,42 @@ public final class ZooKeeper implements Store {
     }
 
     @Override
+    public RecipeLock recipeLock(int connection, String name) {
+      CuratorFramework client = client(connection);
+      // Each call has its own instance: the waiters of a shared one wake each other, and set their
+      // watches one at a time under its monitor.
+      return (access, maxWait) -> {
+        if (access == RecipeLock.Access.PERMIT) {
+          Lease permit =
+              new InterProcessSemaphoreV2(client, "/" + name + "-semaphore", RecipeLock.PERMITS)
+                  .acquire(maxWait.toNanos(), TimeUnit.NANOSECONDS);
+          if (permit != null) {
+            return permit;
+          }
+        } else {
+          var lock = new InterProcessReadWriteLock(client, "/" + name);
+          InterProcessMutex side =
+              access == RecipeLock.Access.READ ? lock.readLock() : lock.writeLock();
+          if (side.acquire(maxWait.toNanos(), TimeUnit.NANOSECONDS)) {
+            return side::release;
+          }
+        }
+        throw new TimeoutException();
+      };
+    }
+
+    @Override
+    public List<Integer> clientPorts() {
+      return servers.stream().map(server -> URI.create("//" + server).getPort()).toList();
+    }
+
+    @Override
     public Optional<Integer> leader() {
       return IntStream.range(0, Site.NODES).filter(this::isLeader).boxed().findFirst();
     }
 
     private boolean isLeader(int node) {
-      int port = URI.create("//" + servers.get(node)).getPort();
+      int port = clientPorts().get(node);
       try {
         return FourLetterWordMain.send4LetterWord(Site.HOST, port, "srvr").contains("Mode: leader");
       } catch (IOException | X509Exception unavailable) {
