@@ -48,6 +48,10 @@ record Deployment(
 
   /** Throws if the store has a holder or a waiter. */
   void checkNothingIsHeld() {
+    checkEmpty(group);
+  }
+
+  static void checkEmpty(SimulatedGroup group) {
     MapLeaseTable.Contents table = group.leaderTable().contents();
     if (!table.leases().isEmpty() || !table.claims().isEmpty()) {
       throw new Violation(Rule.NO_ORPHAN, "all users have ended, but left " + table.leases());
