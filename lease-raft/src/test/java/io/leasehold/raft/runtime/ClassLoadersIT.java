@@ -18,8 +18,11 @@ import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.TimeoutTimer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Starts and closes a cluster in each of five class loaders, like overlapping redeployments. */
+@Execution(ExecutionMode.CONCURRENT)
 final class ClassLoadersIT {
 
   @Test

@@ -14,10 +14,13 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Fails a start at several stages, as an incompatible Micrometer would, by throwing for a meter.
  */
+@Execution(ExecutionMode.CONCURRENT)
 final class FailedStartIT {
 
   @Test

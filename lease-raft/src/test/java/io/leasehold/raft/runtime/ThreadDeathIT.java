@@ -15,8 +15,11 @@ import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.util.TimeoutTimer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Ends one essential thread per node. None of them reaches the node as an exception. */
+@Execution(ExecutionMode.CONCURRENT)
 final class ThreadDeathIT {
 
   @Test
