@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
-import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.FreeMembers;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,11 +39,10 @@ final class BlockingCallbacksIT {
   @BeforeAll
   static void start(@TempDir Path directory) {
     int port = FreeMembers.named("clients").port();
-    RaftLeasesConfig config =
-        RaftLeasesConfig.of("shop", "n1", List.of(FreeMembers.named("n1")), directory)
+    MemberConfig config =
+        MemberConfig.of("shop", "n1", List.of(FreeMembers.named("n1")), directory)
             .withRequestTimeout(LIMIT);
-    ClientPortConfig clients = ClientPortConfig.of(port);
-    member = RaftLeases.start(config.withStore(config.store().withClientPort(clients)));
+    member = RaftLeases.start(config.withEphemeralPort().withClientPort(port));
     remote = RemoteLeasesConfig.of("shop", "127.0.0.1:" + port).withRequestTimeout(LIMIT);
   }
 

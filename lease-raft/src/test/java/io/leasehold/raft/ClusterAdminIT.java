@@ -255,7 +255,8 @@ final class ClusterAdminIT {
         .untilAsserted(() -> assertThat(directory.resolve("n2/backup.new")).isEmptyDirectory());
 
     MemberConfig restored =
-        MemberConfig.of("next", "r1", List.of(FreeMembers.named("r1")), directory.resolve("r1"));
+        MemberConfig.of("next", "r1", List.of(FreeMembers.named("r1")), directory.resolve("r1"))
+            .withEphemeralPort();
     RaftLeases.restore(file, restored);
     try (RaftLeases next = RaftLeases.start(restored)) {
       assertThat(join(next.inspector().find("lease-999"))).isPresent();
@@ -305,6 +306,7 @@ final class ClusterAdminIT {
     String seeds = "127.0.0.1:%s,127.0.0.1:%s".formatted(FreeMembers.named("closed").port(), port);
     MemberConfig config =
         MemberConfig.of("dev", "d1", List.of(FreeMembers.named("d1")), directory.resolve("d1"))
+            .withEphemeralPort()
             .withClientPort(port);
     ClusterAdmin admin = ClusterAdmin.connect(RemoteLeasesConfig.of("dev", seeds));
 

@@ -310,6 +310,7 @@ final class ConnectionProblemsIT {
 
   private MemberConfig member() {
     return MemberConfig.of("dev", "n1", List.of(FreeMembers.named("n1")), directory.resolve("n1"))
+        .withEphemeralPort()
         .withClientPort(port);
   }
 

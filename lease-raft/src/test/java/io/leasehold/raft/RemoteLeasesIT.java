@@ -16,7 +16,6 @@ import io.leasehold.holder.CuttableLink;
 import io.leasehold.partition.Partitions;
 import io.leasehold.shedlock.LeaseLockProvider;
 import io.leasehold.singleton.Singleton;
-import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
@@ -140,7 +139,7 @@ final class RemoteLeasesIT {
   void waitsForItsOwnClusterAndFollowsItWhenItIsRecreated(@TempDir Path directory) {
     int ownPort = FreeMembers.named("own").port();
     int otherPort = FreeMembers.named("other").port();
-    RaftLeasesConfig own = singleNode(directory.resolve("own"), ownPort);
+    MemberConfig own = singleNode(directory.resolve("own"), ownPort);
     RaftLeases member = RaftLeases.start(own);
     RemoteLeases client =
         connect(
@@ -169,9 +168,8 @@ final class RemoteLeasesIT {
     }
   }
 
-  private static RaftLeasesConfig singleNode(Path directory, int clientPort) {
-    RaftLeasesConfig single = SingleNodeConfig.of(directory).asRecord();
-    return single.withStore(single.store().withClientPort(ClientPortConfig.of(clientPort)));
+  private static MemberConfig singleNode(Path directory, int clientPort) {
+    return SingleNodeConfig.of(directory).withClientPort(clientPort);
   }
 
   @Test

@@ -88,7 +88,7 @@ final class BackupIT {
     StoreConfig alone =
         StoreConfig.of("single", "n1", members.subList(0, 1), root.resolve("single"));
     StoreNode.restore(file, alone);
-    try (StoreNode node = StoreNode.start(alone)) {
+    try (StoreNode node = SingleNodes.start(alone)) {
       get(node.backup(other), LIMIT);
     }
     StoreNode.restore(file, config("n1"));

@@ -253,7 +253,7 @@ final class ClientPortIT {
   @Test
   void aClosingMemberTellsItsClientsAndEndsItsThreads() throws Exception {
     RawClient client;
-    try (StoreNode node = StoreNode.start(single("solo", ClientPortConfig.of(port("solo"))))) {
+    try (StoreNode node = SingleNodes.start(single("solo", ClientPortConfig.of(port("solo"))))) {
       client = dial(port("solo"), Optional.empty());
       assertThat(client.ask(hello("test", "a")).getWelcome().getNode()).isEqualTo("client/a");
       assertThat(node.connectedClients()).isOne();

@@ -60,7 +60,7 @@ record ClusterLifecycle(Path root, List<Member> members, UnaryOperator<StoreConf
     }
     StoreConfig restored = StoreConfig.of("new", "n1", members.subList(0, 1), root.resolve("new"));
     StoreNode.restore(backup, restored);
-    try (StoreNode node = StoreNode.start(restored)) {
+    try (StoreNode node = SingleNodes.start(restored)) {
       assertHasLeases(node, 5);
     }
   }

@@ -34,7 +34,7 @@ final class DirectoryLayoutsIT {
   @BeforeAll
   static void createSamples() throws Exception {
     for (String name : List.of("nightly", "second")) {
-      try (StoreNode node = StoreNode.start(config("shop", samples.resolve(name)))) {
+      try (StoreNode node = SingleNodes.start(config("shop", samples.resolve(name)))) {
         Client holder = new Client(1);
         holder.open(node, TTL);
         holder.call(node, acquire(name, TTL, 1));
@@ -159,7 +159,7 @@ final class DirectoryLayoutsIT {
   }
 
   private List<String> leasesAfterStart(String cluster, String path) throws Exception {
-    try (StoreNode node = StoreNode.start(config(cluster, root.resolve(path)))) {
+    try (StoreNode node = SingleNodes.start(config(cluster, root.resolve(path)))) {
       long index = new Client(2).open(node, TTL).index();
       return get(node.readAt(index), LIMIT).all().leases().stream()
           .map(each -> each.lease().name())

@@ -82,7 +82,7 @@ final class HostLimitsIT {
                   assertThat(text)
                       .contains("out of file descriptors", "ulimit -n")
                       .doesNotContain("disk", "empty"));
-      try (StoreNode node = StoreNode.start(config)) {
+      try (StoreNode node = SingleNodes.start(config)) {
         assertServes(node);
       }
     }

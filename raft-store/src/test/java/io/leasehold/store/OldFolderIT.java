@@ -211,7 +211,7 @@ final class OldFolderIT {
 
     assertThat(BackupReport.read(backup))
         .contains(new BackupReport(contents.index(), 3, true, TTL));
-    try (StoreNode node = StoreNode.start(config)) {
+    try (StoreNode node = SingleNodes.start(config)) {
       assertHoldsTheValues(node, new Client(11));
     }
   }
@@ -256,7 +256,7 @@ final class OldFolderIT {
 
   private static void assertHoldsTheFixture(StoreConfig config) throws Exception {
     for (int start = 1; start <= 2; start++) {
-      try (StoreNode node = StoreNode.start(config)) {
+      try (StoreNode node = SingleNodes.start(config)) {
         Client client = new Client(10 + start);
         long index = client.open(node, TTL).index();
         List<LeaseReading> held = get(node.readAt(index), LIMIT).all().leases();

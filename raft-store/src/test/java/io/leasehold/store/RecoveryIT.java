@@ -130,7 +130,7 @@ final class RecoveryIT {
 
     StoreConfig config = alone("new", root.resolve("n1"));
     StoreNode.restore(file, config);
-    try (StoreNode node = StoreNode.start(config)) {
+    try (StoreNode node = SingleNodes.start(config)) {
       assertAllLeasesAndGreaterTokens(node);
     }
     assertThat(BackupReport.read(file)).hasValue(new BackupReport(index, LEASES, false, TTL));

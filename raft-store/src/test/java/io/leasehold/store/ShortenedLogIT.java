@@ -55,7 +55,7 @@ final class ShortenedLogIT {
   }
 
   private static StoreNode start(Path folder) {
-    return StoreNode.start(StoreConfig.of("test", "n1", MEMBERS, folder));
+    return SingleNodes.start(StoreConfig.of("test", "n1", MEMBERS, folder));
   }
 
   @BeforeEach

@@ -54,7 +54,7 @@ final class StoreStartIT {
     StoreNode.start(StoreConfig.of("c", "n1", others, folder("n1"))).close();
 
     assertThat(folder("n1").resolve("node.properties")).content().isNotEqualTo(before);
-    StoreNode.start(alone("c", others)).close();
+    SingleNodes.start(alone("c", others)).close();
     try (StoreNode alone = StoreNode.start(alone("c", members))) {
       assertThat(alone.status().waitsFor()).as("it is in its group for ever").isEmpty();
     }
@@ -134,7 +134,7 @@ final class StoreStartIT {
       Files.createFile(folder(name).resolve(".gitkeep"));
     }
     Path backup = root.resolve("backup.zip");
-    try (StoreNode node = StoreNode.start(alone("c"))) {
+    try (StoreNode node = SingleNodes.start(alone("c"))) {
       new Client(1).open(node, Duration.ofMinutes(1));
       StoreCluster.get(node.backup(backup), StoreCluster.LIMIT);
     }
@@ -153,7 +153,7 @@ final class StoreStartIT {
 
   @Test
   void inaccessibleRaftStateIsNotReportedAsLost() throws IOException {
-    StoreNode.start(alone("c")).close();
+    SingleNodes.start(alone("c")).close();
     Path current = only(folder("alone"), "current");
     Files.move(current, root.resolve("unmounted"));
     Files.createSymbolicLink(current, root.resolve("volume"));
@@ -183,7 +183,7 @@ final class StoreStartIT {
 
   @Test
   void aFolderThatHasForgottenItsVoteIsRefused() throws IOException {
-    StoreNode.start(alone("c")).close();
+    SingleNodes.start(alone("c")).close();
     Path raft = folder("alone").resolve("raft");
     Path meta;
     try (Stream<Path> all = Files.walk(raft)) {
@@ -198,7 +198,7 @@ final class StoreStartIT {
 
   @Test
   void aTableThatIsCorruptIsRefused() throws IOException {
-    StoreNode.start(alone("c")).close();
+    SingleNodes.start(alone("c")).close();
     Files.writeString(folder("alone").resolve("table/CURRENT"), "garbage");
 
     assertThatThrownBy(() -> StoreNode.start(alone("c")))
@@ -220,7 +220,7 @@ final class StoreStartIT {
                 .formatted(table, table));
 
     StoreCluster.delete(table);
-    try (StoreNode node = StoreNode.start(alone)) {
+    try (StoreNode node = SingleNodes.start(alone)) {
       BatchReply opened = new Client(9).open(node, Duration.ofMinutes(1));
       assertThat(StoreCluster.get(node.readAt(opened.index()), StoreCluster.LIMIT).all().leases())
           .hasSize(75);
@@ -235,7 +235,7 @@ final class StoreStartIT {
   /** Each run closes a segment of the log, and only whole ones are purged. */
   private static void fillAndPurge(StoreConfig config) throws Exception {
     for (int run = 0; run < 3; run++) {
-      try (StoreNode node = StoreNode.start(config)) {
+      try (StoreNode node = SingleNodes.start(config)) {
         Client client = new Client(run + 1);
         client.open(node, Duration.ofMinutes(1));
         for (int i = 1; i <= 25; i++) {
@@ -255,7 +255,7 @@ final class StoreStartIT {
   @Test
   void aLogThatIsCorruptIsRefusedUntilItIsPutRightAndOneThatIsTornIsMended() throws IOException {
     StoreConfig alone = alone("c1");
-    try (StoreNode node = StoreNode.start(alone)) {
+    try (StoreNode node = SingleNodes.start(alone)) {
       new Client(1).open(node, Duration.ofMinutes(1));
     }
     Path segment = openSegment(folder("alone"));
@@ -289,7 +289,7 @@ final class StoreStartIT {
   void aVoteThatWasDestroyedIsReplacedOnlyWhereItsTermIsNoted() throws Exception {
     StoreConfig alone = alone("c1");
     long term;
-    try (StoreNode node = StoreNode.start(alone)) {
+    try (StoreNode node = SingleNodes.start(alone)) {
       new Client(1).open(node, Duration.ofMinutes(1));
       Files.write(only(folder("alone"), "raft-meta"), new byte[0]);
       await("the vote is missed")

@@ -205,7 +205,7 @@ final class TlsIT {
             "soon", "ca", "leasehold:test/n1", "-startdate", "-9d", "-validity", "10");
     Member member = FreeMembers.named("n1");
     StoreConfig config = StoreConfig.of("test", "n1", List.of(member), root.resolve("n1"));
-    try (StoreNode node = StoreNode.start(config.withTls(soon))) {
+    try (StoreNode node = SingleNodes.start(config.withTls(soon))) {
       assertThat(node.status().warning())
           .hasValueSatisfying(
               warning -> assertThat(warning).contains("is valid until").endsWith("renew it"));
@@ -239,7 +239,7 @@ final class TlsIT {
     Member member = FreeMembers.named("n1");
     StoreConfig config =
         StoreConfig.of("test", "n1", List.of(member), root.resolve("n1")).withTls(own);
-    try (StoreNode node = StoreNode.start(config)) {
+    try (StoreNode node = SingleNodes.start(config)) {
       Files.writeString(own.certificates(), "half of it");
       new StoreCluster.Client(1).open(node, Duration.ofMinutes(1));
 
@@ -256,7 +256,7 @@ final class TlsIT {
     Member member = FreeMembers.named("n1");
     StoreConfig config =
         StoreConfig.of("test", "n1", List.of(member), root.resolve("n1")).withTls(own);
-    try (StoreNode node = StoreNode.start(config)) {
+    try (StoreNode node = SingleNodes.start(config)) {
       Path pipe = root.resolve("pipe");
       assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
       Files.move(pipe, own.certificates(), StandardCopyOption.REPLACE_EXISTING);

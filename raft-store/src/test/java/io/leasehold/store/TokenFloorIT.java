@@ -109,7 +109,7 @@ final class TokenFloorIT {
   }
 
   private static StoreOptions floor(long floor) {
-    return StoreOptions.DEFAULT.withFencingTokenFloor(floor);
+    return SingleNodes.OPTIONS.withFencingTokenFloor(floor);
   }
 
   private long startAndGrant(StoreConfig config, long floor) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
+import io.leasehold.store.SingleNodes;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreNode;
 import io.leasehold.store.codec.BatchCodec;
@@ -42,7 +43,7 @@ final class RawMessageIT {
   void start() throws Exception {
     Member member = FreeMembers.named("n1");
     config = StoreConfig.of("raw", "n1", List.of(member), root.resolve("n1"));
-    node = StoreNode.start(config);
+    node = SingleNodes.start(config);
     RaftPeerId peer;
     try (MemberLink stranger = link(member, "stranger")) {
       peer = stranger.fetchInfo(Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS).peer();

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
+import io.leasehold.store.SingleNodes;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreNode;
 import io.leasehold.store.TestCertificates;
@@ -132,7 +133,7 @@ final class RefusedPeersIT {
   }
 
   private void start(StoreConfig config) {
-    node = StoreNode.start(config);
+    node = SingleNodes.start(config);
     Batch opening =
         Batch.of(
             SESSION, 1, List.of(new Command.OpenSession(NODE, Duration.ofMinutes(5).toNanos())));

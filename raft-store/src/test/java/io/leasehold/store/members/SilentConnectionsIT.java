@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
 import io.leasehold.store.PeerRefusal;
+import io.leasehold.store.SingleNodes;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreNode;
 import io.leasehold.store.TestCertificates;
@@ -89,7 +90,7 @@ final class SilentConnectionsIT {
   }
 
   private static void check(StoreConfig config, Optional<SslContext> tls) throws Exception {
-    try (StoreNode node = StoreNode.start(config);
+    try (StoreNode node = SingleNodes.start(config);
         Stranger stranger = new Stranger(config.self())) {
       Batch opening =
           Batch.of(

@@ -1,0 +1,16 @@
+package io.leasehold.store;
+
+/**
+ * Starts one-member clusters without the wait for calls from an existing cluster, which takes 2 s.
+ * Use it only for a member on a new port from {@link FreeMembers}.
+ */
+public final class SingleNodes {
+
+  public static final StoreOptions OPTIONS = StoreOptions.DEFAULT.withEphemeralPort();
+
+  private SingleNodes() {}
+
+  public static StoreNode start(StoreConfig config) {
+    return StoreNode.start(config, OPTIONS);
+  }
+}
