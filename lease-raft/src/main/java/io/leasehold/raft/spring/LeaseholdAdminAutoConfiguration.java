@@ -3,6 +3,7 @@ package io.leasehold.raft.spring;
 import io.leasehold.raft.ClusterAdmin;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
@@ -17,15 +18,24 @@ public final class LeaseholdAdminAutoConfiguration {
   @Lazy // like the provider, if the application defines it so
   @ConditionalOnSingleCandidate(RaftLeases.class)
   @ConditionalOnMissingBean
-  ClusterAdmin leaseholdClusterAdmin(RaftLeases leases) {
-    return leases.admin();
+  ClusterAdmin leaseholdClusterAdmin(
+      ObjectProvider<RaftLeases> members, ObjectProvider<RemoteLeases> clients) {
+    return admin(members, clients);
   }
 
   @Bean("leaseholdClusterAdmin")
   @Lazy
   @ConditionalOnSingleCandidate(RemoteLeases.class)
   @ConditionalOnMissingBean
-  ClusterAdmin remoteClusterAdmin(RemoteLeases leases) {
-    return leases.admin();
+  ClusterAdmin remoteClusterAdmin(
+      ObjectProvider<RaftLeases> members, ObjectProvider<RemoteLeases> clients) {
+    return admin(members, clients);
+  }
+
+  /** {@link RunTimeRole} may have replaced the provider that matched the condition. */
+  private static ClusterAdmin admin(
+      ObjectProvider<RaftLeases> members, ObjectProvider<RemoteLeases> clients) {
+    RaftLeases member = members.getIfUnique();
+    return member != null ? member.admin() : clients.getObject().admin();
   }
 }

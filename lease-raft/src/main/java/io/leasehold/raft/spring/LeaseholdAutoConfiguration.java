@@ -4,6 +4,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RaftLeasesConfig;
+import io.leasehold.raft.Role;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -67,5 +68,10 @@ public final class LeaseholdAutoConfiguration {
       builder.metersByLease();
     }
     return builder.start();
+  }
+
+  @Bean
+  static RunTimeRole leaseholdRunTimeRole(Environment environment) {
+    return new RunTimeRole(Role.MEMBER, environment);
   }
 }

@@ -3,6 +3,7 @@ package io.leasehold.raft.spring;
 import io.leasehold.LeaseProvider;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.raft.Role;
 import io.leasehold.raft.RoleChoice;
 import io.leasehold.store.Member;
 import io.leasehold.store.guard.TlsCheck;
@@ -80,5 +81,10 @@ public final class LeaseholdRemoteAutoConfiguration {
       builder.metersByLease();
     }
     return builder.connect();
+  }
+
+  @Bean
+  static RunTimeRole leaseholdRunTimeRole(Environment environment) {
+    return new RunTimeRole(Role.CLIENT, environment);
   }
 }

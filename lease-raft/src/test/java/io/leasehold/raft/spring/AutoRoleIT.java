@@ -1,6 +1,7 @@
 package io.leasehold.raft.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
@@ -30,10 +31,13 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -135,6 +139,35 @@ final class AutoRoleIT {
       await().atMost(LIMIT).until(() -> callbacks.get() > 0);
       await().until(() -> meters.find("leasehold.acquires").tag("lease", id).timer() != null);
     }
+  }
+
+  /** Changes the id after the conditions were evaluated, as ahead-of-time processing does. */
+  @ParameterizedTest
+  @CsvSource({"n4, n1, member", "n1, n4, client"})
+  void roleFollowsTheIdAtRunTime(String atBuild, String atRun, String role) throws Exception {
+    ConfigurableApplicationContext context =
+        closing(
+            new SpringApplicationBuilder(Application.class)
+                .properties(new HashMap<String, Object>(properties(atBuild)))
+                .properties("spring.main.banner-mode=off")
+                .initializers(
+                    it ->
+                        it.addBeanFactoryPostProcessor(
+                            beans ->
+                                TestPropertyValues.of(
+                                        "leasehold.id=" + atRun,
+                                        "leasehold.members=" + members.get(0).text(),
+                                        "leasehold.request-timeout=1s")
+                                    .applyTo(it)))
+                .run());
+    LeaseProvider leases = context.getBean(LeaseProvider.class);
+
+    assertThat(leases).isInstanceOf(role.equals("member") ? RaftLeases.class : RemoteLeases.class);
+    assertThat(context.getBeansOfType(ClusterAdmin.class)).hasSize(1);
+    assertThat(status(context)).containsEntry("role", role);
+    context.close();
+    assertThatThrownBy(() -> leases.lease(LeaseSettings.of("a", "a", LIMIT)))
+        .isInstanceOf(IllegalStateException.class);
   }
 
   @Test

@@ -1,0 +1,129 @@
+package io.leasehold.raft.spring;
+
+import io.leasehold.raft.MemberConfig;
+import io.leasehold.raft.RaftLeases;
+import io.leasehold.raft.RaftLeasesConfig;
+import io.leasehold.raft.RemoteLeases;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.raft.Role;
+import io.leasehold.raft.RoleChoice;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.core.env.Environment;
+
+/**
+ * Replaces the auto-configured provider if {@code leasehold.role} now selects the other role.
+ * Ahead-of-time processing evaluates conditions on the build host, but runs this at each start.
+ */
+final class RunTimeRole implements BeanFactoryPostProcessor {
+
+  private final Role configured;
+  private final Environment environment;
+
+  /** Takes the role that the conditions selected. */
+  RunTimeRole(Role configured, Environment environment) {
+    this.configured = configured;
+    this.environment = environment;
+  }
+
+  @Override
+  public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+    Role chosen = RoleProperty.choice(environment).map(RoleChoice::chosen).orElse(configured);
+    if (chosen == configured) {
+      return;
+    }
+    if (chosen == Role.MEMBER) {
+      remove(beans, "remoteLeases", "remoteLeasesConfig");
+      defineMember(beans);
+    } else {
+      remove(beans, "raftLeases", "raftLeasesConfig", "leaseholdMemberConfig");
+      defineClient(beans);
+    }
+  }
+
+  private void defineMember(ConfigurableListableBeanFactory beans) {
+    var member = new LeaseholdAutoConfiguration();
+    if (isMissing(MemberConfig.class, beans)) {
+      define(
+          beans,
+          "raftLeasesConfig",
+          RaftLeasesConfig.class,
+          () ->
+              member.raftLeasesConfig(
+                  beans.getBean(LeaseholdProperties.class),
+                  Binder.get(environment).bindOrCreate("leasehold", ClientPortProperties.class),
+                  environment,
+                  beans.getBeanProvider(SslBundles.class)));
+    }
+    define(
+        beans,
+        "leaseholdMemberConfig",
+        MemberConfig.class,
+        () -> member.leaseholdMemberConfig(beans.getBean(RaftLeasesConfig.class), environment));
+    define(
+        beans,
+        "raftLeases",
+        RaftLeases.class,
+        () ->
+            member.raftLeases(
+                beans.getBean(MemberConfig.class),
+                beans.getBean(LeaseholdProperties.class),
+                beans.getBeanProvider(MeterRegistry.class),
+                environment));
+  }
+
+  private void defineClient(ConfigurableListableBeanFactory beans) {
+    var client = new LeaseholdRemoteAutoConfiguration();
+    define(
+        beans,
+        "remoteLeasesConfig",
+        RemoteLeasesConfig.class,
+        () ->
+            client.remoteLeasesConfig(
+                beans.getBean(LeaseholdProperties.class),
+                Binder.get(environment).bindOrCreate("leasehold.tls", ClientKeyProperties.class),
+                environment,
+                beans.getBeanProvider(SslBundles.class)));
+    define(
+        beans,
+        "remoteLeases",
+        RemoteLeases.class,
+        () ->
+            client.remoteLeases(
+                beans.getBean(RemoteLeasesConfig.class),
+                beans.getBean(LeaseholdProperties.class),
+                beans.getBeanProvider(MeterRegistry.class),
+                environment));
+  }
+
+  /** The configurations only become lazy, because the application's own may have the same names. */
+  private static void remove(
+      ConfigurableListableBeanFactory beans, String provider, String... configurations) {
+    ((BeanDefinitionRegistry) beans).removeBeanDefinition(provider);
+    for (String name : configurations) {
+      if (beans.containsBeanDefinition(name)) {
+        beans.getBeanDefinition(name).setLazyInit(true);
+      }
+    }
+  }
+
+  /** Defines an eager bean, unless the application has one of this type. */
+  private static <T> void define(
+      ConfigurableListableBeanFactory beans, String name, Class<T> type, Supplier<T> factory) {
+    if (isMissing(type, beans)) {
+      RootBeanDefinition definition = new RootBeanDefinition(type, factory);
+      definition.setLazyInit(false);
+      ((BeanDefinitionRegistry) beans).registerBeanDefinition(name, definition);
+    }
+  }
+
+  private static boolean isMissing(Class<?> type, ConfigurableListableBeanFactory beans) {
+    return beans.getBeanNamesForType(type, true, false).length == 0;
+  }
+}
