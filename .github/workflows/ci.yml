@@ -28,7 +28,7 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      - run: sudo apt-get update -qq && sudo apt-get install -qq -y spin
+      - run: sudo apt-get update -qq && sudo apt-get install -qq -y redis-server spin
       - run: .ci/run
       - uses: actions/upload-artifact@v4
         if: failure()

@@ -18,6 +18,8 @@
     <module>boot-3.4</module>
     <module>boot-3.5</module>
     <module>boot-4.1</module>
+    <module>lifecycle-3.4</module>
+    <module>lifecycle-4.1</module>
     <module>quickstart</module>
   </modules>
 

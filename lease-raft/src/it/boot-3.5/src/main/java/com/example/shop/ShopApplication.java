@@ -31,7 +31,7 @@ public class ShopApplication {
   @Bean
   Singleton orderPoller(LeaseProvider leases, @Value("${leasehold.id}") String node) {
     return Singleton.builder(leases, LeaseSettings.of("orders", node, Duration.ofSeconds(10)))
-        .start(ShopApplication::pollOrders);
+        .build(ShopApplication::pollOrders);
   }
 
   private static void pollOrders(SingletonContext context) throws InterruptedException {

@@ -32,7 +32,7 @@ public class ShopApplication {
   @Bean
   Partitions orders(LeaseProvider leases, @Value("${leasehold.id:shop}") String id) {
     return Partitions.builder(leases, LeaseSettings.of("orders", id, Duration.ofSeconds(10)), 6)
-        .start(ShopApplication::consume);
+        .build(ShopApplication::consume);
   }
 
   static void consume(PartitionContext work) throws InterruptedException {
