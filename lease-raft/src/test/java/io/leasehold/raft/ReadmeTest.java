@@ -61,6 +61,8 @@ final class ReadmeTest {
         Work work;
         Report report;
         long token;
+        Executor executor;
+        abstract void saveCheckpoint(long token);
         abstract void serveOrders(SingletonContext context);
         abstract void writeInvoices(Connection connection) throws SQLException;
       """;
