@@ -24,6 +24,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -61,7 +62,7 @@ final class Acquisition<T extends HeldLease> {
   /** Completes after {@link #ended} is set, and before the user's actions run. */
   private final CompletableFuture<Void> decided = new CompletableFuture<>();
 
-  private volatile @Nullable Thread sharedThread;
+  private final List<Thread> sharedThreads = new CopyOnWriteArrayList<>();
 
   private Acquisition(Contender contender, String subject, Duration maxWait) {
     this.contender = contender;
@@ -268,17 +269,17 @@ final class Acquisition<T extends HeldLease> {
    * Runs a step on a thread that other calls depend on, so the user's actions must not block it.
    */
   void onSharedThread(Runnable step) {
-    sharedThread = Thread.currentThread();
+    sharedThreads.add(Thread.currentThread());
     try {
       step.run();
     } finally {
-      sharedThread = null;
+      sharedThreads.remove(Thread.currentThread());
     }
   }
 
   /** Completes the result. From a shared thread, a watch's first event provides another thread. */
   private void deliver(Runnable completion) {
-    if (!Thread.currentThread().equals(sharedThread)) {
+    if (!sharedThreads.contains(Thread.currentThread())) {
       completion.run();
       return;
     }

@@ -41,18 +41,28 @@ final class QueueView {
   /** The greatest token in a change. The watch has reported all held leases with lower tokens. */
   private long knownUpTo;
 
+  private long newestLocal;
+
+  /** The revocations that are the last event of their lease, and have not been checked. */
+  private final Map<String, LeaseEvent> revocations = new HashMap<>();
+
   QueueView(String ticketPrefix, Turns turns) {
     this.ticketPrefix = ticketPrefix;
     this.turns = turns;
   }
 
+  /**
+   * Returns false while the watch lags behind this provider's own tickets. Newcomers then read
+   * first, so a stalled replica does not fill the queue with waiters that cannot see their turn.
+   */
   synchronized boolean divertsNewcomers() {
-    return turns.divertsNewcomers();
+    return newestLocal <= knownUpTo && turns.divertsNewcomers();
   }
 
   /** Adds a waiter, whose ticket the watch reports earlier or later. */
   synchronized Runnable register(long number, Waiter waiter) {
     waiters.put(number, waiter);
+    newestLocal = Math.max(newestLocal, number);
     Ticket ticket = byNumber.get(number);
     if (ticket == null) {
       return () -> {};
@@ -69,6 +79,19 @@ final class QueueView {
 
   synchronized void unregister(long number) {
     waiters.remove(number);
+  }
+
+  /** Counts a revoked lease as held again if a read has found it, and no event has followed. */
+  synchronized List<Runnable> revocationChecked(LeaseEvent event, boolean stillHeld) {
+    return revocations.remove(event.name(), event) && stillHeld
+        ? apply(
+            new LeaseEvent(
+                LeaseEvent.Kind.CURRENT,
+                event.name(),
+                event.owner(),
+                event.node(),
+                event.fencingToken()))
+        : List.of();
   }
 
   synchronized List<Runnable> apply(LeaseEvent event) {
@@ -104,6 +127,8 @@ final class QueueView {
         event.kind() == LeaseEvent.Kind.CURRENT || event.kind() == LeaseEvent.Kind.GRANTED;
     String owner = held ? event.owner() : null;
     if (!event.name().startsWith(ticketPrefix)) {
+      revocations.compute(
+          event.name(), (name, earlier) -> event.kind() == LeaseEvent.Kind.REVOKED ? event : null);
       turns.holderChanged(event.name(), owner);
       return;
     }

@@ -1,6 +1,7 @@
 package io.leasehold.lock;
 
 import io.leasehold.LeaseEvent;
+import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.Subscription;
 import io.leasehold.time.Timer;
@@ -33,6 +34,7 @@ final class QueueWatch {
   private static final Map<LeaseProvider, Map<String, WeakReference<QueueWatch>>> OPEN =
       new WeakHashMap<>();
 
+  private final LeaseInspector inspector;
   private final QueueView view;
   private final Runnable unlist;
   private final CompletableFuture<Subscription> subscription = new CompletableFuture<>();
@@ -40,6 +42,7 @@ final class QueueWatch {
   private Timer.Cancellable closing = () -> {};
 
   private QueueWatch(LeaseProvider provider, String prefix, QueueView view) {
+    this.inspector = provider.inspector();
     this.view = view;
     var ofProvider = OPEN.computeIfAbsent(provider, key -> new HashMap<>());
     var entry = new WeakReference<>(this);
@@ -76,7 +79,7 @@ final class QueueWatch {
     closing.cancel();
     if (existing == null) {
       try {
-        watch.subscription.complete(provider.inspector().watchPrefix(prefix, watch::onEvent));
+        watch.subscription.complete(watch.inspector.watchPrefix(prefix, watch::onEvent));
       } catch (RuntimeException | Error e) {
         watch.fail(e);
       }
@@ -113,9 +116,22 @@ final class QueueWatch {
   private void onEvent(LeaseEvent event) {
     try {
       view.apply(event).forEach(Runnable::run);
+      if (event.kind() == LeaseEvent.Kind.REVOKED) {
+        checkRevocation(event);
+      }
     } catch (RuntimeException | Error e) {
       fail(e);
     }
+  }
+
+  private void checkRevocation(LeaseEvent event) {
+    var unused =
+        inspector
+            .find(event.name())
+            .thenApply(
+                found -> found.filter(it -> it.fencingToken() == event.fencingToken()).isPresent())
+            .exceptionally(unavailable -> false)
+            .thenAccept(held -> view.revocationChecked(event, held).forEach(Runnable::run));
   }
 
   /** A view that has missed an event would otherwise block callers for as long as they arrive. */

@@ -2,6 +2,7 @@ package io.leasehold.lock;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -23,7 +24,8 @@ final class SlotTurns implements Turns {
   private final String slotPrefix;
   private final NavigableMap<Long, Ticket> waiting = new TreeMap<>();
   private final Map<String, Ticket> byOwner = new HashMap<>();
-  private final Map<Ticket, Integer> slotByTicket = new HashMap<>();
+  private final NavigableMap<Ticket, Integer> slotByTicket =
+      new TreeMap<>(Comparator.comparingLong(Ticket::number));
   private final Map<Integer, Ticket> ticketBySlot = new HashMap<>();
   private final BitSet heldOrReserved = new BitSet();
 
@@ -102,7 +104,24 @@ final class SlotTurns implements Turns {
     int permits = HexFormat.fromHexDigits(ticket.request(), 0, 2) + 1;
     int next = heldOrReserved.nextClearBit(Math.floorMod(ticket.number(), permits));
     int slot = next < permits ? next : heldOrReserved.nextClearBit(0);
-    return slot < permits ? slot : NONE;
+    return slot < permits ? slot : takeLatestReservation(ticket, permits);
+  }
+
+  /**
+   * Prefers a displaced ticket to later ones. Otherwise two providers could each reserve the last
+   * free slot for the other's waiter.
+   */
+  private int takeLatestReservation(Ticket ticket, int permits) {
+    for (var later : slotByTicket.tailMap(ticket, false).descendingMap().entrySet()) {
+      Ticket yielding = later.getKey();
+      int slot = later.getValue();
+      if (slot < permits) {
+        remove(yielding);
+        add(yielding);
+        return slot;
+      }
+    }
+    return NONE;
   }
 
   @Override

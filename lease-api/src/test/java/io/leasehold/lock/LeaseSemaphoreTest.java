@@ -292,4 +292,17 @@ final class LeaseSemaphoreTest {
     calls.forEach(RecipeFixture::granted);
     assertThat(fixture.stored()).isEmpty();
   }
+
+  @Test
+  void waiterTakesAFreePermitWhileARevokedOneIsStillHeld() {
+    Permit revoked = granted(fixture.permit(n1, 2, ZERO));
+    Permit other = granted(fixture.permit(n2, 2, ZERO));
+    var waiter = fixture.permit(n2, 2, FOREVER);
+    fixture.cluster.crash("n1");
+
+    fixture.revoke("exports/permits/" + revoked.slot());
+    other.close();
+
+    assertThat(granted(waiter).slot()).isEqualTo(other.slot());
+  }
 }

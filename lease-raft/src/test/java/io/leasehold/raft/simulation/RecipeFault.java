@@ -129,7 +129,7 @@ enum RecipeFault {
       patch("lock/Acquisition", "held.firstLost()", "Optional.empty()")),
 
   CANCELLED_CALL_KEEPS_ITS_LEASES(
-      List.of(contract(117), simulation(SEMAPHORE, Rule.LIVENESS, Rule.NO_ORPHAN)),
+      List.of(contract(117), simulation(READ_WRITE, Rule.LIVENESS, Rule.NO_ORPHAN)),
       patch("lock/Acquisition", "fail(new CancellationException())", "end()"));
 
   /** A check that must detect a fault. */

@@ -1,0 +1,76 @@
+package io.leasehold.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.LeaseEvent;
+import io.leasehold.LeaseEvent.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class QueueViewTest {
+
+  private final QueueView view = new QueueView("#", new SlotTurns("/"));
+  private final List<String> actions = new ArrayList<>();
+
+  private void report(Kind kind, String name, long token) {
+    view.apply(new LeaseEvent(kind, name, "owner-" + token, "n1", token)).forEach(Runnable::run);
+  }
+
+  private void register(long number) {
+    view.register(
+            number,
+            new QueueView.Waiter() {
+              @Override
+              public void proceed(int turn) {
+                actions.add("slot " + turn);
+              }
+
+              @Override
+              public void causeChange() {
+                actions.add("change");
+              }
+
+              @Override
+              public void reject() {
+                actions.add("reject");
+              }
+            })
+        .run();
+  }
+
+  @Test
+  void ticketInTheInitialStateWaitsForTheRestOfThatState() {
+    register(10);
+    report(Kind.CURRENT, "#01a", 10);
+    report(Kind.CURRENT, "/0", 9);
+    assertThat(actions).containsExactly("change");
+
+    report(Kind.GRANTED, "#01-", 11);
+
+    assertThat(actions).containsExactly("change", "slot 1");
+  }
+
+  @Test
+  void displacedTicketTakesTheReservationOfALaterOne() {
+    register(10);
+    report(Kind.GRANTED, "#01a", 10);
+    report(Kind.GRANTED, "#01b", 11);
+
+    report(Kind.GRANTED, "/0", 12);
+
+    assertThat(actions).containsExactly("slot 0", "slot 1");
+  }
+
+  @Test
+  void viewThatLagsBehindALocalTicketDivertsNobody() {
+    report(Kind.GRANTED, "#01a", 10);
+    register(11);
+    view.unregister(11);
+    assertThat(view.divertsNewcomers()).isFalse();
+
+    report(Kind.GRANTED, "#01b", 11);
+
+    assertThat(view.divertsNewcomers()).isTrue();
+  }
+}
