@@ -247,11 +247,12 @@ final class SingletonStateMachine {
 
   private void cancel(TaskRun current, String why) {
     if (state == State.RUNNING) {
-      alarm =
-          timer.schedule(lease.settings().ttl(), () -> events.execute(() -> reportStuck(current)));
       enter(State.STOPPING);
       listener.cancelled(why);
       current.cancel();
+      // Last, so that a failing timer cannot keep the task running.
+      alarm =
+          timer.schedule(lease.settings().ttl(), () -> events.execute(() -> reportStuck(current)));
     }
   }
 

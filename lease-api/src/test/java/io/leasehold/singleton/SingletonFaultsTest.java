@@ -125,6 +125,18 @@ final class SingletonFaultsTest {
   }
 
   @Test
+  void lossCancelsTheTaskImmediatelyAlthoughTheTimerFails() {
+    start();
+    timerFailures = 1;
+
+    long token = job.last().context.fencingToken();
+    assertThat(cluster.node("b").inspector().revoke("poller", token, "test"))
+        .isCompletedWithValue(true);
+
+    assertThat(job.last().cancellations).isEqualTo(1);
+  }
+
+  @Test
   void stuckTaskIsReportedOnceAndKeepsItsLease() {
     var unused = start().stepDown(TTL);
 
