@@ -72,7 +72,11 @@ final class GroupWatch implements Subscription {
     } else {
       tokens.remove(event.name());
     }
-    differing.remove(event.name());
+    if (event.kind() == LeaseEvent.Kind.CURRENT) {
+      differing.clear(); // the watch is still reading the state, which a restart would only repeat
+    } else {
+      differing.remove(event.name());
+    }
     if (changed != null) {
       changed.add(event.name());
     }

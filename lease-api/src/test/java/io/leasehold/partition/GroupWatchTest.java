@@ -1,0 +1,35 @@
+package io.leasehold.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.LeaseEvent;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+final class GroupWatchTest {
+
+  @AutoClose private final Group group = new Group();
+
+  @Test
+  void initialStateThatOutlastsSeveralAuditsIsDeliveredOnce() {
+    group.join("a", 4);
+    Deque<Runnable> pending = new ArrayDeque<>();
+    List<LeaseEvent> events = new ArrayList<>();
+    try (GroupWatch watch =
+        new GroupWatch(
+            group.cluster.node("b").inspector(), "orders/", pending::add, events::add, () -> {})) {
+      watch.open();
+      for (int i = 0; i < 5; i++) {
+        watch.audit();
+        pending.removeLast().run(); // the audit's response overtakes the watch
+        pending.removeFirst().run();
+      }
+    }
+
+    assertThat(events).hasSize(5).allMatch(it -> it.kind() == LeaseEvent.Kind.CURRENT);
+  }
+}
