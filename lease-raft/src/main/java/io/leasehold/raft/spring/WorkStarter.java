@@ -1,5 +1,6 @@
 package io.leasehold.raft.spring;
 
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
@@ -27,7 +28,7 @@ final class WorkStarter implements SmartLifecycle, BeanPostProcessor {
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
     if (state == State.NEW) {
-      if (sharesLastPhase(bean) && hasSingletonScope(name)) {
+      if (sharesLastPhase(bean, name)) {
         // Within a phase, Spring starts a bean's dependents after it, and stops them before it.
         beans.registerDependentBean(name, NAME);
         beans.registerDependentBean(name, WorkStopper.NAME);
@@ -39,11 +40,18 @@ final class WorkStarter implements SmartLifecycle, BeanPostProcessor {
   }
 
   /** Excludes manually started beans, because depending on one would start its dependencies. */
-  private boolean sharesLastPhase(Object bean) {
+  private boolean sharesLastPhase(Object bean, String name) {
     return bean instanceof SmartLifecycle other
         && !(bean instanceof WorkStopper)
+        && hasSingletonScope(name)
+        && !isFactoryProduct(bean, name)
         && other.isAutoStartup()
         && other.getPhase() == getPhase();
+  }
+
+  /** Spring does not start such a bean. It may be a proxy that fails outside its scope. */
+  private boolean isFactoryProduct(Object bean, String name) {
+    return !(bean instanceof FactoryBean<?>) && beans.isFactoryBean(name);
   }
 
   private boolean hasSingletonScope(String name) {

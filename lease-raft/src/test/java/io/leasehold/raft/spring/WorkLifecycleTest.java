@@ -26,6 +26,8 @@ import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 final class WorkLifecycleTest {
@@ -123,6 +125,15 @@ final class WorkLifecycleTest {
     assertThat(context.getBean(Partitions.class).isStarted()).isFalse();
     assertThat(context.getBean(Singleton.class).isStarted()).isTrue();
     assertThat(during(context::stop)).containsExactly("stop task");
+  }
+
+  @Test
+  void scopedProxyIsNotCalledOutsideItsScope() {
+    context.register(ScopedResource.class);
+    context.registerBean(Singleton.class, () -> singleton().buildAsync(this::task));
+
+    assertThat(during(this::refresh)).containsExactly("start task");
+    assertThat(during(context::close)).containsExactly("stop task");
   }
 
   @Test
@@ -230,6 +241,20 @@ final class WorkLifecycleTest {
     @Override
     public void destroy() {
       execute(lastJob);
+    }
+  }
+
+  /** Injects a lifecycle bean whose scope is unavailable during the refresh. */
+  static final class ScopedResource {
+    @Bean
+    @Scope(scopeName = "request", proxyMode = ScopedProxyMode.INTERFACES)
+    SmartLifecycle scoped(WorkLifecycleTest test) {
+      return test.new Resource("scoped");
+    }
+
+    @Bean
+    Runnable service(SmartLifecycle scoped) {
+      return scoped::start;
     }
   }
 
