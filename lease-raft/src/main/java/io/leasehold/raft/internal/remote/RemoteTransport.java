@@ -273,6 +273,12 @@ public final class RemoteTransport implements Transport, AutoCloseable {
         Read.newBuilder().setIndex(index), response -> new RemoteView(reads, index));
   }
 
+  /** Saves a round trip, since every query carries the index. */
+  @Override
+  public CompletionStage<View> viewAt(long index) {
+    return CompletableFuture.completedFuture(new RemoteView(reads, index));
+  }
+
   /**
    * Stops the client before its next batch, because an error has left it in an unknown state. Does
    * not allocate.

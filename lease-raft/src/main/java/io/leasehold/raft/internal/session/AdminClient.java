@@ -48,7 +48,7 @@ public final class AdminClient {
    */
   public CompletableFuture<Transport.View> read(String what) {
     return request(Placeholders.BARRIER, what, false)
-        .thenCompose(applied -> transport.readAt(applied.index()));
+        .thenCompose(applied -> transport.viewAt(applied.index()));
   }
 
   /**

@@ -67,6 +67,11 @@ public interface Transport {
    */
   CompletionStage<View> readAt(long index);
 
+  /** Like {@link #readAt}, but may leave the wait for the index to the view's queries. */
+  default CompletionStage<View> viewAt(long index) {
+    return readAt(index);
+  }
+
   /** Returns why the store cannot serve this client yet, if known, for timeout messages. */
   Optional<String> notReadyReason();
 
