@@ -1,6 +1,5 @@
 package io.leasehold.lock;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.leasehold.InvalidLeaseArgumentException;
@@ -15,6 +14,7 @@ import io.leasehold.Subscription;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,6 +49,12 @@ public final class ReadWriteLease {
 
   /** The readers that a writer awaits at a time; well below a remote client's lease limit. */
   static final int PAGE_SIZE = 100;
+
+  /** Large, because a writer that needs many listings lets readers queue faster than they leave. */
+  static final int READERS_LISTED = 2_000;
+
+  /** A writer's first listing, which can include unrelated leases below the same name. */
+  static final int FIRST_LISTED = 500;
 
   private static final int WRITERS_LISTED = 10;
 
@@ -278,21 +284,27 @@ public final class ReadWriteLease {
   private CompletionStage<LeaseScope> writeUnlessOthersWait(
       Acquisition<LeaseScope> call, Lease writer) {
     return inspector
-        .listPrefix(name + "/", name + READERS, PAGE_SIZE)
+        .listPrefix(name + "/", name + READERS, FIRST_LISTED)
         .thenCompose(
             page -> {
-              CompletionStage<List<LeaseStatus>> rest =
-                  page.size() < PAGE_SIZE
-                      ? completedFuture(page)
-                      : inspector.listPrefix(name + TICKETS, "", PAGE_SIZE);
-              long token = tokenOf(writer);
-              return rest.thenCompose(
-                  leases ->
-                      leases.stream()
-                              .anyMatch(it -> queue.isTicket(it) && it.fencingToken() < token)
-                          ? writeInTurn(call, writer)
-                          : awaitReaders(call, writer, page));
+              if (page.size() < FIRST_LISTED) {
+                return hasEarlierTicket(page, writer)
+                    ? writeInTurn(call, writer)
+                    : awaitReaders(call, writer, "", page);
+              }
+              return inspector
+                  .listPrefix(name + TICKETS, "", PAGE_SIZE)
+                  .thenCompose(
+                      tickets ->
+                          hasEarlierTicket(tickets, writer)
+                              ? writeInTurn(call, writer)
+                              : awaitReadersAfter(call, writer, ""));
             });
+  }
+
+  private boolean hasEarlierTicket(List<LeaseStatus> leases, Lease writer) {
+    return leases.stream()
+        .anyMatch(it -> queue.isTicket(it) && it.fencingToken() < tokenOf(writer));
   }
 
   private CompletionStage<LeaseScope> writeInTurn(Acquisition<LeaseScope> call, Lease writer) {
@@ -307,28 +319,38 @@ public final class ReadWriteLease {
   private CompletionStage<LeaseScope> awaitReadersAfter(
       Acquisition<LeaseScope> call, Lease writer, String after) {
     return inspector
-        .listPrefix(name + READERS, after, PAGE_SIZE)
-        .thenCompose(page -> awaitReaders(call, writer, page));
+        .listPrefix(name + READERS, after, READERS_LISTED)
+        .thenCompose(page -> awaitReaders(call, writer, after, page));
   }
 
   /**
    * Waits for the earlier readers on this page and the following ones. Acquiring a reader's lease
-   * succeeds once that reader has finished.
+   * succeeds once that reader has finished. Of many readers it awaits the latest and then lists
+   * again, since most others have left by then.
    */
   private CompletionStage<LeaseScope> awaitReaders(
-      Acquisition<LeaseScope> call, Lease writer, List<LeaseStatus> page) {
+      Acquisition<LeaseScope> call, Lease writer, String after, List<LeaseStatus> page) {
     long token = tokenOf(writer);
+    List<LeaseStatus> earlier =
+        page.stream()
+            .filter(lease -> isReader(lease.name()) && lease.fencingToken() < token)
+            .sorted(Comparator.comparingLong(LeaseStatus::fencingToken).reversed())
+            .toList();
     return CompletableFuture.allOf(
-            page.stream()
-                .filter(lease -> isReader(lease.name()) && lease.fencingToken() < token)
+            earlier.stream()
+                .limit(PAGE_SIZE)
                 .map(reader -> call.take(call.gate(reader.name())).thenAccept(call::discard))
                 .map(CompletionStage::toCompletableFuture)
                 .toArray(CompletableFuture<?>[]::new))
         .thenCompose(
-            gone ->
-                page.size() < PAGE_SIZE
-                    ? keep(call, writer)
-                    : awaitReadersAfter(call, writer, page.get(page.size() - 1).name()));
+            gone -> {
+              if (earlier.size() > PAGE_SIZE) {
+                return awaitReadersAfter(call, writer, after);
+              }
+              return page.size() < READERS_LISTED
+                  ? keep(call, writer)
+                  : awaitReadersAfter(call, writer, page.get(page.size() - 1).name());
+            });
   }
 
   /** Excludes the leases of a recipe with a nested name. */

@@ -72,10 +72,10 @@ final class ReadWriteLeaseTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 99, 100, 199, 200})
+  @ValueSource(ints = {0, ReadWriteLease.READERS_LISTED - 1, ReadWriteLease.READERS_LISTED})
   void writerWaitsForAReaderOnAnyPage(int position) {
     List<LeaseScope> readers = new ArrayList<>();
-    for (int i = 0; i <= 2 * ReadWriteLease.PAGE_SIZE; i++) {
+    for (int i = 0; i <= ReadWriteLease.READERS_LISTED; i++) {
       readers.add(granted(fixture.read(n1, ZERO)));
     }
     long lastToFinish = fixture.stored().get(position).fencingToken();
@@ -180,7 +180,7 @@ final class ReadWriteLeaseTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, ReadWriteLease.PAGE_SIZE})
+  @ValueSource(ints = {0, ReadWriteLease.FIRST_LISTED})
   void writerThatFindsTheLeaseFreeDoesNotOvertakeATicket(int unrelatedLeases) {
     for (int i = 0; i < unrelatedLeases; i++) {
       granted(n1.lease(settings("catalog/sku-" + i)).acquire());
