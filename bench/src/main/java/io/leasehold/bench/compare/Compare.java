@@ -173,10 +173,10 @@ public final class Compare implements Callable<Integer> {
           RecipeComparison.DELAY.toMillis(),
           RecipeCalls.MAX_WAIT.toSeconds());
     }
-    boolean delayed =
+    boolean needsDelayLine =
         !recipes.isEmpty()
             || rows.stream().anyMatch(row -> row.setting == Scenario.Setting.DATA_CENTRE);
-    boolean complete = delayed ? measureUnderDelayLine(folder) : measure(folder, null);
+    boolean complete = needsDelayLine ? measureUnderDelayLine(folder) : measure(folder, null);
     out.println("Finished in " + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s.");
     if (!complete) {
       out.println("Some rounds are missing; see the logs in " + folder);
