@@ -154,6 +154,22 @@ final class RemoteTransportTest {
   }
 
   @Test
+  void equalQueriesShareALaterRequestWithTheHighestIndex() {
+    long index = members.store.apply(renewal).index();
+    members.requests.clear();
+    List<CompletionStage<LeaseStore.Moment>> reads = new ArrayList<>();
+    for (int i = 0; i < 50; i++) {
+      reads.add(transport.viewAt(i == 30 ? index : 0).thenCompose(view -> view.find("jobs")));
+    }
+
+    assertThat(reads).allMatch(read -> members.result(read).index() >= index);
+    assertThat(members.requests)
+        .filteredOn(request -> request.getRead().hasFind())
+        .map(request -> request.getRead().getIndex())
+        .containsExactly(0L, 0L, index);
+  }
+
+  @Test
   void closeFailsReadsAndEndsAllConnections() {
     members.setAll(Fault.SILENT);
     CompletionStage<?> read = transport.readAt(0);

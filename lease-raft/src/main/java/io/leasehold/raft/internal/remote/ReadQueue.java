@@ -9,8 +9,13 @@ import io.leasehold.text.Quoted;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,12 +34,19 @@ final class ReadQueue {
 
   private static final int ROWS_PER_READ_MIN = 10;
 
+  /**
+   * Further equal queries wait, and then share one request. A member runs a client's queries one at
+   * a time, so the callers of a busy lock would otherwise queue faster than a slow member responds.
+   */
+  private static final int EQUAL_IN_FLIGHT_MAX = 2;
+
   private final ClientRuntime runtime;
   private final MemberSelector selector;
   private final FailoverBudget budget;
   private final Subscriptions subscriptions;
   private final Duration timeout;
-  private final Set<PendingRead<?>> unsent = new LinkedHashSet<>();
+  private final Map<Object, Set<PendingRead<?>>> unsent = new LinkedHashMap<>();
+  private final Map<Object, Integer> inFlight = new HashMap<>();
   private int rowsInFlight;
   private @Nullable String stopReason;
 
@@ -60,17 +72,45 @@ final class ReadQueue {
 
   void flush() {
     MemberStream member = selector.current();
-    while (member != null && !unsent.isEmpty() && rowsInFlight < ROWS_IN_FLIGHT_MAX) {
-      PendingRead<?> next = unsent.iterator().next();
-      unsent.remove(next);
-      next.send(member);
+    while (member != null && !member.isClosed() && rowsInFlight < ROWS_IN_FLIGHT_MAX) {
+      Optional<Object> next =
+          unsent.keySet().stream()
+              .filter(key -> inFlight.getOrDefault(key, 0) < EQUAL_IN_FLIGHT_MAX)
+              .findFirst();
+      if (next.isEmpty()) {
+        return;
+      }
+      send(member, List.copyOf(Objects.requireNonNull(unsent.remove(next.get()))));
     }
+  }
+
+  /** The request follows every submission and has the highest index, so it is valid for all. */
+  private void send(MemberStream member, List<PendingRead<?>> equal) {
+    PendingRead<?> first = equal.get(0);
+    long index =
+        equal.stream()
+            .mapToLong(read -> read.query.getIndex())
+            .reduce(subscriptions.seenIndex(), Math::max);
+    for (PendingRead<?> read : equal) {
+      read.query.setIndex(index);
+      read.verifyLater();
+    }
+    rowsInFlight += first.rows;
+    inFlight.merge(first.key, 1, Integer::sum);
+    member.send(
+        Request.newBuilder().setRead(first.query),
+        response -> {
+          equal.forEach(read -> read.onResponse(member, response));
+          rowsInFlight -= first.rows;
+          inFlight.computeIfPresent(first.key, (key, count) -> count == 1 ? null : count - 1);
+          flush();
+        });
   }
 
   /** Fails all reads. Call after the stream has been closed. */
   void stop(String why) {
     stopReason = why;
-    List.copyOf(unsent).forEach(read -> read.fail(why));
+    unsent.values().stream().flatMap(Set::stream).toList().forEach(read -> read.fail(why));
   }
 
   private final class PendingRead<T> {
@@ -78,12 +118,18 @@ final class ReadQueue {
     private final Read.Builder query;
     private final Function<Response, T> decode;
     private final int rows;
+
+    /** Equal for reads that can share a request. */
+    private final Object key;
+
     private Timer.Cancellable expiry = () -> {};
     private Timer.Cancellable slow = () -> {};
 
     PendingRead(Read.Builder query, Function<Response, T> decode) {
       this.query = query;
       this.decode = decode;
+      this.key =
+          query.hasFind() || query.hasPage() ? query.clone().clearIndex().build() : new Object();
       this.rows =
           Math.max(ROWS_PER_READ_MIN, query.getPage().getLimit() + query.getClaims().getLimit());
     }
@@ -94,15 +140,12 @@ final class ReadQueue {
         return;
       }
       expiry = runtime.after(timeout, this::timedOut);
-      unsent.add(this);
+      enqueue();
       flush();
     }
 
-    void send(MemberStream member) {
-      rowsInFlight += rows;
-      query.setIndex(Math.max(query.getIndex(), subscriptions.seenIndex()));
-      member.send(Request.newBuilder().setRead(query), response -> onResponse(member, response));
-      verifyLater();
+    private void enqueue() {
+      unsent.computeIfAbsent(key, absent -> new LinkedHashSet<>()).add(this);
     }
 
     private void verifyLater() {
@@ -126,10 +169,8 @@ final class ReadQueue {
         selector.verify(query.getIndex());
         fail(Quoted.line(response.getFailure().getMessage()));
       } else if (!result.isDone()) {
-        unsent.add(this);
+        enqueue();
       }
-      rowsInFlight -= rows;
-      flush();
     }
 
     private void timedOut() {
@@ -146,7 +187,8 @@ final class ReadQueue {
     void fail(String why) {
       expiry.cancel();
       slow.cancel();
-      unsent.remove(this);
+      unsent.computeIfPresent(
+          key, (same, equal) -> equal.remove(this) && equal.isEmpty() ? null : equal);
       result.completeExceptionally(new ProposeException(why, true, null));
     }
   }
