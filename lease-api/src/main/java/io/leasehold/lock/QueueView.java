@@ -82,8 +82,11 @@ final class QueueView {
   }
 
   /** Counts a revoked lease as held again if a read has found it, and no event has followed. */
+  @SuppressWarnings("ReferenceEquality") // two revocations of one grant have equal events
   synchronized List<Runnable> revocationChecked(LeaseEvent event, boolean stillHeld) {
-    return revocations.remove(event.name(), event) && stillHeld
+    return revocations.get(event.name()) == event
+            && revocations.remove(event.name(), event)
+            && stillHeld
         ? apply(
             new LeaseEvent(
                 LeaseEvent.Kind.CURRENT,

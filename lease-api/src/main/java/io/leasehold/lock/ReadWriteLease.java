@@ -53,8 +53,10 @@ public final class ReadWriteLease {
   /** Large, because a writer that needs many listings lets readers queue faster than they leave. */
   static final int READERS_LISTED = 2_000;
 
-  /** A writer's first listing, which can include unrelated leases below the same name. */
-  static final int FIRST_LISTED = 500;
+  /**
+   * Small, because a remote client limits its concurrent listings by the rows that they ask for.
+   */
+  static final int FIRST_LISTED = 100;
 
   private static final int WRITERS_LISTED = 10;
 

@@ -73,4 +73,17 @@ final class QueueViewTest {
 
     assertThat(view.divertsNewcomers()).isTrue();
   }
+
+  @Test
+  void lateCheckOfASafeRevocationDoesNotUndoAnUnsafeOne() {
+    LeaseEvent safe = new LeaseEvent(Kind.REVOKED, "/0", "owner-9", "n1", 9);
+    view.apply(safe);
+    report(Kind.REVOKED, "/0", 9);
+
+    view.revocationChecked(safe, true);
+    register(10);
+    report(Kind.GRANTED, "#00a", 10);
+
+    assertThat(actions).containsExactly("slot 0");
+  }
 }

@@ -55,7 +55,8 @@ public final class ReleasedRecipes extends ClassLoader {
       return loaded;
     }
     String file = name.replace('.', '/') + ".class";
-    byte[] code = name.equals(driver) || name.startsWith(driver + "$") ? read(file) : released.get(file);
+    byte[] code =
+        name.equals(driver) || name.startsWith(driver + "$") ? read(file) : released.get(file);
     return code == null ? super.loadClass(name, resolve) : defineClass(name, code, 0, code.length);
   }
 
