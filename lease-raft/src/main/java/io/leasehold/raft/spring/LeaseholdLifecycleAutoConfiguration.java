@@ -8,6 +8,7 @@ import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.DependsOn;
 
 /**
  * Starts and stops {@link Singleton} and {@link Partitions} beans with the context. It has no
@@ -20,14 +21,16 @@ import org.springframework.context.annotation.Bean;
 @AutoConfiguration
 public final class LeaseholdLifecycleAutoConfiguration {
 
-  @Bean(WorkStarter.NAME)
+  // Neither is an autowire candidate, so an application's own lifecycle bean stays unambiguous.
+  @Bean(name = WorkStarter.NAME, autowireCandidate = false)
   static WorkStarter leaseholdWorkStarter(ConfigurableListableBeanFactory beans) {
     return new WorkStarter(beans);
   }
 
-  @Bean(WorkStopper.NAME)
-  WorkStopper leaseholdWorkStopper(ConfigurableApplicationContext context, WorkStarter starter) {
-    return new WorkStopper(context, starter);
+  @Bean(name = WorkStopper.NAME, autowireCandidate = false)
+  @DependsOn(WorkStarter.NAME)
+  WorkStopper leaseholdWorkStopper(ConfigurableApplicationContext context) {
+    return new WorkStopper(context, context.getBean(WorkStarter.NAME, WorkStarter.class));
   }
 
   /** Such beans are rarely injected, so global lazy initialization would never create them. */
