@@ -200,7 +200,7 @@ public final class ReadWriteLease {
     return turn.thenCompose(now -> call.take(lease)).whenComplete((taken, e) -> place.close());
   }
 
-  /** What a waiting reader does next. */
+  /** A waiting reader's next step. */
   private enum Next {
     ENTER,
     LOOK_AGAIN,

@@ -9,7 +9,7 @@ public interface RecipeLock {
   /** The size of the semaphore. */
   int PERMITS = 64;
 
-  /** What a call asks for. */
+  /** The requested kind of access. */
   enum Access {
     READ,
     WRITE,

@@ -59,7 +59,7 @@ final class ProgressSimulation implements AutoCloseable {
   private long orphansExpireNanos;
   private boolean stopped;
 
-  /** Starts the nodes and the load. Even seeds create the recipe anew for each call. */
+  /** Starts the nodes and the load. Even seeds create a new recipe instance for each call. */
   ProgressSimulation(LoadedLock lock, long seed, int callsPerSecond, Duration hold) {
     this.lock = lock;
     this.callsPerSecond = callsPerSecond;
