@@ -13,6 +13,10 @@ public interface Network {
   String NO_RESPONSE =
       "timed out without a response; check that the member and this client are not paused or overloaded, that no firewall drops the traffic, and that this is a member's client port";
 
+  /** The member is running, but rejected the connection before the TLS handshake. */
+  String BUSY =
+      "the member is busy with other clients' TLS handshakes; try again shortly, and if this persists, start fewer clients at once or give the members more CPU";
+
   /** Looks up the IP addresses of a host; fails if there are none. */
   CompletionStage<List<Address>> resolve(Address address);
 
