@@ -10,8 +10,10 @@ import io.leasehold.store.core.Event;
 import io.leasehold.store.core.ReplyKind;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,34 +32,54 @@ final class ClientHub implements LeaseStore.Watcher {
   /** If more events await the port's thread, clients are told of a gap instead. */
   static final int UNROUTED_MAX = 50_000;
 
+  private static final Status NO_ROOM =
+      Status.RESOURCE_EXHAUSTED.withDescription("the member has no room for a standby");
+
   final Outbound.Backlog backlog = new Outbound.Backlog();
   final WatchIndex<Outbound> watches = new WatchIndex<>();
   final TopologyFeed topology;
 
+  /** The number of batches committed for all clients. */
+  long commits;
+
   private final PortContext port;
   private final Map<SessionRange, Outbound> clients = new ConcurrentHashMap<>();
+
+  /** The clients whose stream is a standby, oldest first. */
+  private final Set<SessionRange> standbys = new LinkedHashSet<>();
+
   private final AtomicInteger unrouted = new AtomicInteger();
   private final AtomicLong skippedIndex = new AtomicLong();
+  private volatile int inUse;
   private long reportedGap;
   private @Nullable Drain drain;
   private @Nullable Status stopped;
 
   ClientHub(PortContext port) {
     this.port = port;
-    this.topology = new TopologyFeed(port, clients.values(), this::reportGap);
+    this.topology = new TopologyFeed(port, clients.values(), this::size, this::reportGap);
   }
 
+  /** Returns the number of clients, without the standbys. */
   int size() {
-    return clients.size();
+    return inUse;
   }
 
   /** Registers a client, or ends its stream and returns empty. */
-  Optional<Welcome.Builder> join(SessionRange client, Outbound out) {
+  Optional<Welcome.Builder> join(SessionRange client, Outbound out, boolean standby) {
     if (stopped != null) {
       out.close(stopped);
       return Optional.empty();
     }
-    if (clients.size() >= port.config().maxConnections() && !clients.containsKey(client)) {
+    boolean known = clients.containsKey(client);
+    boolean full = !known && clients.size() >= port.config().maxConnections();
+    if (standby && (full || (known && !standbys.contains(client)))) {
+      out.close(full ? NO_ROOM : Status.UNAVAILABLE.withDescription("the client uses this member"));
+      return Optional.empty();
+    }
+    if (full && !standbys.isEmpty()) {
+      evict(standbys.iterator().next(), NO_ROOM);
+    } else if (full) {
       out.reject(
           Status.RESOURCE_EXHAUSTED,
           "member %s has its limit of %s clients; use another member, or raise the client port's maxConnections"
@@ -66,6 +88,7 @@ final class ClientHub implements LeaseStore.Watcher {
     }
     topology.refresh(false);
     Outbound older = clients.put(client, out);
+    setStandby(client, out, standby);
     if (older != null) {
       older.close(
           Status.ABORTED.withDescription(
@@ -77,13 +100,38 @@ final class ClientHub implements LeaseStore.Watcher {
         Welcome.newBuilder()
             .setMember(port.store().nodeId())
             .setIndex(index)
+            .setStandbys(true)
             .setTopology(topology.latestFor(out)));
+  }
+
+  /** Changes the role of a registered stream. */
+  void setStandby(SessionRange client, Outbound out, boolean standby) {
+    if (!standby) {
+      standbys.remove(client);
+    } else if (stopped == null) {
+      standbys.add(client);
+      watches.removeAll(out);
+    } else {
+      evict(client, stopped);
+    }
+    inUse = clients.size() - standbys.size();
+  }
+
+  /** Frees the place immediately, since the client may never read the status. */
+  private void evict(SessionRange client, Status status) {
+    Outbound out = Objects.requireNonNull(clients.get(client));
+    out.close(status);
+    leave(client, out);
   }
 
   void leave(SessionRange client, Outbound out) {
     watches.removeAll(out);
-    if (clients.remove(client, out) && drain != null) {
-      drain.left(out);
+    if (clients.remove(client, out)) {
+      standbys.remove(client);
+      inUse = clients.size() - standbys.size();
+      if (drain != null) {
+        drain.left(out);
+      }
     }
   }
 
@@ -194,6 +242,7 @@ final class ClientHub implements LeaseStore.Watcher {
         .execute(
             () -> {
               stopped = status;
+              List.copyOf(standbys).forEach(client -> evict(client, status));
               if (port.backend().status().members().stream()
                   .allMatch(member -> member.id().equals(port.store().nodeId()))) {
                 done.complete(null);

@@ -93,6 +93,11 @@ final class ClientProposals {
         .thenApply(bytes -> Response.newBuilder().setReply(UnsafeByteOperations.unsafeWrap(bytes)));
   }
 
+  /** Notes that the client may have acquired leases through another member. */
+  void discardCount() {
+    quota.discardCount();
+  }
+
   private CompletableFuture<Void> afterCloses() {
     CompletableFuture<Void> closed = new CompletableFuture<>();
     Timer.Cancellable timeout = port.timer().schedule(CLOSE_WAIT, () -> closed.complete(null));

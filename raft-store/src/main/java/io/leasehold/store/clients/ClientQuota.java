@@ -179,6 +179,10 @@ final class ClientQuota {
     return unused;
   }
 
+  void discardCount() {
+    settled = null;
+  }
+
   /** Starts a count. Only one may run at a time. */
   void counting() {
     duringCount = new ArrayList<>();

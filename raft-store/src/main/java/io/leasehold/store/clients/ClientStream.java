@@ -36,6 +36,7 @@ final class ClientStream extends ServerCall.Listener<Request> {
   private final PendingRequests pendingReads;
   private final Timer.Cancellable helloTimeout;
   private @Nullable Joined joined;
+  private boolean standby;
 
   private record Joined(SessionRange sessions, ClientProposals proposals, ClientReads reads) {}
 
@@ -65,12 +66,22 @@ final class ClientStream extends ServerCall.Listener<Request> {
       return;
     }
     if (joined == null) {
+      standby = request.getStandby();
       greet(request.getId(), request.getHello());
     } else {
+      setRole(request.getStandby(), joined);
       dispatch(request, joined);
     }
     // In a new task, so that a client with many buffered requests takes turns with the others.
     port.loop().execute(() -> call.request(1));
+  }
+
+  private void setRole(boolean isStandby, Joined client) {
+    if (standby != isStandby) {
+      standby = isStandby;
+      hub.setStandby(client.sessions(), out, standby);
+      client.proposals().discardCount();
+    }
   }
 
   private void greet(long id, Hello hello) {
@@ -89,7 +100,9 @@ final class ClientStream extends ServerCall.Listener<Request> {
           Status.FAILED_PRECONDITION,
           "this member belongs to cluster %s, not %s; correct the cluster name or the address"
               .formatted(Quoted.text(cluster), Quoted.text(hello.getCluster())));
-    } else if (!hello.getMember().isEmpty() && !hello.getMember().equals(port.store().nodeId())) {
+    } else if (!standby
+        && !hello.getMember().isEmpty()
+        && !hello.getMember().equals(port.store().nodeId())) {
       out.close(Status.UNAVAILABLE.withDescription("this is member " + port.store().nodeId()));
     } else {
       CommandPolicy policy = policy(hello);
@@ -99,12 +112,13 @@ final class ClientStream extends ServerCall.Listener<Request> {
               policy.sessions(),
               new ClientProposals(port, policy, caller::rejected),
               new ClientReads(port, policy.sessions(), out));
-      hub.join(policy.sessions(), out)
+      hub.join(policy.sessions(), out, standby)
           .ifPresent(
               welcome ->
                   out.send(
                       Response.newBuilder()
                           .setId(id)
+                          .setCommits(hub.commits)
                           .setWelcome(welcome.setNode(policy.node()))
                           .build()));
     }
@@ -153,7 +167,7 @@ final class ClientStream extends ServerCall.Listener<Request> {
         hub.watches.remove(out, request.getUnwatch().getName(), request.getUnwatch().getPrefix());
         respond(id, Response.newBuilder());
       }
-      case PING -> respond(id, Response.newBuilder());
+      case PING -> respond(id, Response.newBuilder().setCommits(hub.commits));
       case HELLO, BODY_NOT_SET ->
           respond(
               id,
@@ -207,6 +221,7 @@ final class ClientStream extends ServerCall.Listener<Request> {
     if (response.hasFailure() && response.getFailure().getCode() != Failure.Code.UNAVAILABLE) {
       caller.rejected(response.getFailure().getMessage());
     }
+    hub.commits += response.hasReply() ? 1 : 0;
     hub.reportGap();
     hub.topology.push(out);
     out.send(response.setId(id).build());

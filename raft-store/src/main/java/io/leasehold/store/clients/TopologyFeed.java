@@ -7,6 +7,7 @@ import io.leasehold.store.codec.proto.ClientProtos.Topology;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.function.IntSupplier;
 
 /**
  * Keeps the clients' view of the cluster current. A client learns of an election with its next
@@ -24,6 +25,7 @@ final class TopologyFeed {
 
   private final PortContext port;
   private final Collection<Outbound> clients;
+  private final IntSupplier inUse;
   private final Runnable onPoll;
   private Topology topology = Topology.getDefaultInstance();
   private Timer.Cancellable poll = () -> {};
@@ -34,10 +36,12 @@ final class TopologyFeed {
 
   /**
    * @param clients a live view of the connected clients
+   * @param inUse their number without the standbys
    */
-  TopologyFeed(PortContext port, Collection<Outbound> clients, Runnable onPoll) {
+  TopologyFeed(PortContext port, Collection<Outbound> clients, IntSupplier inUse, Runnable onPoll) {
     this.port = port;
     this.clients = clients;
+    this.inUse = inUse;
     this.onPoll = onPoll;
   }
 
@@ -89,8 +93,9 @@ final class TopologyFeed {
   }
 
   private Topology read(StoreStatus status) {
-    if (clients.size() >= 2 * roundedClients || clients.size() < roundedClients / 2) {
-      roundedClients = Integer.highestOneBit(clients.size());
+    int count = inUse.getAsInt();
+    if (count >= 2 * roundedClients || count < roundedClients / 2) {
+      roundedClients = Integer.highestOneBit(count);
     }
     Topology.Builder next =
         Topology.newBuilder()
