@@ -61,6 +61,9 @@ final class FakeMembers implements Network {
   String advertisedSuffix = "";
   int reconnectSpreadMillis;
 
+  /** Whether the members support standbys. */
+  boolean standbys;
+
   /** The members that belong to another cluster with the same name. */
   final Set<String> foreign = new HashSet<>();
 
@@ -73,6 +76,8 @@ final class FakeMembers implements Network {
     NONE,
     /** Refuses connections. */
     DOWN,
+    /** Rejects handshakes. */
+    BUSY,
     /** Drops all traffic. */
     SILENT,
     /** Knows no leader and rejects batches. */
@@ -180,6 +185,7 @@ final class FakeMembers implements Network {
     private final boolean isForeign;
     private Subscription events = () -> {};
     boolean open = true;
+    boolean standby;
 
     FakeStream(String member, Listener listener) {
       this.member = member;
@@ -219,6 +225,8 @@ final class FakeMembers implements Network {
     void push(Response.Builder response) {
       if (fault() == Fault.DOWN) {
         time.schedule(LATENCY, () -> listener.onClosed("Connection refused"));
+      } else if (fault() == Fault.BUSY) {
+        time.schedule(LATENCY, () -> listener.onClosed(Network.BUSY));
       } else if (fault() != Fault.SILENT) {
         time.schedule(LATENCY, () -> listener.onResponse(response.build()));
       }
@@ -227,12 +235,14 @@ final class FakeMembers implements Network {
     @Override
     public void send(Request request) {
       requests.add(request);
+      standby = request.getStandby();
       Response.Builder response = Response.newBuilder().setId(request.getId());
       if (request.hasHello()) {
         events = store().watch(this);
         response
             .getWelcomeBuilder()
             .setMember(member)
+            .setStandbys(standbys)
             .setIndex(store().status().appliedIndex())
             .setTopology(topology());
       } else if (request.hasWatch()) {

@@ -10,6 +10,7 @@ import io.leasehold.LeaseStatus;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.raft.FakeMembers.Fault;
+import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -300,7 +301,7 @@ final class RemoteFailoverTest {
     time.advance(Duration.ofMinutes(1));
 
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(members.streams).hasSizeBetween(5, 180);
+    assertThat(members.streams).hasSizeBetween(2, 180);
     assertThat(members.result(client.health()).serves()).isFalse();
     members.set("n3", Fault.NONE);
     members.set("n1", Fault.NONE);
@@ -425,5 +426,19 @@ final class RemoteFailoverTest {
     assertThat(members.result(client.inspector().list("", 501)))
         .extracting(LeaseStatus::name)
         .isEqualTo(all.subList(0, 501));
+  }
+
+  @Test
+  void aNewClientBacksOffFromBusyMembersAndNamesTheCause() {
+    members.setAll(Fault.BUSY);
+    RemoteLeases client = members.connect("n1:1,n2:1,n3:1");
+
+    assertThatThrownBy(() -> held(client, TTL)).hasMessageContaining(Network.BUSY);
+    time.advance(Duration.ofMinutes(1));
+    assertThat(members.streams).hasSizeBetween(5, 14);
+
+    members.setAll(Fault.NONE);
+    time.advance(Duration.ofSeconds(16));
+    held(client, TTL);
   }
 }

@@ -12,22 +12,22 @@ import java.time.Duration;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * A new stream, and the test of whether its member commits and applies a batch. Confined to the
- * strand.
+ * A new stream or the standby, and the test of whether its member commits and applies a batch.
+ * Confined to the strand.
  */
 final class Candidate implements MemberStream.Owner {
 
   /** Long, since repeating slow handshakes would keep an overloaded member from recovering. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   final MemberStream stream;
 
   private final Dialer dialer;
   private final Observer observer;
-  private final Timer.Cancellable timeout;
+  private Timer.Cancellable timeout;
   private Timer.Cancellable retry = () -> {};
   private boolean testing;
-  private boolean timedOut;
+
   private boolean ended;
 
   /**
@@ -36,11 +36,16 @@ final class Candidate implements MemberStream.Owner {
    * @param noOp an encoded batch without any effect
    */
   record Dialer(
-      Network network,
-      ClientRuntime runtime,
-      FailoverBudget budget,
-      Hello hello,
-      ByteString noOp) {}
+      Network network, ClientRuntime runtime, FailoverBudget budget, Hello hello, ByteString noOp) {
+    /**
+     * @param member the only member that may accept the stream; empty for any
+     */
+    MemberStream open(Address address, String member, boolean standby, MemberStream.Owner owner) {
+      Request.Builder request =
+          Request.newBuilder().setStandby(standby).setHello(hello.toBuilder().setMember(member));
+      return new MemberStream(network, runtime, address, request, owner);
+    }
+  }
 
   interface Observer {
 
@@ -49,7 +54,7 @@ final class Candidate implements MemberStream.Owner {
 
     void passed(Candidate candidate);
 
-    void failed(Candidate candidate, String reason, boolean timedOut);
+    void failed(Candidate candidate, String reason);
   }
 
   /**
@@ -58,14 +63,32 @@ final class Candidate implements MemberStream.Owner {
   Candidate(Dialer dialer, Address address, String member, Observer observer) {
     this.dialer = dialer;
     this.observer = observer;
-    Hello hello = dialer.hello().toBuilder().setMember(member).build();
-    this.stream = new MemberStream(dialer.network(), dialer.runtime(), address, hello, this);
-    this.timeout = dialer.runtime().after(TIMEOUT, this::timeOut);
+    this.stream = dialer.open(address, member, false, this);
+    this.timeout = dialer.runtime().after(TIMEOUT, this::check);
   }
 
-  private void timeOut() {
-    timedOut = true;
-    stream.fail(Network.NO_RESPONSE);
+  /** Uses the standby, whose member may have failed since its last message. */
+  Candidate(Dialer dialer, MemberStream standby, Observer observer) {
+    this.dialer = dialer;
+    this.observer = observer;
+    this.stream = standby;
+    this.timeout = dialer.runtime().after(TIMEOUT, this::check);
+    stream.transferTo(this);
+    if (!stream.member().isEmpty()) {
+      stream.probe(this::responded);
+    }
+  }
+
+  /** Keeps a stream whose member responds, so that an outage causes no further handshakes. */
+  private void check() {
+    if (stream.isResponsive()) {
+      stream.ping(0, committed -> {});
+    }
+    if (stream.isResponsive()) {
+      timeout = dialer.runtime().after(TIMEOUT.dividedBy(2), this::check);
+    } else {
+      stream.fail(Network.NO_RESPONSE);
+    }
   }
 
   /** Ends the test, and returns the stream to select or close. */
@@ -81,6 +104,12 @@ final class Candidate implements MemberStream.Owner {
     if (stream.member().isEmpty()) {
       stream.fail("it did not answer the hello; check the member's version");
     } else if (message.hasWelcome() || message.hasTopology()) {
+      responded();
+    }
+  }
+
+  private void responded() {
+    if (!ended) {
       observer.responded(this);
       test();
     }
@@ -114,6 +143,6 @@ final class Candidate implements MemberStream.Owner {
   @Override
   public void onFailure(MemberStream source, String reason) {
     var unused = end();
-    observer.failed(this, reason, timedOut);
+    observer.failed(this, reason);
   }
 }

@@ -14,6 +14,7 @@ final class FailoverBudget {
   /** The most time that counts as left; half of it while a call waits, since calls time out. */
   static final long HORIZON_NANOS = 4_800_000_000L;
 
+  private static final long SLOW_NANOS = HORIZON_NANOS / 8;
   private static final long LEFT_NANOS_MIN = 120_000_000L;
 
   private final Ticker ticker;
@@ -24,6 +25,7 @@ final class FailoverBudget {
   private boolean batchWaits;
   private boolean callWaits;
   private boolean missed;
+  private long slowUntilNanos;
   private long waitStartNanos;
   private int moves;
 
@@ -31,6 +33,7 @@ final class FailoverBudget {
     this.ticker = ticker;
     this.random = random;
     this.lastReadNanos = ticker.nanos();
+    this.slowUntilNanos = lastReadNanos;
   }
 
   void follow(LongSupplier sessionNanosLeft) {
@@ -47,6 +50,7 @@ final class FailoverBudget {
   }
 
   void committed() {
+    slowUntilNanos = waitsLong() ? ticker.nanos() + HORIZON_NANOS : slowUntilNanos;
     batchWaits = false;
     callWaits = false;
     missed = false;
@@ -70,6 +74,20 @@ final class FailoverBudget {
     lastLeftNanos = nanosLeft.getAsLong();
     boolean nothingToSave = missed || lastLeftNanos == Long.MAX_VALUE;
     return lastLeftNanos <= 0 || (nothingToSave && now - waitStartNanos > 2 * HORIZON_NANOS);
+  }
+
+  /** Whether a recent or the pending batch is so slow that optional handshakes should wait. */
+  boolean isSlow() {
+    return ticker.nanos() - slowUntilNanos < 0 || waitsLong();
+  }
+
+  private boolean waitsLong() {
+    return batchWaits && ticker.nanos() - waitStartNanos > SLOW_NANOS;
+  }
+
+  /** Whether the client holds or awaits a lease. */
+  boolean hasDeadline() {
+    return nanosLeft.getAsLong() != Long.MAX_VALUE;
   }
 
   boolean isDeadlineNear() {

@@ -9,14 +9,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Opens candidates in rounds. Slow ones stay open beside later ones. Confined to the strand. */
+/**
+ * Tries the standby, and then opens candidates in rounds. Slow ones stay open beside later ones.
+ * Confined to the strand.
+ */
 final class MemberSearch implements Candidate.Observer {
+  /** The pause after a busy member's rejection. It doubles up to four times. */
+  private static final long BUSY_NANOS = 1_000_000_000L;
 
-  /**
-   * The attempts in the second and later rounds before a deadline. Behind a load balancer, each has
-   * a chance of up to two in five of reaching a failed member.
-   */
-  private static final int[] WIDTHS = {2, 4, 8, 8};
+  private static final int DOUBLED_MAX = 24;
 
   /** The age at which an attempt may be repeated if no deadline is near. */
   private static final long REPEAT_NANOS = FailoverBudget.HORIZON_NANOS / 2;
@@ -30,17 +31,17 @@ final class MemberSearch implements Candidate.Observer {
   private final ClientRuntime runtime;
   private final FailoverBudget budget;
   private final MemberAddresses addresses;
+  private final Standby standby;
   private final Policy policy;
   private final List<Candidate> open = new ArrayList<>();
-  private final Set<Address> rejected = new LinkedHashSet<>();
-  private Set<Address> untried = new LinkedHashSet<>();
+
+  private final Set<Address> untried = new LinkedHashSet<>();
   private Timer.Cancellable next = () -> {};
   private long nextNanos;
   private Phase phase = Phase.IDLE;
   private int backoffs;
-  private int widened;
+  private int busy;
   private int timeouts;
-  private boolean firstRound = true;
 
   private enum Phase {
     IDLE,
@@ -70,11 +71,12 @@ final class MemberSearch implements Candidate.Observer {
     void passed(Candidate candidate);
   }
 
-  MemberSearch(Candidate.Dialer dialer, MemberAddresses addresses, Policy policy) {
+  MemberSearch(Candidate.Dialer dialer, MemberAddresses addresses, Standby standby, Policy policy) {
     this.dialer = dialer;
     this.runtime = dialer.runtime();
     this.budget = dialer.budget();
     this.addresses = addresses;
+    this.standby = standby;
     this.policy = policy;
   }
 
@@ -98,7 +100,24 @@ final class MemberSearch implements Candidate.Observer {
 
   /** Notes that a request waits for a stream. */
   void hurry() {
-    startWithin(phase == Phase.SPREADING ? 0 : policy.stepNanos());
+    startWithin(phase == Phase.SPREADING ? 0 : stepNanos());
+  }
+
+  /** Starts the next round now, unless an attempt is in progress. */
+  void proceed() {
+    if (open.isEmpty() && busy == 0) {
+      startWithin(0);
+    }
+  }
+
+  private boolean isUrgent() {
+    return policy.isUrgent() && budget.isDeadlineNear();
+  }
+
+  private long stepNanos() {
+    return busy == 0 || isUrgent()
+        ? policy.stepNanos()
+        : Math.max(policy.stepNanos(), BUSY_NANOS << Math.min(busy - 1, 4));
   }
 
   private long backoffNanos() {
@@ -109,9 +128,8 @@ final class MemberSearch implements Candidate.Observer {
   /** Notes that the client is served again. */
   void reset() {
     backoffs = 0;
-    widened = 0;
+    busy = 0;
     timeouts = 0;
-    firstRound = true;
   }
 
   /** Returns how many attempts have timed out since the client was last served. */
@@ -119,12 +137,14 @@ final class MemberSearch implements Candidate.Observer {
     return timeouts;
   }
 
+  /** Ends the search. Its best remaining stream may become the standby. */
   void stop() {
     phase = Phase.IDLE;
     next.cancel();
     untried.clear();
-    rejected.clear();
-    List.copyOf(open).forEach(candidate -> take(candidate).close());
+    responsive().forEach(candidate -> standby.offer(take(candidate)));
+    List.copyOf(open).forEach(candidate -> standby.offer(take(candidate)));
+    standby.searchEnded();
   }
 
   /** Returns the candidates that a member has welcomed. */
@@ -145,6 +165,14 @@ final class MemberSearch implements Candidate.Observer {
   }
 
   private void resolve() {
+    MemberStream spare = standby.take(policy.target());
+    if (spare != null) {
+      open.add(new Candidate(dialer, spare, this));
+      // The more clients a member has, the more their handshakes would cost.
+      long pauseNanos = Math.max(budget.retryPause().toNanos(), spare.spreadNanos());
+      enter(Phase.WAITING, Math.min(stepNanos(), pauseNanos), this::resolve);
+      return;
+    }
     enter(Phase.RESOLVING, budget.combineNanos(), this::round); // a slow lookup serves a later one
     addresses.refresh(this::round, failures::add);
   }
@@ -156,24 +184,22 @@ final class MemberSearch implements Candidate.Observer {
     open.stream()
         .filter(candidate -> !candidate.stream.isResponsive())
         .forEach(candidate -> failures.add(candidate.stream.address(), Network.NO_RESPONSE));
-    boolean urgent = policy.isUrgent() && budget.isDeadlineNear();
-    // A round after mere rejections does not widen, so that an outage does not use the widths up.
-    boolean widens = urgent && !(open.isEmpty() && (firstRound || !rejected.isEmpty()));
-    firstRound = false;
+    boolean urgent = isUrgent();
     List<Address> all = policy.addresses();
-    Set<Address> order = new LinkedHashSet<>(rejected); // a load balancer may pick another member
-    order.addAll(untried);
-    order.addAll(all);
-    order.retainAll(all);
-    untried = order;
-    rejected.clear();
-    for (int left = widens && widened < WIDTHS.length ? WIDTHS[widened++] : 1; left > 0; left--) {
-      if (!connectNext(urgent)) {
-        untried.addAll(all);
-        var unused = connectNext(urgent);
-      }
+    // A load balancer may pick a failed member several times in a row, so its attempts double.
+    List<Address> shared = addresses.select(all, String::isEmpty).toList();
+    int wanted = urgent && !shared.isEmpty() ? Math.min(DOUBLED_MAX, 2 * open.size()) : 0;
+    while (open.size() < wanted) {
+      connect(shared.get(open.size() % shared.size()));
     }
-    enter(Phase.WAITING, open.isEmpty() ? backoffNanos() : policy.stepNanos(), this::resolve);
+    untried.retainAll(all);
+    untried.addAll(all);
+    var unused = connectNext(urgent);
+    enter(Phase.WAITING, open.isEmpty() ? backoffNanos() : stepNanos(), this::resolve);
+  }
+
+  private void connect(Address address) {
+    open.add(new Candidate(dialer, address, policy.target(), this));
   }
 
   private boolean connectNext(boolean urgent) {
@@ -181,7 +207,8 @@ final class MemberSearch implements Candidate.Observer {
       Address address = each.next();
       each.remove();
       if (!isInUse(address, urgent)) {
-        return open.add(new Candidate(dialer, address, policy.target(), this));
+        connect(address);
+        return true;
       }
     }
     return false;
@@ -208,15 +235,15 @@ final class MemberSearch implements Candidate.Observer {
   }
 
   @Override
-  public void failed(Candidate candidate, String reason, boolean timedOut) {
+  public void failed(Candidate candidate, String reason) {
     open.remove(candidate);
     failures.add(candidate.stream.address(), reason);
-    if (timedOut) {
-      timeouts++;
-      return; // the next round is scheduled
-    }
-    rejected.add(candidate.stream.address());
-    if (!connectNext(false) && open.isEmpty()) {
+    if (reason.equals(Network.NO_RESPONSE)) {
+      timeouts++; // the next round is scheduled
+    } else if (reason.equals(Network.BUSY)) {
+      busy++;
+      enter(Phase.WAITING, budget.jitter(stepNanos()), this::resolve);
+    } else if (!connectNext(false) && open.isEmpty()) {
       startWithin(backoffNanos());
     }
   }

@@ -37,6 +37,7 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
   private final FailoverBudget budget;
   private final Placement placement;
   private final Listener listener;
+  private final Standby standby;
   private final MemberSearch search;
   private final ClusterIdentity identity;
   private final ResponseWait commits;
@@ -85,7 +86,8 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     this.identity = new ClusterIdentity(settings.name(), addresses, runtime::nowNanos);
     this.commits = new ResponseWait(runtime, budget, this::check);
     this.reads = new ResponseWait(runtime, budget, this::check);
-    this.search = new MemberSearch(dialer, addresses, this);
+    this.standby = new Standby(dialer, addresses, random);
+    this.search = new MemberSearch(dialer, addresses, standby, this);
   }
 
   void connect() {
@@ -106,6 +108,7 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     commits.end();
     reads.end();
     search.stop();
+    standby.close();
     if (latest != null) {
       latest.close();
     }
@@ -156,12 +159,16 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
   void committed(long index) {
     commits.end();
     budget.committed();
+    if (budget.hasDeadline() || goal == Goal.FAIL_OVER) {
+      standby.needed();
+    }
     if (reads.isOverdue()
         || (listener.isWatching() && runtime.nowNanos() - verifiedNanos >= WATCH_CHECK_NANOS)) {
       verify(index);
     }
     boolean mayFollowLeader = settings.discovery() && !listener.isWatching();
-    if (placement.committed(Objects.requireNonNull(latest), mayFollowLeader) || goal != Goal.STAY) {
+    if ((!budget.isSlow() && placement.committed(Objects.requireNonNull(latest), mayFollowLeader))
+        || goal != Goal.STAY) {
       review();
     }
     if (goal == Goal.STAY) {
@@ -200,7 +207,14 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
   private void check(long waitedNanos) {
     MemberStream current = current();
     if (current != null) {
-      current.ping(waitedNanos);
+      boolean overdue = commits.isOverdue();
+      current.ping(
+          waitedNanos,
+          committed -> {
+            if (overdue && commits.reportProgress(committed)) {
+              search.proceed();
+            }
+          });
     }
     review();
   }
@@ -278,7 +292,19 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
 
   @Override
   public boolean isUrgent() {
-    return latest != null && isUnserved() && !reachesMajority(latest);
+    return latest != null && isUnserved() && !isMerelySlow() && !reachesMajority(latest);
+  }
+
+  /**
+   * Whether the member still commits, and has so many clients that their handshakes would overload
+   * the cluster.
+   */
+  private boolean isMerelySlow() {
+    return latest != null
+        && latest.isResponsive()
+        && latest.spreadNanos() > 0
+        && !commits.isStalled()
+        && !budget.isSpent();
   }
 
   /** If a majority is healthy, any majority includes one of its members. */
@@ -296,7 +322,7 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
 
   @Override
   public long stepNanos() {
-    if (latest == null || (isUrgent() && !budget.isSpent())) {
+    if (latest == null || ((isUrgent() || (isUnserved() && isMerelySlow())) && !budget.isSpent())) {
       return budget.stepNanos();
     }
     if (!isUnserved()) {
@@ -333,11 +359,21 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     warning.cancel();
     search.failures.clear();
     stream.transferTo(this);
+    stream.promote();
+    standby.selected(stream);
+    MemberStream previous = current();
+    MemberStream spare = previous == null ? null : new MemberStream(previous);
+    if (latest == null && stream.isReady()) {
+      commits.end(); // the first batch has waited for the handshake, not for the member
+    }
     latest = stream;
     reads.end();
     addresses.update(stream);
     placement.connected(stream.member());
     listener.connected(stream, identity.selected(stream));
+    if (spare != null) {
+      standby.offer(spare);
+    }
     review();
   }
 

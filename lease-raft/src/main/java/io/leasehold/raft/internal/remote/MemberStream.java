@@ -2,7 +2,6 @@ package io.leasehold.raft.internal.remote;
 
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
-import io.leasehold.store.codec.proto.ClientProtos.Hello;
 import io.leasehold.store.codec.proto.ClientProtos.Ping;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
@@ -21,6 +20,7 @@ final class MemberStream {
 
   private final Address address;
   private final ClientRuntime runtime;
+  private final Receiver receiver;
   private final Network.Connection connection;
   private final Map<Long, Consumer<Response>> pending = new LinkedHashMap<>();
   private Owner owner;
@@ -29,11 +29,14 @@ final class MemberStream {
   private long lastId = HELLO_ID;
   private long heardNanos;
   private long pingedNanos;
+  private long eventIndex;
+  private long commits;
+  private boolean standby;
   private boolean pinged;
   private boolean silent;
   private boolean closed;
 
-  /** The candidate until the stream is selected, and then the selector. */
+  /** A candidate, the standby or the selector. */
   interface Owner {
 
     /** Receives the welcome and each pushed message. */
@@ -43,31 +46,78 @@ final class MemberStream {
     void onFailure(MemberStream stream, String reason);
   }
 
+  /** Passes a connection's messages to its latest stream. */
+  private static final class Receiver implements Network.Listener {
+    private final ClientRuntime runtime;
+    private MemberStream stream;
+
+    Receiver(ClientRuntime runtime, MemberStream stream) {
+      this.runtime = runtime;
+      this.stream = stream;
+    }
+
+    @Override
+    public void onResponse(Response response) {
+      runtime.run(() -> stream.receive(response));
+    }
+
+    @Override
+    public void onClosed(String reason) {
+      runtime.run(() -> stream.fail(reason));
+    }
+  }
+
   /** Connects in the background. */
-  MemberStream(Network network, ClientRuntime runtime, Address address, Hello hello, Owner owner) {
+  MemberStream(
+      Network network, ClientRuntime runtime, Address address, Request.Builder hello, Owner owner) {
     this.address = address;
     this.runtime = runtime;
     this.owner = owner;
     this.heardNanos = runtime.nowNanos();
-    this.connection =
-        network.open(
-            address,
-            Request.newBuilder().setId(HELLO_ID).setHello(hello).build(),
-            new Network.Listener() {
-              @Override
-              public void onResponse(Response response) {
-                runtime.run(() -> receive(response));
-              }
+    this.standby = hello.getStandby();
+    this.receiver = new Receiver(runtime, this);
+    this.connection = network.open(address, hello.setId(HELLO_ID).build(), receiver);
+  }
 
-              @Override
-              public void onClosed(String reason) {
-                runtime.run(() -> fail(reason));
-              }
-            });
+  /**
+   * Takes over the connection of an open stream. Closing that one then only fails its pending
+   * requests.
+   */
+  MemberStream(MemberStream previous) {
+    this.address = previous.address;
+    this.runtime = previous.runtime;
+    this.owner = previous.owner;
+    this.heardNanos = previous.heardNanos;
+    this.receiver = previous.receiver;
+    this.connection = previous.connection;
+    this.welcome = previous.welcome;
+    this.topology = previous.topology;
+    this.lastId = previous.lastId;
+    this.eventIndex = previous.eventIndex;
+    this.silent = previous.silent;
+    receiver.stream = this;
   }
 
   void transferTo(Owner newOwner) {
     owner = newOwner;
+  }
+
+  /** Whether the member gives a standby's place to a client that needs it. */
+  boolean supportsStandby() {
+    return welcome.getStandbys();
+  }
+
+  /** Tells the member that this stream is only a standby. */
+  void demote() {
+    if (!standby) {
+      standby = true;
+      sendPing(committed -> {});
+    }
+  }
+
+  /** Takes effect on the member with the next request. */
+  void promote() {
+    standby = false;
   }
 
   Address address() {
@@ -79,9 +129,9 @@ final class MemberStream {
     return welcome.getMember();
   }
 
-  /** Returns the log index after which this stream carries events. */
+  /** Returns the log index after which a new owner receives all events. */
   long startIndex() {
-    return welcome.getIndex();
+    return Math.max(welcome.getIndex(), eventIndex);
   }
 
   Topology topology() {
@@ -116,15 +166,38 @@ final class MemberStream {
     return !closed && !silent && !member().isEmpty();
   }
 
-  /** Sends a ping, or notes that the last one has been unanswered for the given time. */
-  void ping(long timeoutNanos) {
+  /**
+   * Sends a ping, or notes that the last one has been unanswered for the given time.
+   *
+   * @param onResponse receives whether the member has committed any client's batch since the
+   *     previous ping
+   */
+  void ping(long timeoutNanos, Consumer<Boolean> onResponse) {
     if (!pinged) {
-      pinged = true;
-      pingedNanos = runtime.nowNanos();
-      send(Request.newBuilder().setPing(Ping.getDefaultInstance()), response -> {});
+      sendPing(onResponse);
     } else if (runtime.nowNanos() - pingedNanos >= timeoutNanos) {
       silent = true;
     }
+  }
+
+  /** Considers the member unresponsive until its next message, and asks for one. */
+  void probe(Runnable onResponse) {
+    silent = true;
+    sendPing(committed -> onResponse.run());
+  }
+
+  private void sendPing(Consumer<Boolean> onResponse) {
+    pinged = true;
+    pingedNanos = runtime.nowNanos();
+    send(
+        Request.newBuilder().setPing(Ping.getDefaultInstance()),
+        response -> {
+          boolean committed = response.getCommits() != commits;
+          commits = response.getCommits();
+          if (!closed) {
+            runtime.run(() -> onResponse.accept(committed));
+          }
+        });
   }
 
   /**
@@ -132,7 +205,7 @@ final class MemberStream {
    */
   void send(Request.Builder request, Consumer<Response> handler) {
     pending.put(++lastId, handler);
-    connection.send(request.setId(lastId).build());
+    connection.send(request.setId(lastId).setStandby(standby).build());
   }
 
   private void receive(Response response) {
@@ -163,9 +236,12 @@ final class MemberStream {
     if (response.hasWelcome()) {
       welcome = response.getWelcome();
       topology = welcome.getTopology();
+      commits = response.getCommits();
     } else if (response.hasTopology()) {
       topology = response.getTopology();
     }
+    eventIndex =
+        Math.max(eventIndex, Math.max(response.getEvents().getIndex(), response.getGapIndex()));
     owner.onMessage(this, response);
   }
 
@@ -186,7 +262,9 @@ final class MemberStream {
   }
 
   private void release(String reason) {
-    connection.close();
+    if (receiver.stream == this) {
+      connection.close();
+    }
     List<Consumer<Response>> handlers = List.copyOf(pending.values());
     pending.clear();
     Failure.Builder failure =

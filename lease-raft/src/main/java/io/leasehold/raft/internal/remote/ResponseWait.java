@@ -20,7 +20,9 @@ final class ResponseWait {
   private long checkNanos;
   private long halfNanos;
   private int halves;
+  private long slowUntilNanos;
   private boolean waiting;
+  private boolean stalled;
 
   /**
    * @param onCheck receives the length of each half that ends, and of further ones while overdue
@@ -35,6 +37,7 @@ final class ResponseWait {
   void begin() {
     if (!waiting) {
       waiting = true;
+      slowUntilNanos = runtime.nowNanos();
       halfNanos = budget.patienceNanos() / 2;
       checkAt(runtime.nowNanos() + halfNanos);
     }
@@ -42,6 +45,7 @@ final class ResponseWait {
 
   void end() {
     waiting = false;
+    stalled = false;
     halves = 0;
   }
 
@@ -54,6 +58,28 @@ final class ResponseWait {
 
   boolean isOverdue() {
     return halves >= 2;
+  }
+
+  /**
+   * Notes whether the member has served other clients since the previous check.
+   *
+   * @return whether that shows it to be stalled, for the first time
+   */
+  boolean reportProgress(boolean served) {
+    if (served) {
+      slowUntilNanos = runtime.nowNanos() + budget.patienceNanos();
+    }
+    boolean before = stalled;
+    stalled = isOverdue() && runtime.nowNanos() - slowUntilNanos >= 0;
+    return stalled && !before;
+  }
+
+  /**
+   * Whether the request is overdue, and the member has reported that it serves no other client
+   * either.
+   */
+  boolean isStalled() {
+    return stalled;
   }
 
   /** An earlier timer is kept, so that a busy client does not set one for each request. */
