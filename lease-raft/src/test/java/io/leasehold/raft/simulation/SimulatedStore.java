@@ -39,6 +39,7 @@ final class SimulatedStore implements LeaseStore, Combiner.Log {
     this.replica = replica;
     this.combiner =
         new Combiner(this, new BatchCodec(Limits.DEFAULT), replica.process(), replica.process());
+    var unused = replica.watch(combiner);
   }
 
   @Override

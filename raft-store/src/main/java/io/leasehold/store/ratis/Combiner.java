@@ -1,12 +1,14 @@
 package io.leasehold.store.ratis;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.leasehold.store.LeaseStore;
 import io.leasehold.store.ProposeException;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.CombinedCodec;
 import io.leasehold.store.codec.MalformedBatchException;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Event;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -25,13 +28,17 @@ import org.jspecify.annotations.Nullable;
  * Collects the batches of many sessions into shared log entries. Thread-safe; performs no I/O.
  *
  * <p>The next entry is sent once a batch's delay has elapsed and the previous entry has completed,
- * as in group commit. A full entry is sent immediately, so the queue never exceeds one entry.
- * Failed attempts are left to the clients to retry.
+ * as in group commit. A slow log gets two entries at a time, which therefore grow with its latency.
+ * A full entry is sent immediately, so the queue never exceeds one entry. Failed attempts are left
+ * to the clients to retry.
  */
-public final class Combiner {
+public final class Combiner implements LeaseStore.Watcher {
 
-  /** The longest time that an unanswered entry delays the next one. */
+  /** The longest time that a single unanswered entry delays the next one. */
   static final Duration STALL = Duration.ofMillis(20);
+
+  /** The longest time that two or more unanswered entries, which may be lost, delay the next. */
+  static final Duration BACKLOG_STALL = Duration.ofMillis(250);
 
   /** The maximum size of an entry's batches. A larger batch gets its own entry. */
   static final int BYTES_MAX = 256 << 10;
@@ -53,9 +60,13 @@ public final class Combiner {
   @GuardedBy("lock")
   private Group queued = new Group();
 
-  /** The last entry sent, until it completes. */
+  /** The number of the last entry sent. */
   @GuardedBy("lock")
-  private @Nullable Group inFlight;
+  private long sent;
+
+  /** Entries up to this number have completed, been overtaken, or gone to a previous leader. */
+  @GuardedBy("lock")
+  private long settled;
 
   @GuardedBy("lock")
   private long sentNanos;
@@ -106,6 +117,7 @@ public final class Combiner {
   /** The requests of one entry. */
   private static final class Group {
     final Map<SessionId, Request> requests = new LinkedHashMap<>();
+    long number;
     int commands;
 
     /** The batches that are more than a renewal. */
@@ -161,6 +173,23 @@ public final class Combiner {
     return request.reply();
   }
 
+  /** Stops waiting for the entries that were sent to the previous leader. */
+  @Override
+  public void leaderChanged(Optional<String> leader) {
+    synchronized (lock) {
+      if (leader.isPresent() && settled < sent) {
+        settled = sent;
+        wakeWithin(0, ticker.nanos()); // the caller may hold a lock of Ratis
+      }
+    }
+  }
+
+  @Override
+  public void applied(long index, List<Event> events) {}
+
+  @Override
+  public void replaced(long index) {}
+
   /** Takes the queued entry, or ensures a wake-up by the time it is due. */
   @GuardedBy("lock")
   private @Nullable Group takeIfDue() {
@@ -168,15 +197,24 @@ public final class Combiner {
       return null;
     }
     long now = ticker.nanos();
-    long wait =
-        Math.max(queued.dueNanos - now, inFlight == null ? 0 : sentNanos + STALL.toNanos() - now);
+    long wait = queued.dueNanos - now;
+    if (sent > settled) {
+      Duration stall = sent - settled == 1 ? STALL : BACKLOG_STALL;
+      wait = Math.max(wait, sentNanos + stall.toNanos() - now);
+    }
     if (expected >= LINGER_CLIENTS_MIN && queued.active < expected) {
       wait = Math.max(wait, lingerEndNanos - now);
     }
     if (wait <= 0) {
       return take();
     }
-    // An earlier wake-up is kept, so that a busy member does not set a timer for each entry.
+    wakeWithin(wait, now);
+    return null;
+  }
+
+  /** An earlier wake-up is kept, so that a busy member does not set a timer for each entry. */
+  @GuardedBy("lock")
+  private void wakeWithin(long wait, long now) {
     long at = now + wait;
     if (wakeUp == null || at - wakeUpNanos < 0) {
       if (wakeUp != null) {
@@ -185,14 +223,13 @@ public final class Combiner {
       wakeUpNanos = at;
       wakeUp = timer.schedule(Duration.ofNanos(wait), () -> wake(at));
     }
-    return null;
   }
 
   @GuardedBy("lock")
   private Group take() {
     Group taken = queued;
     queued = new Group();
-    inFlight = taken;
+    taken.number = ++sent;
     sentNanos = ticker.nanos();
     return taken;
   }
@@ -238,8 +275,8 @@ public final class Combiner {
 
   private @Nullable Group completed(Group group) {
     synchronized (lock) {
-      if (inFlight == group) {
-        inFlight = null;
+      settled = Math.max(settled, group.number);
+      if (group.number == sent) {
         // Busy clients would otherwise split into two groups that alternate.
         long now = ticker.nanos();
         expected = group.active + queued.active;

@@ -94,6 +94,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
     this.backups = parts.newBackups(wallClock);
     this.combiner =
         new Combiner(new CombinedLog(), new BatchCodec(Limits.DEFAULT), ticker, parts.timer);
+    var unused = parts.watchers.add(combiner);
     this.administration =
         new Administration(
             config.cluster(), this, parts.memberCalls, parts.report::pollQuorum, parts.timer);

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -93,6 +94,50 @@ final class CombinerTest {
     answer(0, 1);
 
     assertThat(sent).as("the second is still in flight").hasSize(2);
+  }
+
+  @Test
+  void slowLogGetsFewerAndLargerEntries() {
+    for (int session = 1; session <= 10; session++) {
+      propose(session, Duration.ZERO);
+      time.advance(Combiner.STALL);
+    }
+    assertThat(sizes()).containsExactly(1, 1);
+
+    answer(0, 1);
+
+    assertThat(sizes()).containsExactly(1, 1, 8);
+  }
+
+  @Test
+  void lostEntriesStopCountingOnceALaterOneCompletes() {
+    queueBehindTwoEntries();
+    time.advance(Combiner.BACKLOG_STALL);
+    answer(2, 3);
+
+    propose(4, Duration.ZERO);
+
+    assertThat(sent).hasSize(4);
+  }
+
+  @Test
+  void newLeaderGetsTheQueuedBatchesImmediately() {
+    queueBehindTwoEntries();
+    combiner.leaderChanged(Optional.empty());
+    time.advance(Duration.ofNanos(1));
+    assertThat(sent).hasSize(2);
+
+    combiner.leaderChanged(Optional.of("n2"));
+    time.advance(Duration.ofNanos(1));
+
+    assertThat(sent).hasSize(3);
+  }
+
+  private void queueBehindTwoEntries() {
+    propose(1, Duration.ZERO);
+    propose(2, Duration.ZERO);
+    time.advance(Combiner.STALL);
+    propose(3, Duration.ZERO);
   }
 
   @ParameterizedTest
