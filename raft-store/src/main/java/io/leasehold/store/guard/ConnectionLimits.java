@@ -5,6 +5,8 @@ import io.leasehold.time.Ticker;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,9 @@ final class ConnectionLimits<C> {
   /** Connections that have not completed the handshake, oldest first. */
   @GuardedBy("lock")
   private final Map<C, Opening> unknown = new LinkedHashMap<>();
+
+  @GuardedBy("lock")
+  private final Map<Object, Integer> unknownByHost = new HashMap<>();
 
   @GuardedBy("lock")
   private int known;
@@ -68,9 +73,10 @@ final class ConnectionLimits<C> {
         gone.add(forgetOldestOfMost(hadItsMoment));
       }
       while (unknown.size() >= bounds.unknown || unknown.size() + known >= bounds.all) {
-        gone.add(forgetOldestOfMost(each -> true));
+        gone.add(forgetOldestOfBusiestHost());
       }
       unknown.put(connection, new Opening(Quota.host(from), now, true));
+      unknownByHost.merge(Quota.host(from), 1, Integer::sum);
       return gone;
     }
   }
@@ -85,8 +91,31 @@ final class ConnectionLimits<C> {
     Map<C, Opening> those = new LinkedHashMap<>(unknown);
     those.values().removeIf(which.negate());
     C oldest = Quota.firstOfMost(those);
-    unknown.remove(oldest);
+    forget(oldest);
     return oldest;
+  }
+
+  /** Uses running counts, because a full client port has thousands of connections. */
+  @GuardedBy("lock")
+  private C forgetOldestOfBusiestHost() {
+    int most = Collections.max(unknownByHost.values());
+    for (Map.Entry<C, Opening> each : unknown.entrySet()) {
+      if (unknownByHost.getOrDefault(each.getValue().host, 0) == most) {
+        C oldest = each.getKey();
+        forget(oldest);
+        return oldest;
+      }
+    }
+    throw new IllegalStateException("the counts do not match the connections");
+  }
+
+  @GuardedBy("lock")
+  private boolean forget(C connection) {
+    Opening opening = unknown.remove(connection);
+    if (opening != null) {
+      unknownByHost.computeIfPresent(opening.host, (host, count) -> count == 1 ? null : count - 1);
+    }
+    return opening != null;
   }
 
   /** Records the start of a handshake. */
@@ -100,7 +129,7 @@ final class ConnectionLimits<C> {
   /** Records a completed handshake; false if the connection was already evicted. */
   boolean shown(C connection) {
     synchronized (lock) {
-      if (unknown.remove(connection) == null) {
+      if (!forget(connection)) {
         return false;
       }
       known++;
@@ -118,7 +147,7 @@ final class ConnectionLimits<C> {
       if (wasShown) {
         known--;
       } else {
-        unknown.remove(connection);
+        forget(connection);
       }
     }
   }

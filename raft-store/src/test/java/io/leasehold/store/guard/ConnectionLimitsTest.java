@@ -109,4 +109,18 @@ final class ConnectionLimitsTest {
     limits.closed("a", true);
     assertThat(limits.opened("i", THERE)).isEmpty();
   }
+
+  @Test
+  void fullPortEvictsFromTheHostWithMostOpenHandshakes() {
+    limits.opened("closed", THERE);
+    limits.closed("closed", false);
+    limits.opened("established", THERE);
+    limits.shown("established");
+    limits.opened("member", THERE);
+    limits.opened("a", HERE);
+    limits.opened("b", HERE);
+    limits.opened("c", HERE);
+
+    assertThat(limits.opened("d", HERE)).containsExactly("a");
+  }
 }
