@@ -21,7 +21,7 @@ final class PortThreads implements Executor, Timer, AutoCloseable {
 
   final EventLoopGroup loop;
 
-  /** The port's thread itself, unless TLS handshakes would hold it up. */
+  /** The port's thread itself, unless encryption would hold it up. */
   final EventLoopGroup io;
 
   final ExecutorService reader;

@@ -41,6 +41,8 @@ public enum ConnectCause {
   /** The TLS handshake failed for a reason other than a certificate or a timeout. */
   HANDSHAKE,
   HANDSHAKE_TIMEOUT,
+  /** A client port has too many TLS handshakes waiting. */
+  BUSY,
   OTHER;
 
   /** Netty's default, which gRPC keeps on both sides of a connection. */
@@ -57,6 +59,10 @@ public enum ConnectCause {
       Pattern.compile("\\w+\\(\\.\\.\\) failed( with error\\(-?\\d+\\))?: ");
   private static final Pattern CERTIFICATE_ALERT =
       Pattern.compile(ALERT + ": (\\w*certificate|unknown_ca|access_denied)");
+
+  /** The JDK misnames a fatal {@code user_canceled} alert, and uses that text for nothing else. */
+  private static final Pattern BUSY_ALERT =
+      Pattern.compile("Received fatal (close_notify alert|.*user_canceled)");
 
   /** Netty dumps the first bytes in hex: "HTTP", an HTTP/2 SETTINGS frame, or a TLS alert. */
   private static final Pattern HTTP_BYTES = Pattern.compile(": 48545450");
@@ -98,6 +104,8 @@ public enum ConnectCause {
       return PEER_CERTIFICATE;
     } else if (cause instanceof SslHandshakeTimeoutException) {
       return HANDSHAKE_TIMEOUT;
+    } else if (BUSY_ALERT.matcher(text).find()) {
+      return BUSY;
     } else if (cause instanceof SSLException) {
       return CERTIFICATE_ALERT.matcher(text).find() ? OWN_CERTIFICATE : HANDSHAKE;
     }

@@ -4,6 +4,7 @@ import io.leasehold.Subscription;
 import io.leasehold.store.PeerRefusal;
 import java.net.SocketAddress;
 import org.apache.ratis.thirdparty.io.grpc.Attributes;
+import org.apache.ratis.thirdparty.io.netty.buffer.Unpooled;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,11 @@ final class Connection {
 
   /** Associates a call with its connection. */
   static final Attributes.Key<Connection> ATTRIBUTE = Attributes.Key.create("leasehold-connection");
+
+  /**
+   * A TLS record with a fatal {@code user_canceled} alert, which the JDK sends only as a warning.
+   */
+  private static final byte[] BUSY_ALERT = {21, 3, 3, 0, 2, 2, 90};
 
   private final Channel channel;
   private final @Nullable SocketAddress from;
@@ -44,6 +50,17 @@ final class Connection {
   void evict(PeerRefusal kind, String why) {
     isEvicted = true;
     refused(kind, why);
+    close();
+  }
+
+  /** Responds to a ClientHello with the alert of {@link ConnectCause#BUSY}. */
+  void rejectAsBusy() {
+    isEvicted = true;
+    refusals.busy();
+    ChannelHandlerContext outermost = channel.pipeline().firstContext();
+    if (outermost != null) {
+      var unused = outermost.writeAndFlush(Unpooled.wrappedBuffer(BUSY_ALERT));
+    }
     close();
   }
 

@@ -19,7 +19,6 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
-import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
  * Rejects and logs invalid connections to a member's port before any request is read. gRPC alone
@@ -52,6 +51,10 @@ public final class ConnectionFilter {
 
   private final Optional<SslContext> tls;
   private final Function<SSLSession, Subscription> onSession;
+
+  /** Empty on the Raft port, whose few handshakes run on the event loops. */
+  private final Optional<HandshakeAdmission> admission;
+
   private final Runnable onConnection;
   private final RefusalLog refusals;
   private final ConnectionLimits<Connection> limits;
@@ -73,6 +76,7 @@ public final class ConnectionFilter {
         node,
         tls.map(MemberTls::forBeingCalled),
         session -> () -> {},
+        Optional.empty(),
         onConnection,
         CONNECTIONS,
         refusals,
@@ -84,12 +88,30 @@ public final class ConnectionFilter {
    */
   public static ConnectionFilter forClients(
       String node, Optional<MemberTls> tls, int clientsMax, RefusalLog refusals, Ticker ticker) {
+    HandshakeThreads threads = HandshakeThreads.named("leasehold-" + node + "-clients-handshakes");
+    return forClients(
+        node,
+        tls,
+        clientsMax,
+        new HandshakeAdmission(threads, HandshakeThreads.COUNT, ticker),
+        refusals,
+        ticker);
+  }
+
+  static ConnectionFilter forClients(
+      String node,
+      Optional<MemberTls> tls,
+      int clientsMax,
+      HandshakeAdmission admission,
+      RefusalLog refusals,
+      Ticker ticker) {
     int all = clientsMax + SPARE_CLIENT_CONNECTIONS;
-    var bounds = new ConnectionLimits.Bounds(all, CONNECTIONS.moment(), all, all);
+    var bounds = new ConnectionLimits.Bounds(Integer.MAX_VALUE, CONNECTIONS.moment(), all, all);
     return new ConnectionFilter(
         node,
         tls.map(MemberTls::forClients),
         session -> tls.orElseThrow().clientConnected(session),
+        tls.map(any -> admission),
         () -> {},
         bounds,
         refusals,
@@ -100,11 +122,13 @@ public final class ConnectionFilter {
       String node,
       Optional<SslContext> tls,
       Function<SSLSession, Subscription> onSession,
+      Optional<HandshakeAdmission> admission,
       Runnable onConnection,
       ConnectionLimits.Bounds bounds,
       RefusalLog refusals,
       Ticker ticker) {
     this.tls = tls;
+    this.admission = admission;
     this.onSession = onSession;
     this.onConnection = onConnection;
     this.refusals = refusals;
@@ -137,32 +161,32 @@ public final class ConnectionFilter {
 
   private InternalProtocolNegotiator.ProtocolNegotiator negotiator(
       InternalProtocolNegotiator.ProtocolNegotiator ofGrpc, boolean isTls) {
-    return new InternalProtocolNegotiator.ProtocolNegotiator() {
-      @Override
-      public AsciiString scheme() {
-        return ofGrpc.scheme();
-      }
-
-      @Override
-      public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-        return new Placed(ofGrpc.newHandler(grpc), isTls);
-      }
-
-      @Override
-      public void close() {
-        ofGrpc.close();
-      }
-    };
+    return new WrappedNegotiator(
+        ofGrpc,
+        grpc ->
+            new Placed(
+                connection ->
+                    admission.isPresent()
+                        ? queuedHandshake(grpc, connection)
+                        : ofGrpc.newHandler(grpc),
+                isTls));
   }
 
-  /** Replaces itself with gRPC's handler and adds the checks around it. */
+  private ChannelHandler queuedHandshake(GrpcHttp2ConnectionHandler grpc, Connection connection) {
+    ChannelHandler next = InternalProtocolNegotiators.grpcNegotiationHandler(grpc);
+    return InternalProtocolNegotiators.waitUntilActiveHandler(
+        new QueuedHandshake(tls.orElseThrow(), admission.orElseThrow(), connection, next),
+        grpc.getNegotiationLogger());
+  }
+
+  /** Replaces itself with the negotiation handler and adds the checks around it. */
   private final class Placed extends ChannelInboundHandlerAdapter {
 
-    private final ChannelHandler ofGrpc;
+    private final Function<Connection, ChannelHandler> negotiation;
     private final boolean isTls;
 
-    Placed(ChannelHandler ofGrpc, boolean isTls) {
-      this.ofGrpc = ofGrpc;
+    Placed(Function<Connection, ChannelHandler> negotiation, boolean isTls) {
+      this.negotiation = negotiation;
       this.isTls = isTls;
     }
 
@@ -182,7 +206,7 @@ public final class ConnectionFilter {
       } else {
         context.pipeline().addBefore(context.name(), null, new PrefaceCheck(connection));
       }
-      context.pipeline().replace(context.name(), null, ofGrpc);
+      context.pipeline().replace(context.name(), null, negotiation.apply(connection));
     }
   }
 }

@@ -31,7 +31,8 @@ public final class MemberFailures {
                   .formatted(CHECK_PORT);
           case HTTP -> "its address is an HTTP port: " + CHECK_PORT;
           case OTHER_PROTOCOL -> "its port uses another protocol: " + CHECK_PORT;
-          case OTHER_SERVICE -> "its address is a client port or another service: " + CHECK_PORT;
+          case OTHER_SERVICE, BUSY ->
+              "its address is a client port or another service: " + CHECK_PORT;
           case PLAINTEXT -> "it uses plaintext: configure its TLS files";
           case TLS -> "its port uses TLS and this node does not: " + CHECK_PORT;
           case HANDSHAKE -> "the TLS handshake fails (%s): %s".formatted(detail, CHECK_PORT);

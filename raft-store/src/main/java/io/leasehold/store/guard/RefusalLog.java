@@ -87,6 +87,19 @@ public final class RefusalLog {
     record(PeerRefusal.UNREADABLE, host(from), () -> ConnectCause.SLOW_HANDSHAKE);
   }
 
+  /**
+   * Counts as {@link PeerRefusal#TOO_MANY}. Logged once for all addresses, since no peer is at
+   * fault.
+   */
+  void busy() {
+    counts.computeIfAbsent(PeerRefusal.TOO_MANY, any -> new LongAdder()).increment();
+    if (isToBeLogged(PeerRefusal.TOO_MANY, "any address")) {
+      LOG.warn(
+          "node {} rejected a connection because too many TLS handshakes are waiting on its client port; if this persists, start fewer clients at once or give the members more CPU; repeats are counted but not logged for a minute",
+          node);
+    }
+  }
+
   private static String host(@Nullable SocketAddress from) {
     return from instanceof InetSocketAddress internet && internet.getAddress() != null
         ? internet.getAddress().getHostAddress()

@@ -59,6 +59,7 @@ final class ConnectFailures {
       case UNREACHABLE ->
           "the host cannot be reached (%s); check the address, the network and firewalls"
               .formatted(detail);
+      case BUSY -> Network.BUSY;
       case SILENT -> Network.NO_RESPONSE;
       case CLOSED -> closed(fromServer, tls);
       case HTTP ->

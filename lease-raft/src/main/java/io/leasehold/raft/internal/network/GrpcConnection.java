@@ -8,6 +8,7 @@ import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.guard.ClientTls;
 import io.leasehold.time.Ticker;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,12 +30,32 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
   private volatile @Nullable ClientCall<Request, Response> call;
   private volatile boolean responded;
   private volatile boolean established;
+  private volatile boolean closed;
+
+  /** A part of connecting. */
+  interface Step {
+    void run() throws IOException;
+  }
 
   GrpcConnection(Network.Listener listener, Optional<ClientTls> tls, Ticker ticker) {
     this.listener = listener;
     this.tls = tls;
     this.ticker = ticker;
     this.openedNanos = ticker.nanos();
+  }
+
+  /** Runs a step unless the connection has been closed, and reports its failure to the listener. */
+  void attempt(Step step) {
+    if (closed) {
+      return;
+    }
+    try {
+      step.run();
+    } catch (IOException e) {
+      listener.onClosed(String.valueOf(e.getMessage()));
+    } catch (RuntimeException | LinkageError e) {
+      listener.onClosed("gRPC cannot start: " + e);
+    }
   }
 
   void start(ManagedChannel opened, Request hello) {
@@ -54,6 +75,7 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
 
   @Override
   public void close() {
+    closed = true;
     var unused = channel.thenAccept(ManagedChannel::shutdownNow);
   }
 

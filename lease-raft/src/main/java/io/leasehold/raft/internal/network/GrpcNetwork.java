@@ -8,6 +8,8 @@ import io.leasehold.store.TlsFiles;
 import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.guard.ClientTls;
+import io.leasehold.store.guard.HandshakeThreads;
+import io.leasehold.store.guard.PreparedHandshake;
 import io.leasehold.store.workaround.GrpcLogging;
 import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
@@ -29,13 +31,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.util.NetUtil;
 
 /**
  * Connects with gRPC, on the event loops that all its channels in a class loader share. Name
- * lookups and reads of TLS files run on short-lived threads. Thread-safe.
+ * lookups and reads of TLS files run on short-lived threads, and TLS handshakes on shared ones.
+ * Thread-safe.
  */
 public final class GrpcNetwork implements Network, AutoCloseable {
+
+  /** Shared like the event loops, so that many clients in one JVM cannot take all its CPU. */
+  private static final HandshakeThreads HANDSHAKES = HandshakeThreads.named("lease-handshakes");
 
   /** Times connection attempts against Netty's timeouts, which run on real time. */
   final Ticker ticker = System::nanoTime;
@@ -98,18 +105,26 @@ public final class GrpcNetwork implements Network, AutoCloseable {
         loaded && tls.isEmpty() && NetUtil.isValidIpV4Address(address.host())
             ? Runnable::run
             : blocking;
-    starter.execute(
-        () -> {
-          try {
-            connection.start(channel(address), hello);
-            loaded = true;
-          } catch (IOException e) {
-            listener.onClosed(String.valueOf(e.getMessage()));
-          } catch (RuntimeException | LinkageError e) {
-            listener.onClosed("gRPC cannot start: " + e);
-          }
-        });
+    starter.execute(() -> connection.attempt(() -> connect(address, hello, connection)));
     return connection;
+  }
+
+  private void connect(Address address, Request hello, GrpcConnection connection)
+      throws IOException {
+    NettyChannelBuilder builder = builder(address);
+    if (tls.isEmpty()) {
+      connection.start(builder.usePlaintext().build(), hello);
+      loaded = true;
+      return;
+    }
+    SslContext context = tls.get().context(); // reads files, which must not block a shared thread
+    Executor steps = step -> HANDSHAKES.proceed(() -> connection.attempt(step::run));
+    GrpcConnection.Step start =
+        () -> {
+          var handshake = new PreparedHandshake(context, address.host(), address.port());
+          connection.start(handshake.applyTo(builder, steps).build(), hello);
+        };
+    HANDSHAKES.begin(() -> connection.attempt(start));
   }
 
   /** Returns the client's TLS state; empty for plaintext. */
@@ -129,22 +144,24 @@ public final class GrpcNetwork implements Network, AutoCloseable {
 
   /** Returns a channel that connects on first use. May block. */
   ManagedChannel channel(Address address) throws IOException {
+    NettyChannelBuilder builder = builder(address);
+    return (tls.isEmpty() ? builder.usePlaintext() : builder.sslContext(tls.get().context()))
+        .build();
+  }
+
+  private NettyChannelBuilder builder(Address address) throws IOException {
     InetAddress ip = InetAddress.getByName(address.host());
     if (tls.isEmpty() && !insecureNetwork && !ip.isLoopbackAddress()) {
       throw new IOException(
           "plaintext is allowed only on loopback; give the client TLS files (withTls; --tls-key; leasehold.tls.key), or allow plaintext on a trusted network (withInsecureNetwork; --insecure; leasehold.insecure-network)");
     }
-    NettyChannelBuilder builder =
-        NettyChannelBuilder.forAddress(new InetSocketAddress(ip, address.port()))
-            .proxyDetector(target -> null)
-            .disableRetry()
-            .flowControlWindow(
-                NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW) // no pings to tune it
-            .directExecutor()
-            .offloadExecutor(Runnable::run)
-            .maxInboundMessageSize(ClientProtocol.RESPONSE_BYTES_MAX);
-    return (tls.isEmpty() ? builder.usePlaintext() : builder.sslContext(tls.get().context()))
-        .build();
+    return NettyChannelBuilder.forAddress(new InetSocketAddress(ip, address.port()))
+        .proxyDetector(target -> null)
+        .disableRetry()
+        .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW) // no pings to tune it
+        .directExecutor()
+        .offloadExecutor(HANDSHAKES::proceed)
+        .maxInboundMessageSize(ClientProtocol.RESPONSE_BYTES_MAX);
   }
 
   /** Ends this object's threads. The transport closes the connections. */

@@ -1,0 +1,28 @@
+package io.leasehold.store.guard;
+
+import java.util.function.Function;
+import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
+import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
+import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
+
+/** One of gRPC's protocol negotiators, with other handlers. */
+record WrappedNegotiator(
+    ProtocolNegotiator ofGrpc, Function<GrpcHttp2ConnectionHandler, ChannelHandler> handlers)
+    implements ProtocolNegotiator {
+
+  @Override
+  public AsciiString scheme() {
+    return ofGrpc.scheme();
+  }
+
+  @Override
+  public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+    return handlers.apply(grpc);
+  }
+
+  @Override
+  public void close() {
+    ofGrpc.close();
+  }
+}

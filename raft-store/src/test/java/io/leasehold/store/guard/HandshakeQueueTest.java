@@ -1,0 +1,80 @@
+package io.leasehold.store.guard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leasehold.time.VirtualTime;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class HandshakeQueueTest {
+  private static final InetSocketAddress HERE = new InetSocketAddress("10.0.0.1", 1);
+  private static final InetSocketAddress THERE = new InetSocketAddress("10.0.0.2", 1);
+
+  private final VirtualTime time = new VirtualTime();
+  private final HandshakeQueue<Integer> queue = new HandshakeQueue<>(2, time);
+
+  @ParameterizedTest
+  @CsvSource({"true, 256", "false, 2048"})
+  void fullQueueRejectsUntilAPlaceIsFree(boolean backsOff, int places) {
+    fill(places, backsOff);
+    assertThat(queue.offer(-1, HERE, backsOff)).contains(-1);
+
+    queue.remove(0);
+
+    assertThat(queue.offer(-2, HERE, backsOff)).isEmpty();
+    assertThat(queue.poll()).contains(1);
+  }
+
+  @Test
+  void floodFromOneHostNeitherExcludesNorDelaysAnother() {
+    fill(2_048, false);
+
+    assertThat(queue.offer(-1, THERE, true)).contains(2_047);
+    assertThat(queue.poll()).contains(0);
+    assertThat(queue.poll()).contains(-1);
+  }
+
+  @Test
+  void peerWithoutBackoffIsNotDisplacedBelowItsOwnLimit() {
+    fill(300, false);
+
+    assertThat(queue.offer(-1, THERE, true)).isEmpty();
+  }
+
+  @Test
+  void peerWithoutBackoffWaitsLonger() {
+    fill(1, false);
+    assertThat(queue.offer(1, HERE, true)).isEmpty();
+    assertThat(queue.expired()).isEmpty();
+
+    time.advance(Duration.ofSeconds(4));
+    assertThat(queue.expired()).containsExactly(1);
+    time.advance(Duration.ofSeconds(5));
+    assertThat(queue.expired()).containsExactly(0);
+    assertThat(queue.poll()).isEmpty();
+  }
+
+  @Test
+  void begunHandshakesRunBeforeNewOnes() {
+    List<Runnable> pool = new ArrayList<>();
+    List<String> order = new ArrayList<>();
+    HandshakeThreads threads = new HandshakeThreads(pool::add);
+    threads.begin(() -> order.add("new"));
+    threads.proceed(() -> order.add("begun"));
+
+    pool.forEach(Runnable::run);
+
+    assertThat(order).containsExactly("begun", "new");
+  }
+
+  private void fill(int count, boolean backsOff) {
+    for (int i = 0; i < count; i++) {
+      assertThat(queue.offer(i, HERE, backsOff)).isEmpty();
+    }
+  }
+}
