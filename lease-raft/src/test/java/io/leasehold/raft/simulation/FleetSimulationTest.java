@@ -83,7 +83,7 @@ final class FleetSimulationTest {
   @ParameterizedTest
   @EnumSource
   void aRollingRestartDisconnectsNoClientAndTheClientsSpreadOutAgain(Seed route) {
-    Fleet fleet = new Fleet(new Scenario(2, 3, 90, TTL, route, true, true));
+    Fleet fleet = new Fleet(new Scenario(1, 3, 90, TTL, route, true, true));
 
     assertThat(fleet.restartEach()).isZero();
     fleet.advance(Duration.ofSeconds(90));
