@@ -2,6 +2,7 @@ package io.leasehold.bench.clients;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
+import io.leasehold.bench.compare.Certificates;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
 import java.nio.file.Path;
@@ -16,14 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Clients implements AutoCloseable {
 
-  static final Duration TTL = Duration.ofSeconds(10);
+  static final Duration TTL = FleetStore.TTL;
 
-  private static final int LEASES_EACH = 10;
   private static final int CONNECTING_MAX = 10;
 
   private final RemoteLeasesConfig config;
   private final List<RemoteLeases> clients = new ArrayList<>();
-  private final List<Lease> held = new ArrayList<>();
 
   Clients(String seeds, @Nullable Path secrets) {
     // The first TLS handshakes of four new JVMs on two cores exceed the default timeout.
@@ -32,7 +31,8 @@ final class Clients implements AutoCloseable {
     this.config =
         secrets == null
             ? plain
-            : plain.withTls(MemberMain.tlsFiles(secrets.resolve("leasehold-client"), "worker"));
+            : plain.withTls(
+                LeaseholdFleet.files(new Certificates(secrets), FleetStore.CLIENT_IDENTITY));
   }
 
   /** Adds clients up to the given number, and waits until each holds its leases. */
@@ -42,9 +42,8 @@ final class Clients implements AutoCloseable {
       String name = "client-" + clients.size();
       RemoteLeases client = RemoteLeases.connect(config.withName(name));
       clients.add(client);
-      for (int i = 0; i < LEASES_EACH; i++) {
+      for (int i = 0; i < FleetStore.LEASES_EACH; i++) {
         Lease lease = client.lease(LeaseSettings.of(name + "/shard-" + i, name, TTL));
-        held.add(lease);
         pending.add(lease.acquire().toCompletableFuture());
       }
       if (clients.size() % CONNECTING_MAX == 0 || clients.size() == count) {
@@ -54,13 +53,6 @@ final class Clients implements AutoCloseable {
         pending.clear();
       }
     }
-  }
-
-  /** Counts the leases lost since the previous call. They are not acquired again. */
-  int takeLosses() {
-    int before = held.size();
-    held.removeIf(lease -> !lease.checkAlive());
-    return before - held.size();
   }
 
   @Override

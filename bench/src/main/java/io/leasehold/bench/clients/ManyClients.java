@@ -1,196 +1,181 @@
 package io.leasehold.bench.clients;
 
 import io.leasehold.bench.cluster.BenchLog;
-import io.leasehold.bench.cluster.ClusterPlan;
-import io.leasehold.harness.process.Patience;
+import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
+import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures the cost of many idle remote clients, and their losses while members restart. */
+/** Measures a fleet of remote clients at rest, in failovers and while more clients connect. */
 @Command(
     name = "ManyClients",
     mixinStandardHelpOptions = true,
     showDefaultValues = true,
-    description = "Exits with 1 if a client loses a lease, and with 2 if the run fails.",
+    sortOptions = false,
+    description =
+        "Exits with 1 if a holder loses a lease or a client is not served, and with 2 if a run fails.",
     exitCodeOnExecutionException = 2)
 public final class ManyClients implements Callable<Integer> {
 
-  /** About one renewal interval, so that each window has a renewal of every client. */
-  private static final Duration WINDOW = Clients.TTL.dividedBy(3);
+  @Option(
+      names = "--scenarios",
+      split = ",",
+      description = "A sequence of ${COMPLETION-CANDIDATES}, in either case.")
+  List<FleetRun.Scenario> scenarios =
+      List.of(FleetRun.Scenario.REST, FleetRun.Scenario.KILL, FleetRun.Scenario.RESTART);
 
-  @Option(names = "--clients", split = ",", description = "Numbers of clients.")
+  @Option(names = "--clients", split = ",", description = "Numbers of holders, each on new JVMs.")
   List<Integer> counts = List.of(100, 1_000);
 
-  @Option(names = "--rounds", description = "Windows at rest, and launches of a new client.")
-  int rounds = 5;
+  @Option(names = "--at-once", description = "Holders that connect concurrently at the start.")
+  int atOnce = 50;
 
-  @Option(names = "--settle", description = "Seconds for the JIT compilers before each row.")
-  int settleSeconds = 30;
+  @Option(names = "--newcomers", description = "Clients that connect at once in that scenario.")
+  int newcomers = 1_000;
+
+  @Option(names = "--tls", description = "Uses mutual TLS everywhere. Needs openssl.")
+  boolean tls;
 
   @Option(
-      names = "--client-class-path",
-      description = "Jars of the new client (default: those of this program).")
-  @Nullable String clientClassPath;
+      names = "--balancer",
+      description = "Connects through a round-robin TCP balancer, without discovery.")
+  boolean balancer;
+
+  @Option(
+      names = "--stores",
+      split = ",",
+      description = "leasehold, zookeeper (with -Ppeers) or the name of a build.")
+  List<String> stores = List.of(LeaseholdFleet.NAME);
+
+  @Option(
+      names = "--build",
+      paramLabel = "NAME=CLASSPATH",
+      description = "Another build of Leasehold, as an extra store. Repeatable.")
+  Map<String, String> builds = new LinkedHashMap<>();
+
+  @Option(names = "--rounds", description = "Runs per store and size, each on new JVMs.")
+  int rounds = 1;
+
+  @Option(
+      names = "--settle",
+      description =
+          "A scenario starts once the number of connections has not grown for so many seconds.")
+  int settleSeconds = 5;
+
+  @Option(names = "--limit", description = "Seconds to wait for unserved clients in each phase.")
+  int limitSeconds = 120;
 
   @Option(names = "--busy", description = "Busy processes beside the rolling restart.")
   int busyLoops;
 
   @Option(
-      names = "--tls",
-      description = "A directory in which docs/deploy/secrets.sh has run with: clients n1 n2 n3")
-  @Nullable Path secrets;
+      names = "--jvm-option",
+      description = "Option for members and clients; {} is the process name. Repeatable.")
+  List<String> jvmOptions = new ArrayList<>();
 
-  @Option(names = "--losses-only", description = "Skips the measurements at rest.")
-  boolean lossesOnly;
+  @Option(names = "--keep", description = "Keeps data and logs after a run without losses, too.")
+  boolean keep;
 
   private ManyClients() {}
 
   public static void main(String[] args) {
     BenchLog.quiet();
-    System.exit(new CommandLine(new ManyClients()).execute(args));
+    System.exit(
+        new CommandLine(new ManyClients()).setCaseInsensitiveEnumValuesAllowed(true).execute(args));
   }
 
   @Override
-  public Integer call() throws IOException {
-    if (rounds < 1 || counts.stream().anyMatch(count -> count < 1)) {
-      System.err.println("--clients and --rounds must be at least 1: " + counts + ", " + rounds);
+  public Integer call() {
+    Map<String, Build> selected = new LinkedHashMap<>();
+    try {
+      counts.forEach(count -> requirePositive("--clients", count));
+      Map.of(
+              "--rounds",
+              rounds,
+              "--at-once",
+              atOnce,
+              "--newcomers",
+              newcomers,
+              "--limit",
+              limitSeconds)
+          .forEach(ManyClients::requirePositive);
+      Stream.concat(stores.stream(), builds.keySet().stream())
+          .forEach(name -> selected.put(name, build(name)));
+    } catch (IllegalArgumentException e) {
+      System.err.println(e.getMessage());
       return 2;
     }
-    try (WorkFolder folder = WorkFolder.create("many-clients")) {
-      ClusterPlan plan = ClusterPlan.ofThree(folder.path());
-      try (MemberProcess first = new MemberProcess(plan, 0, secrets);
-          MemberProcess second = new MemberProcess(plan, 1, secrets);
-          MemberProcess third = new MemberProcess(plan, 2, secrets)) {
-        return run(List.of(first, second, third), folder.path()) == 0 ? 0 : 1;
-      }
-    }
-  }
-
-  /** Returns the number of lost leases. */
-  private int run(List<MemberProcess> members, Path folder) throws IOException {
-    members.forEach(MemberProcess::awaitReady);
-    String seeds =
-        members.stream().map(MemberProcess::clientAddress).collect(Collectors.joining(","));
-    if (!lossesOnly && secrets == null) {
-      printFirstLease(seeds, folder);
-    }
-    System.out.println(
-        "| Clients | Log entries/s | CPU, percent of a core | Heap, MB | Direct memory, MB"
-            + " | Lost at rest | Lost in leader kill | Lost in rolling restart"
-            + " | Rolling restart, s |");
-    System.out.println("| --: ".repeat(9) + "|");
-    int lost = 0;
-    try (Clients clients = new Clients(seeds, secrets)) {
-      for (int count : counts.stream().sorted().toList()) {
-        clients.growTo(count);
-        Patience.rest(Duration.ofSeconds(settleSeconds));
-        System.out.printf(
-            Locale.ROOT, "| %,d | %s |", count, lossesOnly ? "| | |" : costAtRest(members));
-        lost += printLosses(clients);
-        killLeader(members);
-        lost += printLosses(clients);
-        Duration took = restartEach(members);
-        lost += printLosses(clients);
-        System.out.printf(Locale.ROOT, " %d |%n", took.toSeconds());
-        if (lost > 0) {
-          break; // lost leases are not acquired again, so later rows would have too few
+    int exitCode = 0;
+    for (int count : counts) {
+      for (int round = 0; round < rounds; round++) {
+        for (var store : selected.entrySet()) {
+          exitCode = Math.max(exitCode, run(store.getKey(), store.getValue(), count));
         }
       }
     }
-    return lost;
+    return exitCode;
   }
 
-  private void printFirstLease(String seeds, Path folder) throws IOException {
-    String classPath =
-        Objects.requireNonNullElse(clientClassPath, System.getProperty("java.class.path"));
-    // The first launch makes the members load their own classes.
-    var unused =
-        FirstLease.measure(seeds, classPath, 1, Files.createTempDirectory(folder, "first"));
-    Patience.rest(Duration.ofSeconds(settleSeconds));
+  private static void requirePositive(String option, int value) {
+    if (value < 1) {
+      throw new IllegalArgumentException(option + " is " + value + "; use at least 1");
+    }
+  }
+
+  private Build build(String name) {
+    String jars = builds.get(name);
+    if (jars != null) {
+      return Build.of(jars, jvmOptions);
+    }
+    if (FleetStore.named(name).isEmpty()) {
+      throw new IllegalArgumentException(
+          "Unknown store '" + name + "'; define it with --build, or build with -Ppeers");
+    }
+    return new Build(name, ClassPaths.OWN, jvmOptions);
+  }
+
+  private int run(String name, Build build, int count) {
     System.out.printf(
-        "First lease of a new JVM, s: %s%n%n",
-        FirstLease.measure(seeds, classPath, rounds, folder).format(2));
-  }
-
-  private static int printLosses(Clients clients) {
-    int lost = clients.takeLosses();
-    System.out.printf(Locale.ROOT, " %,d |", lost);
-    return lost;
-  }
-
-  /** CPU is the sum over the members; memory is their maximum. */
-  private String costAtRest(List<MemberProcess> members) {
-    MemberProcess leader = leader(members);
-    Spread entries = new Spread();
-    Spread cpu = new Spread();
-    for (int round = 0; round < rounds; round++) {
-      long index = leader.appliedIndex();
-      long cpuBefore = cpuNanos(members);
-      long start = System.nanoTime();
-      Patience.rest(WINDOW);
-      long applied = leader.appliedIndex() - index;
-      long nanos = System.nanoTime() - start;
-      entries.add(applied * 1e9 / nanos);
-      cpu.add((cpuNanos(members) - cpuBefore) * 100.0 / nanos);
-    }
-    return String.format(
         Locale.ROOT,
-        "%s | %s | %.0f | %.0f",
-        entries.format(1),
-        cpu.format(0),
-        members.stream().mapToLong(MemberProcess::heapBytesAfterGc).max().orElseThrow() / 1e6,
-        members.stream().mapToLong(MemberProcess::directBytes).max().orElseThrow() / 1e6);
-  }
-
-  private static long cpuNanos(List<MemberProcess> members) {
-    return members.stream().mapToLong(MemberProcess::cpuNanos).sum();
-  }
-
-  /** The leader stays down for a TTL, so a lease survives only if another member renews it. */
-  private static void killLeader(List<MemberProcess> members) throws IOException {
-    MemberProcess leader = leader(members);
-    leader.kill();
-    Patience.rest(Clients.TTL);
-    leader.restart();
-  }
-
-  /** Stops each member as soon as the previous one is ready, then waits for late losses. */
-  private Duration restartEach(List<MemberProcess> members) throws IOException {
-    List<Process> busy = new ArrayList<>();
-    try {
-      for (int i = 0; i < busyLoops; i++) {
-        busy.add(new ProcessBuilder("sh", "-c", "while kill -0 $PPID; do :; done").start());
-      }
-      long start = System.nanoTime();
-      for (MemberProcess member : members) {
-        member.shutDown();
-        member.restart();
-      }
-      Duration took = Duration.ofNanos(System.nanoTime() - start);
-      Patience.rest(Clients.TTL);
-      return took;
-    } finally {
-      busy.forEach(Process::destroyForcibly);
+        "%n%s: %,d clients, %s, %s%n%n",
+        name,
+        count,
+        tls ? "TLS" : "plaintext",
+        balancer ? "behind a balancer" : "direct");
+    var plan =
+        new FleetRun.Plan(
+            scenarios,
+            count,
+            atOnce,
+            newcomers,
+            tls,
+            balancer,
+            busyLoops,
+            Duration.ofSeconds(settleSeconds),
+            Duration.ofSeconds(limitSeconds));
+    WorkFolder folder = WorkFolder.create("many-clients");
+    int exitCode;
+    try (FleetRun run = new FleetRun(plan, build, folder.path())) {
+      exitCode = run.run() ? 0 : 1;
+    } catch (IOException | IllegalStateException e) {
+      System.out.printf("%nThe run failed: %s%n", e);
+      exitCode = 2;
     }
-  }
-
-  private static MemberProcess leader(List<MemberProcess> members) {
-    return Patience.until(
-        "a leader",
-        MemberProcess.LIMIT,
-        () -> members.stream().filter(MemberProcess::leads).findFirst());
+    if (keep || exitCode != 0) {
+      System.out.printf("%nData and logs: %s%n", folder.path());
+    } else {
+      folder.close();
+    }
+    return exitCode;
   }
 }

@@ -1,22 +1,15 @@
 package io.leasehold.bench.clients;
 
-import io.leasehold.bench.cluster.ChildJvm;
 import io.leasehold.bench.cluster.ClusterPlan;
+import io.leasehold.bench.process.ChildProcess;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.store.Member;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Controls a {@link MemberMain} process across restarts. Not thread-safe. */
@@ -27,32 +20,41 @@ final class MemberProcess implements AutoCloseable {
   private final ClusterPlan plan;
   private final Member member;
   private final int clientPort = FreePorts.find(1).get(0);
-  private final @Nullable Path secrets;
-  private Process process;
+  private final @Nullable Path certificates;
+  private final Build build;
+  private ChildProcess process;
 
-  MemberProcess(ClusterPlan plan, int position, @Nullable Path secrets) throws IOException {
-    this.secrets = secrets;
+  MemberProcess(ClusterPlan plan, int position, @Nullable Path certificates) throws IOException {
+    this(plan, position, certificates, Build.OWN);
+  }
+
+  MemberProcess(ClusterPlan plan, int position, @Nullable Path certificates, Build build)
+      throws IOException {
+    this.certificates = certificates;
+    this.build = build;
     this.plan = plan;
     this.member = plan.members().get(position);
     this.process = launch();
   }
 
-  private Process launch() throws IOException {
-    List<String> arguments =
-        new ArrayList<>(
-            List.of(
-                member.id(),
-                Member.textOf(plan.members()),
-                plan.folder().toString(),
-                Integer.toString(clientPort)));
-    if (secrets != null) {
-      arguments.add(secrets.toString());
-    }
-    return ChildJvm.start(MemberMain.class, List.of(), arguments, errors());
+  private ChildProcess launch() throws IOException {
+    return build.start(
+        MemberMain.class,
+        member.id(),
+        List.of(Member.textOf(plan.members()), plan.folder(), clientPort),
+        certificates);
   }
 
-  private Path errors() {
-    return plan.folder().resolve(member.id() + ".err");
+  String id() {
+    return member.id();
+  }
+
+  long pid() {
+    return process.pid();
+  }
+
+  int clientPort() {
+    return clientPort;
   }
 
   String clientAddress() {
@@ -60,28 +62,26 @@ final class MemberProcess implements AutoCloseable {
   }
 
   boolean leads() {
-    return ask("role").equals("LEADER");
+    return Boolean.parseBoolean(process.ask("leads"));
   }
 
   long appliedIndex() {
-    return Long.parseLong(ask("applied"));
+    return Long.parseLong(process.ask("applied"));
   }
 
   long heapBytesAfterGc() {
-    return Long.parseLong(ask("heap"));
+    return Long.parseLong(process.ask("heap"));
   }
 
   long directBytes() {
-    return Long.parseLong(ask("direct"));
-  }
-
-  long cpuNanos() {
-    return process.info().totalCpuDuration().orElseThrow().toNanos();
+    return Long.parseLong(process.ask("direct"));
   }
 
   void awaitReady() {
     Patience.until(
-        member.id() + " is ready", LIMIT, () -> Optional.of(ask("serves")).filter("true"::equals));
+        member.id() + " is ready",
+        LIMIT,
+        () -> Optional.of(process.ask("serves")).filter("true"::equals));
   }
 
   /** Starts the stopped member again and waits until it is ready. */
@@ -91,44 +91,16 @@ final class MemberProcess implements AutoCloseable {
   }
 
   /** Closes the member gracefully and waits for its process to end. */
-  void shutDown() throws IOException {
-    process.getOutputStream().close();
-    if (exitCode() != 0) {
-      throw exited();
-    }
+  void shutDown() {
+    process.shutDown();
   }
 
   void kill() {
-    process.destroyForcibly().onExit().join();
+    process.close();
   }
 
   @Override
   public void close() {
     kill();
-  }
-
-  private String ask(String command) {
-    new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true).println(command);
-    BufferedReader responses = process.inputReader(StandardCharsets.UTF_8);
-    try {
-      for (String line = responses.readLine(); line != null; line = responses.readLine()) {
-        if (line.startsWith(MemberMain.RESPONSE)) {
-          return line.substring(MemberMain.RESPONSE.length());
-        }
-        System.err.println(member.id() + ": " + line);
-      }
-      throw exited();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private int exitCode() {
-    return process.onExit().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join().exitValue();
-  }
-
-  private IllegalStateException exited() throws IOException {
-    return new IllegalStateException(
-        member.id() + " exited with code " + exitCode() + ": " + Files.readString(errors()));
   }
 }

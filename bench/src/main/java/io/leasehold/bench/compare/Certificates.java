@@ -12,17 +12,29 @@ public record Certificates(Path folder) {
       "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2";
 
   void create() {
-    Programs.run(folder, REQUEST + " -subj /CN=ca -keyout ca.key -out ca.crt");
+    createCa();
     for (int node = 0; node < Site.NODES; node++) {
-      String sign =
-          REQUEST
-              + " -CA ca.crt -CAkey ca.key -subj /CN={} -keyout {}.key -out {}.crt"
-              + " -addext basicConstraints=CA:FALSE"
-              + " -addext subjectAltName=URI:leasehold:bench/{},IP:127.0.0.1,DNS:localhost";
-      String export = "openssl pkcs12 -export -inkey {}.key -in {}.crt -out {}.p12 -passout pass:";
-      Programs.run(folder, sign.replace("{}", "n" + node));
-      Programs.run(folder, export.replace("{}", "n" + node) + PASSWORD);
+      issue("n" + node, "leasehold:bench");
     }
+  }
+
+  /** Writes ca.key and ca.crt. */
+  public void createCa() {
+    Programs.run(folder, REQUEST + " -subj /CN=ca -keyout ca.key -out ca.crt");
+  }
+
+  /** Writes NAME.key, NAME.crt and NAME.p12, for loopback and the URI {@code PREFIX/NAME}. */
+  public void issue(String name, String uriPrefix) {
+    String sign =
+        REQUEST
+            + " -CA ca.crt -CAkey ca.key -subj /CN={} -keyout {}.key -out {}.crt"
+            + " -addext basicConstraints=CA:FALSE"
+            + " -addext subjectAltName=URI:"
+            + uriPrefix
+            + "/{},IP:127.0.0.1,DNS:localhost";
+    String export = "openssl pkcs12 -export -inkey {}.key -in {}.crt -out {}.p12 -passout pass:";
+    Programs.run(folder, sign.replace("{}", name));
+    Programs.run(folder, export.replace("{}", name) + PASSWORD);
   }
 
   /** The CA's certificate, as PEM. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.bench.load.DiskProbe;
+import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.harness.DurationNotation;
 import java.io.File;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -295,7 +295,7 @@ public final class Compare implements Callable<Integer> {
               "Invalid build name '" + name + "'; use letters and digits, and none of " + known);
           // A mistyped path would otherwise measure the current build under another name.
           require(
-              Stream.of(classPath.split(File.pathSeparator)).anyMatch(Compare::hasLeasehold),
+              ClassPaths.hasLeasehold(classPath),
               "No Leasehold classes in '"
                   + classPath
                   + "'; list the build's jars or class directories");
@@ -324,14 +324,6 @@ public final class Compare implements Callable<Integer> {
     require(
         !Files.isDirectory(chart) && Files.isWritable(chart.toAbsolutePath().resolveSibling(".")),
         "Cannot write the chart " + chart + "; name a file in a writable directory");
-  }
-
-  private static boolean hasLeasehold(String entry) {
-    try (var jar = new ZipFile(entry)) {
-      return jar.getEntry("io/leasehold/") != null;
-    } catch (IOException notAJar) {
-      return Files.isDirectory(Path.of(entry, "io", "leasehold"));
-    }
   }
 
   private void require(boolean condition, String message) {

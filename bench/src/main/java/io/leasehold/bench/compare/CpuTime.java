@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param total user and system time of all threads
  * @param compiler the part used by HotSpot's compiler threads
  */
-record CpuTime(double total, double compiler) {
+public record CpuTime(double total, double compiler) {
 
   private static final double TICKS_PER_SECOND = 100;
 
@@ -22,18 +22,22 @@ record CpuTime(double total, double compiler) {
 
   private static final int SYSTEM = 12;
 
-  CpuTime minus(CpuTime earlier) {
+  public CpuTime plus(CpuTime other) {
+    return new CpuTime(total + other.total, compiler + other.compiler);
+  }
+
+  public CpuTime minus(CpuTime earlier) {
     return new CpuTime(total - earlier.total, compiler - earlier.compiler);
   }
 
   /**
    * Reads {@code /proc}. Fails once a process has exited, so a degraded cluster is not measured.
    */
-  static final class Meter {
+  public static final class Meter {
     private final List<Path> processes = new ArrayList<>();
     private final List<Path> compilers = new ArrayList<>();
 
-    void add(long pid) throws IOException {
+    public void add(long pid) throws IOException {
       Path process = Path.of("/proc", Long.toString(pid));
       processes.add(process);
       try (Stream<Path> threads = Files.list(process.resolve("task"))) {
@@ -41,7 +45,7 @@ record CpuTime(double total, double compiler) {
       }
     }
 
-    CpuTime read() throws IOException {
+    public CpuTime read() throws IOException {
       return new CpuTime(seconds(processes), seconds(compilers));
     }
 

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  * started it is gone, so this small shell waits beside it: when the pipe to it breaks, it kills
  * what it has stopped. Safe for many threads.
  */
-final class PauseGuard {
+public final class PauseGuard {
 
   private static final String SCRIPT =
       """
@@ -36,7 +36,7 @@ final class PauseGuard {
    *
    * @throws IllegalStateException when it cannot be stopped
    */
-  static PauseGuard stop(long pid) {
+  public static PauseGuard stop(long pid) {
     try {
       Process shell =
           new ProcessBuilder("sh", "-c", SCRIPT, Long.toString(pid))
@@ -53,7 +53,7 @@ final class PauseGuard {
   }
 
   /** Lets the process go on (SIGCONT); returns when that is done. */
-  void goOn() {
+  public void goOn() {
     say("on");
     try {
       if (shell.waitFor() != 0) {

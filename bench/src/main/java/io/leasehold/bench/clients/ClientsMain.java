@@ -1,0 +1,85 @@
+package io.leasehold.bench.clients;
+
+import io.leasehold.bench.compare.Certificates;
+import io.leasehold.bench.process.Commands;
+import io.leasehold.harness.node.NodeLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
+
+/** A JVM of clients, which {@link FleetRun} controls. */
+final class ClientsMain {
+
+  private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(50);
+
+  private final FleetMonitor monitor = new FleetMonitor(System::nanoTime);
+  private final IntFunction<FleetStore.Client> factory;
+
+  private ClientsMain(IntFunction<FleetStore.Client> factory) {
+    this.factory = factory;
+  }
+
+  /**
+   * Arguments: store, name, log directory, seeds, discovery and, for TLS, the certificates'
+   * directory.
+   */
+  public static void main(String[] args) throws IOException {
+    Commands.haltWithParent();
+    NodeLog.toFile(Path.of(args[2], args[1] + ".log"), "INFO");
+    FleetStore store = FleetStore.named(args[0]).orElseThrow();
+    Certificates tls = args.length > 5 ? new Certificates(Path.of(args[5])) : null;
+    ClientsMain clients =
+        new ClientsMain(
+            i -> store.connect(args[1] + "-" + i, args[3], Boolean.parseBoolean(args[4]), tls));
+    startThread("sampler", clients::sample);
+    Commands.serve(clients::run);
+    System.exit(0);
+  }
+
+  private Object run(String[] words) {
+    return switch (words[0]) {
+      case "connect" -> {
+        startThread(
+            "connector", () -> connect(Integer.parseInt(words[1]), Integer.parseInt(words[2])));
+        yield true;
+      }
+      case "fault" -> {
+        monitor.fault(Long.parseLong(words[1]));
+        yield true;
+      }
+      case "created" -> monitor.size();
+      case "served" -> monitor.served();
+      case "report" -> monitor.takeReport().encode();
+      default -> throw new IllegalArgumentException("Unknown command: " + words[0]);
+    };
+  }
+
+  private void connect(int count, int atOnce) {
+    for (int i = 0; i < count; i++) {
+      while (i - monitor.served() >= atOnce) {
+        LockSupport.parkNanos(SAMPLE_INTERVAL.toNanos());
+      }
+      monitor.add(factory.apply(i));
+    }
+  }
+
+  private void sample() {
+    while (true) {
+      monitor.sample();
+      LockSupport.parkNanos(SAMPLE_INTERVAL.toNanos());
+    }
+  }
+
+  private static void startThread(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    thread.setUncaughtExceptionHandler(
+        (failed, error) -> {
+          error.printStackTrace();
+          Runtime.getRuntime().halt(1);
+        });
+    thread.start();
+  }
+}

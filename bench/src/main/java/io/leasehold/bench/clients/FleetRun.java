@@ -1,0 +1,301 @@
+package io.leasehold.bench.clients;
+
+import io.leasehold.bench.cluster.ClusterPlan;
+import io.leasehold.bench.compare.Certificates;
+import io.leasehold.bench.process.ChildProcess;
+import io.leasehold.harness.process.Patience;
+import io.leasehold.harness.process.PauseGuard;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** One sequence of scenarios on new JVMs. Prints a row per phase. Not thread-safe. */
+final class FleetRun implements AutoCloseable {
+
+  enum Scenario {
+    REST,
+    KILL,
+    FREEZE,
+    RESTART,
+    NEWCOMERS
+  }
+
+  /** The options of {@link ManyClients} that apply to one run. */
+  record Plan(
+      List<Scenario> scenarios,
+      int clients,
+      int atOnce,
+      int newcomers,
+      boolean tls,
+      boolean balancer,
+      int busyLoops,
+      Duration settle,
+      Duration limit) {}
+
+  private static final Duration FREEZE_TIME = FleetStore.TTL.plusSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+  private final Plan plan;
+  private final Build build;
+  private final Path folder;
+  private final List<MemberProcess> members = new ArrayList<>();
+  private final CpuAccounts cpu = new CpuAccounts();
+  private final List<String> notes = new ArrayList<>();
+  private @Nullable TcpBalancer balancer;
+  private @Nullable MemberProcess killed;
+  private long phaseStart = System.nanoTime();
+  private long acceptedBefore;
+  private boolean clean = true;
+
+  FleetRun(Plan plan, Build build, Path folder) {
+    this.plan = plan;
+    this.build = build;
+    this.folder = folder;
+  }
+
+  /** Returns whether no holder lost a lease and every client was served in time. */
+  boolean run() throws IOException {
+    startMembers();
+    RestingCost empty =
+        plan.scenarios.contains(Scenario.REST) ? RestingCost.measure(members) : null;
+    System.out.println(
+        "| Phase | Took, s | Clients that lost a lease | Least validity left, s | All served after, s | Connections opened | Open at the end | CPU (JIT), s |");
+    System.out.println("| --- | --: | --: | --: | --: | --: | --- | --- |");
+    var unused = cpu.take();
+    phaseStart = System.nanoTime();
+    acceptedBefore = accepted();
+    try (ChildProcess holders = startClients("holders")) {
+      connect(holders, "holders", plan.clients, plan.atOnce);
+      boolean served = endPhase("connect", holders);
+      for (Scenario scenario : plan.scenarios) {
+        if (!served || !settle(holders)) {
+          notes.add("Skipped the remaining scenarios, because some clients were not served.");
+          break;
+        }
+        String phase =
+            switch (scenario) {
+              case REST -> rest(Objects.requireNonNull(empty));
+              case KILL -> killLeader(holders);
+              case FREEZE -> freezeLeader(holders);
+              case RESTART -> restartEach(holders);
+              case NEWCOMERS -> admitNewcomers();
+            };
+        served = endPhase(phase, holders);
+      }
+    } finally {
+      notes.forEach(note -> System.out.printf("%n%s%n", note));
+    }
+    return clean;
+  }
+
+  private void startMembers() throws IOException {
+    ClusterPlan cluster = ClusterPlan.ofThree(folder);
+    if (plan.tls) {
+      Certificates certificates = new Certificates(folder);
+      certificates.createCa();
+      certificates.issue(FleetStore.CLIENT_IDENTITY, "leasehold-client:" + MemberMain.CLUSTER);
+      cluster
+          .members()
+          .forEach(member -> certificates.issue(member.id(), "leasehold:" + MemberMain.CLUSTER));
+    }
+    for (int i = 0; i < cluster.members().size(); i++) {
+      members.add(new MemberProcess(cluster, i, plan.tls ? folder : null, build));
+    }
+    for (MemberProcess member : members) {
+      member.awaitReady();
+      cpu.add(member.id(), member.pid());
+    }
+    if (plan.balancer) {
+      balancer = new TcpBalancer(clientPorts());
+    }
+  }
+
+  private ChildProcess startClients(String name) throws IOException {
+    String seeds =
+        balancer != null
+            ? balancer.address()
+            : members.stream().map(MemberProcess::clientAddress).collect(Collectors.joining(","));
+    return build.start(
+        ClientsMain.class, name, List.of(folder, seeds, !plan.balancer), plan.tls ? folder : null);
+  }
+
+  private void connect(ChildProcess clients, String name, int count, int atOnce)
+      throws IOException {
+    clients.ask("served");
+    cpu.add(name, clients.pid());
+    clients.ask("connect " + count + " " + atOnce);
+  }
+
+  /** Waits until the clients have stopped adding standby connections. */
+  private boolean settle(ChildProcess holders) throws IOException {
+    if (killed != null) {
+      restart(killed);
+      killed = null;
+    }
+    long start = System.nanoTime();
+    long grew = start;
+    long most = 0;
+    while (System.nanoTime() - grew < plan.settle.toNanos()
+        && System.nanoTime() - start < plan.limit.toNanos()) {
+      long open = TcpCounters.established(clientPorts()).stream().mapToLong(Long::longValue).sum();
+      // Connections beyond two per client are moves, not standbys.
+      if (open > most && most < 2L * plan.clients) {
+        most = open;
+        grew = System.nanoTime();
+      }
+      Patience.rest(Duration.ofSeconds(1));
+    }
+    return endPhase("settle", holders);
+  }
+
+  private String rest(RestingCost empty) throws IOException {
+    notes.add(RestingCost.measure(members).compareWith(empty, plan.clients));
+    return "rest";
+  }
+
+  /** The leader stays down, so a lease survives only if another member renews it. */
+  private String killLeader(ChildProcess holders) throws IOException {
+    MemberProcess leader = leader();
+    cpu.remove(leader.id());
+    leader.kill();
+    killed = leader;
+    markFault(holders);
+    Patience.rest(FleetStore.TTL);
+    return "kill " + leader.id();
+  }
+
+  private String freezeLeader(ChildProcess holders) {
+    MemberProcess leader = leader();
+    PauseGuard pause = PauseGuard.stop(leader.pid());
+    try {
+      markFault(holders);
+      Patience.rest(FREEZE_TIME);
+    } finally {
+      pause.goOn();
+    }
+    Patience.rest(FleetStore.VALIDITY);
+    return "freeze " + leader.id();
+  }
+
+  /** Stops each member as soon as the previous one is ready, then waits for late losses. */
+  private String restartEach(ChildProcess holders) throws IOException {
+    List<Process> busy = new ArrayList<>();
+    try {
+      for (int i = 0; i < plan.busyLoops; i++) {
+        busy.add(new ProcessBuilder("sh", "-c", "while kill -0 $PPID; do :; done").start());
+      }
+      for (MemberProcess member : members) {
+        cpu.remove(member.id());
+        member.shutDown();
+        markFault(holders);
+        restart(member);
+      }
+      Patience.rest(FleetStore.VALIDITY);
+      return "restart";
+    } finally {
+      busy.forEach(Process::destroyForcibly);
+    }
+  }
+
+  /** Newcomers have their own JVM, so that their handshakes do not run on the holders' threads. */
+  private String admitNewcomers() throws IOException {
+    try (ChildProcess newcomers = startClients("newcomers")) {
+      connect(newcomers, "newcomers", plan.newcomers, plan.newcomers);
+      long start = System.nanoTime();
+      await(newcomers, "created", plan.newcomers);
+      String created = seconds(System.nanoTime() - start);
+      int served = await(newcomers, "served", plan.newcomers);
+      String took = seconds(System.nanoTime() - start);
+      Patience.rest(FleetStore.VALIDITY);
+      notes.add(
+          "%s of %s newcomers, started within %s s, held their leases after %s s; %s lost one."
+              .formatted(
+                  served,
+                  plan.newcomers,
+                  created,
+                  took,
+                  FleetMonitor.Report.decode(newcomers.ask("report")).losers()));
+      cpu.remove("newcomers");
+      return "newcomers";
+    }
+  }
+
+  private void restart(MemberProcess member) throws IOException {
+    member.restart();
+    cpu.add(member.id(), member.pid());
+  }
+
+  /** On Linux, all processes share the clock of {@link System#nanoTime}. */
+  private static void markFault(ChildProcess holders) {
+    holders.ask("fault " + System.nanoTime());
+  }
+
+  /** Polls a count until it covers all clients or the limit has passed, and returns it. */
+  private int await(ChildProcess clients, String command, int all) {
+    long start = System.nanoTime();
+    while (true) {
+      int count = Integer.parseInt(clients.ask(command));
+      if (count == all || System.nanoTime() - start > plan.limit.toNanos()) {
+        clean &= count == all;
+        return count;
+      }
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+    }
+  }
+
+  /** Waits for the holders, prints the phase's row, and returns whether all are served. */
+  private boolean endPhase(String name, ChildProcess holders) throws IOException {
+    int unserved = plan.clients - await(holders, "served", plan.clients);
+    FleetMonitor.Report report = FleetMonitor.Report.decode(holders.ask("report"));
+    clean &= report.losers() == 0;
+    long now = System.nanoTime();
+    long accepted = accepted();
+    String recovery = report.recoveryNanos() == 0 ? "" : seconds(report.recoveryNanos());
+    System.out.printf(
+        Locale.ROOT,
+        "| %s | %s | %,d | %s | %s | %,d | %s | %s |%n",
+        name,
+        seconds(now - phaseStart),
+        report.losers(),
+        seconds(report.leastValidityNanos()),
+        unserved > 0 ? unserved + " not served" : recovery,
+        accepted - acceptedBefore,
+        TcpCounters.established(clientPorts()),
+        cpu.take());
+    phaseStart = now;
+    acceptedBefore = accepted;
+    return unserved == 0;
+  }
+
+  private long accepted() throws IOException {
+    return TcpCounters.accepted() - (balancer == null ? 0 : balancer.accepted());
+  }
+
+  private List<Integer> clientPorts() {
+    return members.stream().map(MemberProcess::clientPort).toList();
+  }
+
+  private MemberProcess leader() {
+    return Patience.until(
+        "a leader", plan.limit, () -> members.stream().filter(MemberProcess::leads).findFirst());
+  }
+
+  private static String seconds(long nanos) {
+    return String.format(Locale.ROOT, "%.1f", nanos / 1e9);
+  }
+
+  @Override
+  public void close() throws IOException {
+    members.forEach(MemberProcess::close);
+    if (balancer != null) {
+      balancer.close();
+    }
+  }
+}

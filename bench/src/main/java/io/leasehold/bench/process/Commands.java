@@ -1,0 +1,35 @@
+package io.leasehold.bench.process;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Function;
+
+/** The child's side of {@link ChildProcess}: one response per line of standard input. */
+public final class Commands {
+
+  /** Distinguishes responses from the JVM's own output. */
+  public static final String RESPONSE = "= ";
+
+  private Commands() {}
+
+  /** Halts this JVM within seconds of its parent's exit, even if it is not reading commands. */
+  public static void haltWithParent() {
+    var unused =
+        ProcessHandle.current()
+            .parent()
+            .orElseThrow()
+            .onExit()
+            .thenRun(() -> Runtime.getRuntime().halt(1));
+  }
+
+  /** Passes the words of each command to the handler, until standard input closes. */
+  public static void serve(Function<String[], Object> handler) throws IOException {
+    BufferedReader in =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    for (String line = in.readLine(); line != null; line = in.readLine()) {
+      System.out.println(RESPONSE + handler.apply(line.split(" ")));
+    }
+  }
+}
