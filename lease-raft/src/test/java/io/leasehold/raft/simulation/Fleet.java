@@ -20,7 +20,8 @@ final class Fleet {
   private final World world;
   private final SimulatedNetwork network;
   private final SimulatedGroup group;
-  private final List<String> clients;
+  private final List<String> clients = new ArrayList<>();
+  private final Routes routes;
   private final List<Lease> leases = new ArrayList<>();
   private int granted;
 
@@ -49,6 +50,13 @@ final class Fleet {
 
   /** Starts the members and the clients, and waits until each client holds its lease. */
   Fleet(Scenario scenario) {
+    this(scenario, PortCpu.Model.UNLIMITED, scenario.ttl().dividedBy(3));
+  }
+
+  /**
+   * @param arrival the period in which the clients start
+   */
+  Fleet(Scenario scenario, PortCpu.Model model, Duration arrival) {
     this.scenario = scenario;
     world = new World(scenario.seed(), Long.MAX_VALUE);
     network = new SimulatedNetwork(world);
@@ -57,19 +65,26 @@ final class Fleet {
     group.setElectionTimeout(ELECTION_TIMEOUT);
     group.setBehaviour(new SimulatedGroup.Behaviour(1_000_000, 10_000_000, 0, 0, 0));
     group.members().forEach(this::startMember);
-    clients = names("c", scenario.clients());
-    Routes routes =
+    routes =
         new Routes(group, scenario.route(), scenario.discovery(), scenario.tls() ? 30_000_000 : 0);
-    long intervalNanos = scenario.ttl().toNanos() / 3;
-    clients.forEach(
-        name -> world.after(world.between(0, intervalNanos), () -> startClient(name, routes)));
+    routes.model = model;
+    addClients(scenario.clients(), arrival);
+    world.advance(Duration.ofNanos(world.between(0, scenario.ttl().toNanos() / 3)));
+  }
+
+  /** Starts clients at random times in a period, and waits until each holds its lease. */
+  void addClients(int count, Duration arrival) {
+    for (int i = 0; i < count; i++) {
+      String name = "c" + (clients.size() + 1);
+      clients.add(name);
+      world.after(world.between(0, arrival.toNanos()), () -> startClient(name));
+    }
     for (int steps = 0; granted < clients.size(); steps++) {
       if (steps > 1_000) {
         throw new AssertionError("only " + granted + " leases were granted in " + scenario);
       }
       world.advance(STEP);
     }
-    world.advance(Duration.ofNanos(world.between(0, intervalNanos)));
   }
 
   private static List<String> names(String prefix, int count) {
@@ -80,13 +95,27 @@ final class Fleet {
     group.start(new SimulatedProcess(world, name, 0, 1, 500_000));
   }
 
-  private void startClient(String name, Routes routes) {
+  private void startClient(String name) {
     SimulatedProcess process = new SimulatedProcess(world, name, 0, 1, 500_000);
     Lease lease =
         SimulatedDialer.startClient(group, process, HolderSide.Patience.USUAL, routes)
             .lease(LeaseSettings.of(name, name, scenario.ttl()));
     leases.add(lease);
-    var unused = lease.acquire().thenAccept(won -> granted += won ? 1 : 0);
+    acquire(lease);
+  }
+
+  private void acquire(Lease lease) {
+    var unused =
+        lease
+            .acquire()
+            .whenComplete(
+                (won, failure) -> {
+                  if (failure == null && won) {
+                    granted++;
+                  } else {
+                    world.after(STEP.toNanos(), () -> acquire(lease));
+                  }
+                });
   }
 
   /**
@@ -146,6 +175,21 @@ final class Fleet {
       world.advance(Duration.ofMillis(500));
     }
     return disconnected;
+  }
+
+  /** Makes every commit take about this long. */
+  void slowDown(Duration commit) {
+    group.members().forEach(member -> group.port(member).delayReplies(commit));
+  }
+
+  void restartKilled() {
+    group.members().stream()
+        .filter(member -> group.port(member).process().isDead())
+        .forEach(this::startMember);
+  }
+
+  int handshakes() {
+    return routes.opened;
   }
 
   void advance(Duration duration) {

@@ -28,6 +28,9 @@ final class FleetSimulationTest {
 
   private static Optional<String> lossesIn(Scenario scenario, Fault fault, boolean withLeader) {
     Fleet fleet = new Fleet(scenario);
+    if (scenario.seed() % 3 == 0) {
+      fleet.advance(Duration.ofSeconds(6)); // most clients now have a standby
+    }
     fleet.failMinority(fault, withLeader);
     fleet.advance(scenario.ttl().multipliedBy(4).dividedBy(3));
     return Optional.of(fleet.lost())

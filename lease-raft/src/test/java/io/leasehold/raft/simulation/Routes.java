@@ -1,7 +1,9 @@
 package io.leasehold.raft.simulation;
 
 import io.leasehold.raft.internal.remote.Address;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -17,6 +19,13 @@ final class Routes {
   /** The time before a connection's first request, as for a TLS handshake. */
   final long handshakeNanos;
 
+  /** Set before the first connection. */
+  PortCpu.Model model = PortCpu.Model.UNLIMITED;
+
+  /** The number of handshakes that have reached a member with limited CPU time. */
+  int opened;
+
+  private final Map<SimulatedPort, PortCpu> cpus = new HashMap<>();
   private final SimulatedGroup group;
   private final Seed seed;
   private int connections;
@@ -36,6 +45,10 @@ final class Routes {
     this.seed = seed;
     this.discovery = discovery;
     this.handshakeNanos = handshakeNanos;
+  }
+
+  PortCpu cpu(SimulatedPort port) {
+    return cpus.computeIfAbsent(port, any -> new PortCpu(group.world(), model));
   }
 
   List<Address> seeds() {

@@ -87,6 +87,8 @@ final class SimulatedDialer implements Network {
     Link link = new Link(group.port(member.get()), listener);
     if (routes.handshakeNanos == 0) {
       link.send(hello);
+    } else if (routes.model != PortCpu.Model.UNLIMITED) {
+      link.shakeHands(hello);
     } else {
       group.world().after(routes.handshakeNanos, () -> link.send(hello));
     }
@@ -99,6 +101,14 @@ final class SimulatedDialer implements Network {
 
     @Override
     public void close() {}
+  }
+
+  private static Response withoutStandbys(Response response) {
+    Response.Builder older = response.toBuilder().clearCommits();
+    if (older.hasWelcome()) {
+      older.getWelcomeBuilder().clearStandbys();
+    }
+    return older.build();
   }
 
   private void count(Response response) {
@@ -120,6 +130,7 @@ final class SimulatedDialer implements Network {
     private final Pipe requests;
     private final Pipe responses;
     private ServerCall.@Nullable Listener<Request> stream;
+    private Runnable cancelHandshake = () -> {};
     private boolean closedByClient;
     private boolean closedByMember;
 
@@ -128,6 +139,23 @@ final class SimulatedDialer implements Network {
       this.listener = listener;
       this.requests = new Pipe(client, port.process(), this::reset);
       this.responses = new Pipe(port.process(), client, this::close);
+    }
+
+    void shakeHands(Request hello) {
+      PortCpu cpu = routes.cpu(port);
+      var handshake =
+          new PortCpu.Handshake(
+              () -> send(hello), () -> responses.send(() -> listener.onClosed(Network.BUSY)));
+      cancelHandshake = () -> cpu.cancel(handshake);
+      requests.send(
+          () -> {
+            routes.opened++;
+            cpu.begin(handshake);
+          });
+    }
+
+    private void deliver(Runnable message) {
+      requests.send(() -> routes.cpu(port).serve(() -> port.process().run(message)));
     }
 
     /** The member accepts the stream when its first message arrives. */
@@ -141,7 +169,7 @@ final class SimulatedDialer implements Network {
     @Override
     public void send(Request request) {
       if (!closedByClient) {
-        requests.send(() -> stream().onMessage(request));
+        deliver(() -> stream().onMessage(request));
         client.reached(SimulatedProcess.Moment.SENT);
       }
     }
@@ -150,7 +178,8 @@ final class SimulatedDialer implements Network {
       responses.send(
           () -> {
             count(response);
-            listener.onResponse(response);
+            listener.onResponse(
+                routes.model == PortCpu.Model.SHARED_LOOP ? withoutStandbys(response) : response);
           });
     }
 
@@ -158,7 +187,11 @@ final class SimulatedDialer implements Network {
     public void close() {
       if (!closedByClient) {
         closedByClient = true;
-        requests.send(() -> stream().onCancel());
+        deliver(
+            () -> {
+              cancelHandshake.run();
+              stream().onCancel();
+            });
       }
     }
 

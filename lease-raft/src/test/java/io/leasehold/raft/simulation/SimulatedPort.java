@@ -41,6 +41,7 @@ final class SimulatedPort implements Backend {
 
   private final TreeMap<Long, CompletableFuture<BatchReply>> forwarded = new TreeMap<>();
   private final TreeMap<Integer, Runnable> resets = new TreeMap<>();
+  private Duration replyDelay = Duration.ZERO;
   private long proposals;
   private int connections;
 
@@ -71,6 +72,10 @@ final class SimulatedPort implements Backend {
 
   CompletableFuture<Void> drain() {
     return port.drain();
+  }
+
+  void delayReplies(Duration delay) {
+    replyDelay = delay;
   }
 
   int connected() {
@@ -115,10 +120,20 @@ final class SimulatedPort implements Backend {
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, Duration maxDelay) {
     CompletableFuture<BatchReply> reply =
-        store.proposeCombined(batch, 0, maxDelay).toCompletableFuture().copy();
+        store.proposeCombined(batch, 0, maxDelay).toCompletableFuture().thenCompose(this::delayed);
     long number = proposals++;
     forwarded.put(number, reply);
     return reply.whenComplete((value, failure) -> forwarded.remove(number));
+  }
+
+  private CompletableFuture<BatchReply> delayed(BatchReply reply) {
+    CompletableFuture<BatchReply> result = new CompletableFuture<>();
+    if (replyDelay.isZero()) {
+      result.complete(reply);
+    } else {
+      var unused = process().schedule(replyDelay, () -> result.complete(reply));
+    }
+    return result;
   }
 
   @Override
