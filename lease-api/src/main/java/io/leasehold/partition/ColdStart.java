@@ -4,13 +4,14 @@ import java.time.Duration;
 
 /**
  * Limits the load of a large group whose partitions are free. Every grant is an event for every
- * worker, so an unpaced start can delay renewals until leases are lost. Not thread-safe.
+ * worker that watches the partitions, so an unpaced start can delay renewals until leases are lost.
+ * Not thread-safe.
  */
 final class ColdStart {
 
   private static final Duration PAUSE_PER_THOUSAND = Duration.ofMillis(200);
   private static final Duration BACKLOG_PER_THOUSAND = Duration.ofSeconds(4);
-  private static final int PAUSES_MAX = 5;
+  private static final int PAUSES_MAX = 6;
 
   /** The watch events that a group's pending acquires of free partitions may cause. */
   private static final int EVENTS_MAX = 50_000;
@@ -40,8 +41,8 @@ final class ColdStart {
       pausesLeft = 0;
       return Duration.ZERO;
     }
+    knownWorkers = pausesLeft == PAUSES_MAX ? 0 : workers; // the first pause is for registering
     pausesLeft--;
-    knownWorkers = workers;
     return pause;
   }
 
@@ -53,6 +54,20 @@ final class ColdStart {
     return (long) free * workers <= EVENTS_MAX
         ? ACQUIRES_MAX
         : Math.max(1, Math.min(ACQUIRES_MAX, EVENTS_MAX / workers / workers));
+  }
+
+  /** Returns whether a new group starts with a {@link Founding}, which needs the pauses. */
+  static boolean isLarge(int count, int workers) {
+    return count >= 1_000 && (long) count * workers > EVENTS_MAX;
+  }
+
+  /**
+   * Like {@link #acquiresMax}, for a founder. Latecomers and workers of earlier releases still
+   * receive its grants, but founders times other workers is at most a quarter of the workers
+   * squared.
+   */
+  static int founderAcquiresMax(int count, int workers) {
+    return Math.min(ACQUIRES_MAX, 4 * acquiresMax(count, workers));
   }
 
   /** Returns how long the pacing may keep healthy workers from taking their partitions. */

@@ -21,52 +21,123 @@ import org.jspecify.annotations.Nullable;
 final class GroupWatch implements Subscription {
 
   private static final int PAGE_SIZE = 256;
+  private static final int FINDS_MAX = 16;
 
   private final LeaseInspector inspector;
-  private final String prefix;
+  private final LeaseNames names;
   private final Executor events;
   private final Consumer<LeaseEvent> observer;
   private final Runnable onRestart;
   private final Map<String, Long> tokens = new HashMap<>();
   private final Set<String> differing = new HashSet<>();
 
+  /** The leases that were held before the prefix changed, and have had no event since. */
+  private final Set<String> unconfirmed = new HashSet<>();
+
   /** The leases with an event since the pending read began, which that read may not include. */
   private @Nullable Set<String> changed;
 
   private Subscription watch = () -> {};
+  private String prefix;
+  private boolean reachedWorkers;
   private String cursor = "";
   private long generation;
   private long audits;
 
   GroupWatch(
       LeaseInspector inspector,
-      String prefix,
+      LeaseNames names,
       Executor events,
       Consumer<LeaseEvent> observer,
       Runnable onRestart) {
     this.inspector = inspector;
-    this.prefix = prefix;
+    this.names = names;
+    this.prefix = names.prefix();
     this.events = events;
     this.observer = observer;
     this.onRestart = onRestart;
   }
 
   void open() {
+    open(prefix);
+  }
+
+  private void open(String wanted) {
+    reachedWorkers = false;
     long opened = generation;
     watch =
         inspector.watchPrefix(
-            prefix,
+            wanted,
             event ->
                 events.execute(
                     () -> {
                       if (opened == generation) {
+                        reachedWorkers |= event.name().startsWith(names.workerPrefix());
                         deliver(event);
                       }
                     }));
+    prefix = wanted;
+  }
+
+  /** Runs an action if a read finds no lease, which the watch itself does not report. */
+  void ifEmpty(Runnable action) {
+    var unused =
+        inspector
+            .listPrefix(prefix, "", 1)
+            .thenAccept(
+                page -> {
+                  if (page.isEmpty()) {
+                    events.execute(action);
+                  }
+                });
+  }
+
+  /** Watches either all of the group's leases or only the workers' ones. Idempotent. */
+  void includePartitions(boolean included) {
+    String wanted = included ? names.prefix() : names.workerPrefix();
+    if (!wanted.equals(prefix)) {
+      close();
+      prefix = ""; // so that the next call tries again if this one fails
+      differing.clear();
+      changed = null;
+      tokens.keySet().stream().filter(name -> name.startsWith(wanted)).forEach(unconfirmed::add);
+      open(wanted);
+    }
+  }
+
+  /** Returns whether all partitions have been reported, which sort before the workers. */
+  boolean isComplete() {
+    return reachedWorkers && prefix.equals(names.prefix());
+  }
+
+  /** A new watch does not report the leases that became free while the prefix changed. */
+  void findMissedReleases() {
+    if (!reachedWorkers) {
+      return;
+    }
+    for (String name : unconfirmed.stream().limit(FINDS_MAX).toList()) {
+      var unused =
+          inspector
+              .find(name)
+              .thenAccept(
+                  lease ->
+                      events.execute(
+                          () -> {
+                            if (lease.filter(it -> !it.revoked()).isEmpty()
+                                && unconfirmed.contains(name)) {
+                              reportFree(name);
+                            }
+                          }));
+    }
+  }
+
+  private void reportFree(String name) {
+    deliver(new LeaseEvent(LeaseEvent.Kind.FREE, name, null, null, 0));
   }
 
   private void deliver(LeaseEvent event) {
     observer.accept(event); // first, so that the audit notices if this fails
+    unconfirmed.remove(event.name());
     if (GroupView.isHeld(event)) {
       tokens.put(event.name(), event.fencingToken());
     } else {
@@ -125,9 +196,7 @@ final class GroupWatch implements Subscription {
   /** A new watch reports only the held leases, so all known ones are first reported as free. */
   private void restart() {
     close();
-    for (String name : List.copyOf(tokens.keySet())) {
-      deliver(new LeaseEvent(LeaseEvent.Kind.FREE, name, null, null, 0));
-    }
+    List.copyOf(tokens.keySet()).forEach(this::reportFree);
     open();
     differing.clear();
     onRestart.run();

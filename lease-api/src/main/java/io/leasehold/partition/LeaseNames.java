@@ -43,6 +43,10 @@ final class LeaseNames {
     return partitions;
   }
 
+  String workerPrefix() {
+    return workers;
+  }
+
   String worker(String workerId) {
     return workers + workerId;
   }

@@ -130,7 +130,9 @@ public final class Partitions implements AutoCloseable {
 
   /**
    * Returns a partition's worker, without I/O. The result comes from a watch, so it can lag behind
-   * a move, and is stale while the store is unreachable or after this worker has stopped.
+   * a move, and is stale while the store is unreachable or after this worker has stopped. In a
+   * large new group, a worker learns the other workers' partitions some seconds after starting its
+   * own.
    *
    * @return empty if the partition is free or its worker is leaving, and before the first start
    * @throws InvalidLeaseArgumentException if there is no such partition
@@ -140,7 +142,7 @@ public final class Partitions implements AutoCloseable {
       throw new InvalidLeaseArgumentException(
           "partition", "must be from 0 to " + (count - 1) + ": " + partition);
     }
-    return workers.latest().flatMap(worker -> worker.view.ownerOf(partition));
+    return workers.latest().flatMap(worker -> worker.ownerOf(partition));
   }
 
   /** Returns the partitions for which {@link #ownerOf} is empty, in ascending order. */

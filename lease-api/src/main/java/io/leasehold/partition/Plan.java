@@ -41,8 +41,24 @@ final class Plan {
     int ownRank = ids.indexOf(ownId);
     int[] current = holders.ranks(ids, ownId);
     held.forEach(partition -> current[partition] = ownRank);
-    int[] caps = workers.stream().mapToInt(it -> it.registration().cap()).toArray();
-    return new Plan(ids, Assignment.plan(current, caps), ownRank);
+    return new Plan(ids, Assignment.plan(current, caps(workers)), ownRank);
+  }
+
+  /** Computes the plan for a group that has carried out this one. */
+  Plan next(List<Ranked> workers, String ownId) {
+    List<String> nextIds = workers.stream().map(Ranked::id).toList();
+    int[] nextRanks = ids.stream().mapToInt(nextIds::indexOf).toArray(); // NOBODY if it has left
+    int[] current =
+        IntStream.of(ranks).map(it -> it == Assignment.NOBODY ? it : nextRanks[it]).toArray();
+    return new Plan(nextIds, Assignment.plan(current, caps(workers)), nextIds.indexOf(ownId));
+  }
+
+  private static int[] caps(List<Ranked> workers) {
+    return workers.stream().mapToInt(it -> it.registration().cap()).toArray();
+  }
+
+  List<String> ids() {
+    return ids;
   }
 
   /** Returns the id of a partition's intended worker, or null. */

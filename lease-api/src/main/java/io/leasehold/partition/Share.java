@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -135,15 +136,9 @@ final class Share {
    * @throws IllegalStateException if the provider is closed
    */
   Set<Integer> reconcile(List<Ranked> workers) {
-    if (newFailures > 0) {
-      breaker.failed(newFailures, attempted(), isReplaceable());
-      newFailures = 0;
-    }
+    reportFailures(this::isReplaceable);
     if (stale) {
-      stale = false;
-      Plan before = plan;
-      plan = Plan.of(withProbation(workers), view.holders, id, slots.held());
-      log.planned(before, plan);
+      replan(workers);
     }
     List<String> healthy = healthy(workers).map(Ranked::id).toList();
     // A failing worker pauses partitions only for healthy workers that cannot take all of them.
@@ -177,6 +172,56 @@ final class Share {
       breaker.review(plan.own().length > 0, isReplaceable(), free);
     }
     return offers(surplus);
+  }
+
+  /**
+   * Like {@link #reconcile}, while the holders are unknown: assumes that the previous plan was
+   * carried out. A newcomer alone does not interrupt the start, because it sees the actual holders
+   * and would not take the partitions left to it.
+   */
+  Set<Integer> reconcileAsFounder(List<Ranked> workers) {
+    if (plan.workers() == 0) {
+      return Set.of(); // withdrawn, so there is nothing to assume
+    }
+    reportFailures(() -> false); // the other workers' failures are unknown, too
+    if (stale && (unstarted() == 0 || !plan.ids().stream().allMatch(view::hasWorker))) {
+      follow(plan.next(withProbation(workers), id));
+    }
+    List<Integer> surplus = slots.retain(plan::isOwn);
+    slots.add(
+        plan.own(),
+        view.holders::isFree,
+        ColdStart.founderAcquiresMax(registration.count(), workers.size()),
+        breaker.cap());
+    return offers(surplus);
+  }
+
+  private void reportFailures(BooleanSupplier replaceable) {
+    if (newFailures > 0) {
+      breaker.failed(newFailures, attempted(), replaceable.getAsBoolean());
+      newFailures = 0;
+    }
+  }
+
+  /** Plans from the holders in the view. */
+  void replan(List<Ranked> workers) {
+    follow(Plan.of(withProbation(workers), view.holders, id, slots.held()));
+  }
+
+  private void follow(Plan next) {
+    Plan before = plan;
+    plan = next;
+    stale = false;
+    log.planned(before, next);
+  }
+
+  void invalidate() {
+    stale = true;
+  }
+
+  /** Returns the number of planned partitions whose task has yet to start here. */
+  long unstarted() {
+    return plan.ownStream().filter(it -> !slots.hasStarted(it)).count();
   }
 
   /**

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
@@ -101,6 +102,20 @@ final class Slots {
 
   boolean has(int partition) {
     return slots.containsKey(partition);
+  }
+
+  boolean hasStarted(int partition) {
+    Slot slot = slots.get(partition);
+    return slot != null && slot.hasStarted;
+  }
+
+  /** Returns the token of a partition's task, unless it is cancelled or has ended. */
+  OptionalLong token(int partition) {
+    Slot slot = slots.get(partition);
+    SingletonContext run = slot == null ? null : slot.run;
+    return run != null && run.checkAlive()
+        ? OptionalLong.of(run.fencingToken())
+        : OptionalLong.empty();
   }
 
   List<Integer> stuck() {

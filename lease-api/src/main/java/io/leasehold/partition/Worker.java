@@ -1,7 +1,6 @@
 package io.leasehold.partition;
 
 import io.leasehold.LeaseEvent;
-import io.leasehold.LeaseException;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
@@ -10,7 +9,6 @@ import io.leasehold.concurrent.EventQueue;
 import io.leasehold.partition.GroupView.Peer;
 import io.leasehold.partition.GroupView.Ranked;
 import io.leasehold.singleton.Singleton;
-import io.leasehold.singleton.SingletonContext;
 import io.leasehold.singleton.SingletonListener;
 import io.leasehold.time.Periodic;
 import io.leasehold.time.Timer;
@@ -23,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +41,6 @@ final class Worker implements PartitionStatistics {
     Singleton.Builder builder(LeaseSettings settings, SingletonListener listener);
   }
 
-  final GroupView view;
   final Slots slots;
   final WorkerLog log;
 
@@ -60,11 +56,11 @@ final class Worker implements PartitionStatistics {
   private final Timer timer;
   private final WorkerClock clock;
   private final Periodic ticks;
+  private final GroupView view;
   private final ColdStart coldStart;
+  private final Founding founding;
   private final Share share;
-  private final Announcement membership;
-  private final Announcement failure;
-  private final Announcement presence;
+  private final Membership membership;
   private final EventQueue events = new EventQueue();
   private final List<Subscription> subscriptions = new ArrayList<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -113,17 +109,10 @@ final class Worker implements PartitionStatistics {
             clock,
             events::execute,
             new SlotChanges());
+    this.founding = new Founding(id, registration.count(), view, clock);
     this.share = new Share(id, registration, names, view, slots, clock, log);
-    this.membership = announcement(names.worker(id), Membership::new);
-    this.failure = announcement(names.failing(id), value -> new LeaseFailures());
-    this.presence = announcement(names.present(id), value -> new LeaseFailures());
-  }
-
-  private Announcement announcement(String name, Function<String, SingletonListener> listeners) {
-    return new Announcement(
-        value ->
-            singletons.builder(settings.withName(name).withValue(value), listeners.apply(value)),
-        () -> events.execute(this::changed));
+    this.membership =
+        new Membership(settings, singletons, log, events::execute, this::changed, this::withdraw);
   }
 
   /** Joins the group. Throws if the provider is closed or cannot watch. */
@@ -135,8 +124,7 @@ final class Worker implements PartitionStatistics {
                 .withName(names.worker(id))
                 .withValue(registration.text())); // fails if the provider is closed
     GroupWatch opened =
-        new GroupWatch(
-            inspector, names.prefix(), events::execute, this::observed, log::watchRestarted);
+        new GroupWatch(inspector, names, events::execute, this::observed, log::watchRestarted);
     opened.open();
     Subscription hook = provider.beforeClose(this::stopWork); // runs before the singletons' hooks
     events.execute(
@@ -160,13 +148,15 @@ final class Worker implements PartitionStatistics {
             Timer.Cancellable wait =
                 timer.schedule(coldStart.pause(), () -> events.execute(this::register));
             subscriptions.add(wait::cancel);
+            opened.ifEmpty(this::register);
           }
         });
   }
 
   /**
    * The others release partitions as soon as they see this worker. In a large group it therefore
-   * registers once the watch has reached the workers' leases, or after a pause if there are none.
+   * registers once the watch has reached the workers' leases, or the group turns out to be empty,
+   * and otherwise after a pause.
    */
   private void register() {
     if (begun) {
@@ -177,9 +167,14 @@ final class Worker implements PartitionStatistics {
 
   private void announce() {
     try {
-      membership.reconcile(closing ? null : registration.withCap(share.breaker.cap()).text());
-      failure.reconcile(closing || share.breaker.isHealthy() ? null : "");
-      presence.reconcile(closing ? null : share.probation.awaitingThisWorker().orElse(null));
+      if (closing) {
+        membership.release();
+      } else {
+        membership.announce(
+            registration.withCap(share.breaker.cap()),
+            !share.breaker.isHealthy(),
+            share.probation.awaitingThisWorker());
+      }
     } catch (IllegalStateException providerClosed) {
       close();
     }
@@ -198,6 +193,15 @@ final class Worker implements PartitionStatistics {
 
   CompletionStage<Void> closed() {
     return closed.minimalCompletionStage();
+  }
+
+  /** A founder knows its own partitions before its watch reports them. */
+  Optional<PartitionOwner> ownerOf(int partition) {
+    OptionalLong token = founding.isActive() ? slots.token(partition) : OptionalLong.empty();
+    return token.isPresent()
+        ? Optional.of(
+            new PartitionOwner(LeaseNames.ownerOf(id), registration.value(), token.getAsLong()))
+        : view.ownerOf(partition);
   }
 
   @Override
@@ -241,11 +245,38 @@ final class Worker implements PartitionStatistics {
   }
 
   private void observed(LeaseEvent event) {
-    if (!closing && share.apply(event)) {
+    if (closing) {
+      return;
+    }
+    if (share.apply(event)) {
       if (view.hasWorkers() && !names.workerIn(event.name()).isEmpty()) {
         register(); // also answers a newcomer without waiting for the next plan
       }
       changed();
+    }
+    if (view.holders.held() > 0 && founding.tryBegin(event.kind() == LeaseEvent.Kind.GRANTED)) {
+      found();
+    }
+  }
+
+  private void found() {
+    share.replan(view.ranked());
+    adjustWatch();
+    schedulePlan(PLAN_DELAY);
+  }
+
+  private void adjustWatch() {
+    if (closing || watch == null || !founding.isActive()) {
+      return;
+    }
+    try {
+      watch.includePartitions(founding.mayRead());
+    } catch (IllegalStateException providerClosed) {
+      close();
+    }
+    if (founding.mayRead() && watch.isComplete()) {
+      founding.end();
+      share.invalidate();
     }
   }
 
@@ -259,11 +290,21 @@ final class Worker implements PartitionStatistics {
     if (clock.now() > clock.ticks(coldStart.pause())) {
       register();
     }
-    share.tick(isRegistered() && view.conflict().isEmpty() && !view.isHeldUnderOtherScheme());
+    if (founding.isActive()) {
+      founding.progressed(share.unstarted());
+    }
+    share.tick(
+        isRegistered()
+            && !founding.isActive()
+            && view.conflict().isEmpty()
+            && !view.isHeldUnderOtherScheme());
     problems = new Problems(share.failing(), share.unowned(), share.breaker.isBackingOff());
     changed();
-    if (watch != null && clock.now() % clock.ttl == 0) {
-      watch.audit();
+    if (watch != null) {
+      watch.findMissedReleases();
+      if (clock.now() % clock.ttl == 0 && !founding.isActive()) {
+        watch.audit();
+      }
     }
   }
 
@@ -289,6 +330,7 @@ final class Worker implements PartitionStatistics {
   private void rebalance() {
     planDeadline = 0;
     announce();
+    adjustWatch();
     if (closing || !isRegistered()) {
       return;
     }
@@ -304,8 +346,12 @@ final class Worker implements PartitionStatistics {
       schedulePlan(pause);
       return;
     }
+    if (founding.tryBegin(view.holders.held() == 0)) {
+      found();
+      return;
+    }
     try {
-      offer(share.reconcile(workers));
+      offer(founding.isActive() ? share.reconcileAsFounder(workers) : share.reconcile(workers));
     } catch (IllegalStateException providerClosed) {
       close();
     }
@@ -351,10 +397,7 @@ final class Worker implements PartitionStatistics {
   }
 
   private void finishIfStopped() {
-    if (slots.isEmpty()
-        && membership.isReleased()
-        && failure.isReleased()
-        && presence.isReleased()) {
+    if (slots.isEmpty() && membership.isReleased()) {
       events.defer(
           () -> {
             ticks.cancel();
@@ -373,64 +416,6 @@ final class Worker implements PartitionStatistics {
     @Override
     public void ended(int partition, boolean failed, long lasted) {
       share.taskEnded(partition, failed, lasted);
-    }
-  }
-
-  private class LeaseFailures implements SingletonListener {
-    @Override
-    public void started(SingletonContext context) {}
-
-    @Override
-    public void cancelled(String why) {}
-
-    @Override
-    public void ended(boolean cancelled, @Nullable Throwable cause) {}
-
-    @Override
-    public void acquireFailed(Throwable cause) {
-      log.acquireFailed(cause);
-    }
-
-    @Override
-    public void releaseFailed(Throwable cause) {
-      log.releaseFailed(cause);
-    }
-  }
-
-  /** Follows this worker's own lease. Without it, the others no longer plan for this worker. */
-  private final class Membership extends LeaseFailures {
-    private final String value;
-    private boolean isFirstAttempt = true;
-
-    Membership(String value) {
-      this.value = value;
-    }
-
-    @Override
-    public void started(SingletonContext context) {
-      isFirstAttempt = false;
-      events.execute(Worker.this::changed);
-    }
-
-    @Override
-    public void ended(boolean cancelled, @Nullable Throwable cause) {
-      events.execute(
-          () -> {
-            if (!closing && membership.announces(value)) { // otherwise only the cap is changing
-              log.unregistered();
-              withdraw();
-            }
-          });
-    }
-
-    @Override
-    public void acquireFailed(Throwable cause) {
-      if (isFirstAttempt && cause instanceof LeaseException) {
-        log.joinDelayed(cause);
-      } else {
-        super.acquireFailed(cause);
-      }
-      isFirstAttempt = false;
     }
   }
 }

@@ -11,10 +11,8 @@ import java.util.function.Consumer;
 /** An application with partitions and a singleton, in types that all versions share. */
 public interface Application {
 
-  int PARTITIONS = 12;
-
   /** Stands for the singleton in {@link Task#work}. */
-  int SINGLETON = PARTITIONS;
+  int SINGLETON = -1;
 
   /** One run of a task. It ends 100 ms after its cancellation. */
   record Task(int work, long token, BooleanSupplier held, CompletableFuture<Void> ended) {}
@@ -23,6 +21,7 @@ public interface Application {
   Runnable start(
       LeaseProvider leases,
       LeaseSettings settings,
+      int count,
       Timer timer,
       SplittableRandom random,
       Consumer<Task> onStart);

@@ -2,6 +2,8 @@ package io.leasehold.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.LeaseProvider;
+import io.leasehold.testing.DroppedCallbacks;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -22,6 +24,18 @@ final class ColdStartTest {
   }
 
   @Test
+  void firstWorkerRegistersImmediatelyAndPausesTwice() {
+    try (Group group = new Group()) {
+      Partitions worker = group.join("a", 3_000);
+      assertThat(group.leases("orders/")).hasSize(1);
+      group.settle();
+      assertThat(worker.owned()).isEmpty();
+      group.settle();
+      assertThat(worker.owned()).hasSize(3_000);
+    }
+  }
+
+  @Test
   void workerJoinsARunningGroupWithoutAPause() {
     try (Group group = new Group()) {
       Partitions first = group.join("a", 3_000);
@@ -35,7 +49,8 @@ final class ColdStartTest {
   @Test
   void workerThatClosesBeforeItRegistersLeavesNothing() {
     try (Group group = new Group()) {
-      Partitions worker = group.join("a", 3_000);
+      LeaseProvider slow = DroppedCallbacks.of(group.cluster.node("a"), "listPrefix"::equals);
+      Partitions worker = group.join("a", Partitions.builder(slow, Group.settings("a"), 3_000));
       assertThat(group.leases("orders/")).isEmpty();
 
       assertThat(worker.shutdown()).isCompleted();
@@ -46,11 +61,11 @@ final class ColdStartTest {
   }
 
   @Test
-  void steadyArrivalsPostponeThePlanFiveTimes() {
+  void steadyArrivalsPostponeThePlanSixTimes() {
     ColdStart start = new ColdStart(10_000);
 
     assertThat(IntStream.rangeClosed(1, 7).mapToLong(it -> start.nextPause(it, false).toSeconds()))
-        .containsExactly(2L, 2L, 2L, 2L, 2L, 0L, 0L);
+        .containsExactly(2L, 2L, 2L, 2L, 2L, 2L, 0L);
   }
 
   @Test

@@ -50,10 +50,14 @@ final class Group implements AutoCloseable {
   }
 
   Partitions join(String node, Partitions.Builder builder) {
-    Partitions worker =
-        builder.timer(time).random(random.split()).startAsync(context -> start(node, context));
+    Partitions worker = launch(node, builder);
     settle();
     return worker;
+  }
+
+  /** Starts a worker without advancing the time. */
+  Partitions launch(String node, Partitions.Builder builder) {
+    return builder.timer(time).random(random.split()).startAsync(context -> start(node, context));
   }
 
   private CompletableFuture<Void> start(String node, PartitionContext context) {

@@ -21,7 +21,11 @@ final class GroupWatchTest {
     List<LeaseEvent> events = new ArrayList<>();
     try (GroupWatch watch =
         new GroupWatch(
-            group.cluster.node("b").inspector(), "orders/", pending::add, events::add, () -> {})) {
+            group.cluster.node("b").inspector(),
+            new LeaseNames("orders"),
+            pending::add,
+            events::add,
+            () -> {})) {
       watch.open();
       for (int i = 0; i < 5; i++) {
         watch.audit();
@@ -31,5 +35,41 @@ final class GroupWatchTest {
     }
 
     assertThat(events).hasSize(5).allMatch(it -> it.kind() == LeaseEvent.Kind.CURRENT);
+  }
+
+  @Test
+  void releaseDuringAChangeOfPrefixIsReported() {
+    group.join("a", 4);
+    Partitions leaver = group.join("b", 4);
+    Deque<Runnable> pending = new ArrayDeque<>();
+    List<LeaseEvent> events = new ArrayList<>();
+    try (GroupWatch watch =
+        new GroupWatch(
+            group.cluster.node("c").inspector(),
+            new LeaseNames("orders"),
+            pending::add,
+            events::add,
+            () -> {})) {
+      watch.open();
+      drain(pending);
+      group.leave(leaver);
+      watch.includePartitions(false);
+      drain(pending);
+      events.clear();
+
+      watch.findMissedReleases();
+      drain(pending);
+    }
+
+    assertThat(events)
+        .singleElement()
+        .matches(
+            it -> it.kind() == LeaseEvent.Kind.FREE && it.name().startsWith("orders/workers/b#"));
+  }
+
+  private static void drain(Deque<Runnable> pending) {
+    while (!pending.isEmpty()) {
+      pending.remove().run();
+    }
   }
 }

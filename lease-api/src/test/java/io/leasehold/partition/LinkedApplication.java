@@ -18,11 +18,12 @@ final class LinkedApplication implements Application {
   public Runnable start(
       LeaseProvider leases,
       LeaseSettings settings,
+      int count,
       Timer timer,
       SplittableRandom random,
       Consumer<Task> onStart) {
     Partitions partitions =
-        Partitions.builder(leases, settings, PARTITIONS)
+        Partitions.builder(leases, settings, count)
             .timer(timer)
             .random(random.split())
             .startAsync(context -> run(context.partition(), context, timer, onStart));

@@ -37,6 +37,7 @@ final class MixedVersionsTest {
   private final Map<Integer, Run> latest = new HashMap<>();
   private final Set<String> crashed = new HashSet<>();
   private final List<Run> overlaps = new ArrayList<>();
+  private int count = 12;
   private String failing = "";
 
   private void join(String... nodes) {
@@ -46,16 +47,21 @@ final class MixedVersionsTest {
   }
 
   private void join(String node, String owner, Timer timer) {
+    start(node, owner, timer);
+    advance(1);
+  }
+
+  private void start(String node, String owner, Timer timer) {
     Application version = node.startsWith("old") ? OLD : NEW;
     shutdowns.put(
         node,
         version.start(
             cluster.node(node),
             Group.settings(owner),
+            count,
             timer,
             random,
             task -> started(new Run(node, task))));
-    advance(1);
   }
 
   private void leave(String node) {
@@ -86,7 +92,7 @@ final class MixedVersionsTest {
 
   private void assertAllRunOn(String... nodes) {
     assertThat(latest.values())
-        .hasSize(Application.PARTITIONS + 1)
+        .hasSize(count + 1)
         .allMatch(run -> isRunning(run) && run.task.held().getAsBoolean())
         .map(Run::node)
         .containsOnly(nodes);
@@ -97,7 +103,7 @@ final class MixedVersionsTest {
     for (String node : shutdowns.keySet()) {
       assertThat(latest.values())
           .filteredOn(run -> run.node.equals(node) && run.task.work() != Application.SINGLETON)
-          .hasSize(Application.PARTITIONS / shutdowns.size());
+          .hasSize(count / shutdowns.size());
     }
   }
 
@@ -120,6 +126,21 @@ final class MixedVersionsTest {
       leave(from + i);
       assertBalanced();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"old, new", "new, old"})
+  void largeGroupStartsTogetherWithoutMoves(String first, String second) {
+    count = 1_800;
+    for (int i = 0; i < 30; i++) {
+      String node = (i % 2 == 0 ? first : second) + i;
+      start(node, node, time);
+    }
+    advance(1);
+    assertBalanced();
+    List<Run> started = List.copyOf(latest.values());
+    advance(5);
+    assertThat(started).allMatch(this::isRunning);
   }
 
   @Test

@@ -1,0 +1,96 @@
+package io.leasehold.partition;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Decides when a worker of a large new group does without the partitions' events, which would
+ * otherwise number partitions times workers and delay the grants themselves.
+ *
+ * <p>The <i>founders</i> are the workers registered at the group's first grant. They all see that
+ * grant at the same point of their watches, so they compute the same plan. Each then watches only
+ * the workers, starts its share, and reads the holders when it is its turn. Founders that disagree
+ * leave partitions free until then. Only {@link #isActive} is thread-safe.
+ */
+final class Founding {
+
+  /** The rate at which the whole group reads the holders. */
+  private static final int LEASES_PER_SECOND = 100_000;
+
+  /** After this time without a grant, other workers probably hold the rest of the share. */
+  private static final Duration STALL = Duration.ofSeconds(3);
+
+  private enum Phase {
+    UNDECIDED,
+    ACQUIRING,
+    READING,
+    OVER
+  }
+
+  private final String id;
+  private final int count;
+  private final GroupView view;
+  private final WorkerClock clock;
+  private volatile Phase phase = Phase.UNDECIDED;
+  private long fewestUnstarted = Long.MAX_VALUE;
+  private long progressAt;
+  private long turnDelay;
+  private long turnAt;
+
+  Founding(String id, int count, GroupView view, WorkerClock clock) {
+    this.id = id;
+    this.count = count;
+    this.view = view;
+    this.clock = clock;
+  }
+
+  /**
+   * Returns whether the worker becomes a founder now. Only the first call decides, at the worker's
+   * first plan or the first holder that it sees.
+   *
+   * @param isNewGroup whether all partitions were free until now
+   */
+  boolean tryBegin(boolean isNewGroup) {
+    if (phase != Phase.UNDECIDED) {
+      return false;
+    }
+    List<String> ids = view.ranked().stream().map(GroupView.Ranked::id).toList();
+    int rank = ids.indexOf(id);
+    boolean founds =
+        isNewGroup
+            && rank >= 0
+            && ColdStart.isLarge(count, ids.size())
+            && view.conflict().isEmpty()
+            && !view.isHeldUnderOtherScheme();
+    turnDelay = clock.ticks(Duration.ofSeconds((long) rank * count).dividedBy(LEASES_PER_SECOND));
+    phase = founds ? Phase.ACQUIRING : Phase.OVER;
+    return founds;
+  }
+
+  /** Returns whether the view lacks holders. */
+  boolean isActive() {
+    Phase current = phase;
+    return current == Phase.ACQUIRING || current == Phase.READING;
+  }
+
+  /** Called on each tick. The wait for the turn begins once the share has started or is stalled. */
+  void progressed(long unstarted) {
+    if (unstarted < fewestUnstarted) {
+      fewestUnstarted = unstarted;
+      progressAt = clock.now();
+    }
+    if (phase == Phase.ACQUIRING
+        && (unstarted == 0 || clock.since(progressAt) >= clock.ticks(STALL))) {
+      phase = Phase.READING;
+      turnAt = clock.now() + turnDelay;
+    }
+  }
+
+  boolean mayRead() {
+    return phase == Phase.READING && clock.now() >= turnAt;
+  }
+
+  void end() {
+    phase = Phase.OVER;
+  }
+}
