@@ -33,8 +33,8 @@ final class HandshakeAdmission {
     synchronized (lock) {
       rejected = queue.offer(hello, from, backsOff);
       if (scheduled < queue.size()) {
+        var unused = threads.begin(this::runNext);
         scheduled++;
-        threads.begin(this::runNext);
       }
     }
     rejected.ifPresent(each -> each.reject().run());

@@ -1,7 +1,10 @@
 package io.leasehold.store.guard;
 
+import io.leasehold.Subscription;
 import io.leasehold.concurrent.Threads;
 import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -18,8 +21,11 @@ public final class HandshakeThreads {
   static final int COUNT = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
   private final Executor pool;
-  private final Queue<Runnable> first = new ArrayDeque<>();
+  private final Deque<Runnable> first = new ArrayDeque<>();
   private final Queue<Runnable> later = new ArrayDeque<>();
+
+  /** The pool's tasks that have not started; never fewer than the queued steps. */
+  private int scheduled;
 
   HandshakeThreads(Executor pool) {
     this.pool = pool;
@@ -34,9 +40,17 @@ public final class HandshakeThreads {
     return new HandshakeThreads(pool);
   }
 
-  /** Runs the first step of a handshake. */
-  public void begin(Runnable step) {
+  /**
+   * Runs the first step of a handshake, unless the result is closed before. The newest step runs
+   * first: in a long queue, the oldest would time out halfway, and so would each one after it.
+   */
+  public Subscription begin(Runnable step) {
     submit(first, step);
+    return () -> cancel(step);
+  }
+
+  private synchronized void cancel(Runnable step) {
+    first.remove(step);
   }
 
   /** Runs a later step of a handshake. */
@@ -44,14 +58,16 @@ public final class HandshakeThreads {
     submit(later, step);
   }
 
-  private void submit(Queue<Runnable> queue, Runnable step) {
-    synchronized (this) {
-      queue.add(step);
+  private synchronized void submit(Queue<Runnable> queue, Runnable step) {
+    queue.add(step);
+    if (scheduled < first.size() + later.size()) {
+      pool.execute(() -> next().ifPresent(Runnable::run));
+      scheduled++;
     }
-    pool.execute(() -> next().run());
   }
 
-  private synchronized Runnable next() {
-    return later.isEmpty() ? first.remove() : later.remove();
+  private synchronized Optional<Runnable> next() {
+    scheduled--;
+    return Optional.ofNullable(later.isEmpty() ? first.pollLast() : later.poll());
   }
 }

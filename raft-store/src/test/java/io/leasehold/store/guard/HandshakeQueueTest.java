@@ -60,16 +60,18 @@ final class HandshakeQueueTest {
   }
 
   @Test
-  void begunHandshakesRunBeforeNewOnes() {
+  void begunHandshakesRunFirstAndThenTheNewest() {
     List<Runnable> pool = new ArrayList<>();
     List<String> order = new ArrayList<>();
     HandshakeThreads threads = new HandshakeThreads(pool::add);
+    threads.begin(() -> order.add("old"));
     threads.begin(() -> order.add("new"));
+    threads.begin(() -> order.add("closed")).close();
     threads.proceed(() -> order.add("begun"));
 
     pool.forEach(Runnable::run);
 
-    assertThat(order).containsExactly("begun", "new");
+    assertThat(order).containsExactly("begun", "new", "old");
   }
 
   private void fill(int count, boolean backsOff) {

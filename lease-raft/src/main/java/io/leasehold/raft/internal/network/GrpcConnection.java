@@ -2,6 +2,7 @@ package io.leasehold.raft.internal.network;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.Subscription;
 import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
@@ -25,12 +26,12 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
   private final Network.Listener listener;
   private final Optional<ClientTls> tls;
   private final CompletableFuture<ManagedChannel> channel = new CompletableFuture<>();
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final long openedNanos;
   private final Ticker ticker;
   private volatile @Nullable ClientCall<Request, Response> call;
   private volatile boolean responded;
   private volatile boolean established;
-  private volatile boolean closed;
 
   /** A part of connecting. */
   interface Step {
@@ -46,7 +47,7 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
 
   /** Runs a step unless the connection has been closed, and reports its failure to the listener. */
   void attempt(Step step) {
-    if (closed) {
+    if (closed.isDone()) {
       return;
     }
     try {
@@ -56,6 +57,10 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
     } catch (RuntimeException | LinkageError e) {
       listener.onClosed("gRPC cannot start: " + e);
     }
+  }
+
+  void cancelOnClose(Subscription queued) {
+    var unused = closed.thenRun(queued::close);
   }
 
   void start(ManagedChannel opened, Request hello) {
@@ -75,7 +80,7 @@ final class GrpcConnection extends ClientCall.Listener<Response> implements Netw
 
   @Override
   public void close() {
-    closed = true;
+    closed.complete(null);
     var unused = channel.thenAccept(ManagedChannel::shutdownNow);
   }
 

@@ -124,7 +124,7 @@ public final class GrpcNetwork implements Network, AutoCloseable {
           var handshake = new PreparedHandshake(context, address.host(), address.port());
           connection.start(handshake.applyTo(builder, steps).build(), hello);
         };
-    HANDSHAKES.begin(() -> connection.attempt(start));
+    connection.cancelOnClose(HANDSHAKES.begin(() -> connection.attempt(start)));
   }
 
   /** Returns the client's TLS state; empty for plaintext. */
