@@ -3,6 +3,7 @@ package io.leasehold.bench.scale;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.bench.cluster.ClusterPlan;
+import io.leasehold.bench.process.Commands;
 import io.leasehold.bench.scale.ScaleProcess.LoadResult;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.Patience;
@@ -83,7 +84,7 @@ public final class RollingUpgrade implements Callable<Integer> {
 
   private void upgrade(ClusterPlan first) throws IOException {
     String oldClassPath =
-        oldJar.toRealPath() + File.pathSeparator + extractNodeClass(first.folder());
+        oldJar.toRealPath() + File.pathSeparator + extractNodeClasses(first.folder());
     ClusterPlan plan = moved ? growAndStop(first, oldClassPath) : first;
     List<String> seeds = new ArrayList<>();
     for (int place = 0; place < 3; place++) {
@@ -97,7 +98,7 @@ public final class RollingUpgrade implements Callable<Integer> {
       clients.add(
           ScaleProcess.clients(plan, "new-clients", ScaleProcess.OWN_CLASS_PATH, all, clientsEach));
     }
-    clients.forEach(client -> client.hold(1, TTL));
+    clients.forEach(client -> client.hold(clientsEach, TTL));
     restart(plan, 0, 2, "old node closes under an old leader");
     restart(plan, 0, 2, "new node closes under an old leader");
     restart(plan, 1, 0, "old node closes under a new leader");
@@ -169,7 +170,7 @@ public final class RollingUpgrade implements Callable<Integer> {
 
   /** Ends the load, and checks its results, the clients' first leases and the digests. */
   private void check(List<ScaleProcess> others, String step) {
-    clients.forEach(client -> client.requireHeld(1));
+    clients.forEach(client -> client.requireHeld(clientsEach));
     List<LoadResult> results = others.stream().map(ScaleProcess::stopLoad).toList();
     List<String> digests = Patience.until("Digests at one index", TTL, this::digestsAtOneIndex);
     if (digests.stream().distinct().count() != 1
@@ -187,12 +188,14 @@ public final class RollingUpgrade implements Callable<Integer> {
   }
 
   /** Keeps every other class of this build off an old node's class path. */
-  private static Path extractNodeClass(Path parent) throws IOException {
-    String name = ScaleNode.class.getName().replace('.', '/') + ".class";
+  private static Path extractNodeClasses(Path parent) throws IOException {
     Path classes = parent.resolve("classes");
-    Files.createDirectories(classes.resolve(name).getParent());
-    try (InputStream in = requireNonNull(ScaleNode.class.getResourceAsStream("/" + name))) {
-      Files.copy(in, classes.resolve(name));
+    for (Class<?> type : List.of(ScaleNode.class, Commands.class)) {
+      String name = type.getName().replace('.', '/') + ".class";
+      Files.createDirectories(classes.resolve(name).getParent());
+      try (InputStream in = requireNonNull(ScaleNode.class.getResourceAsStream("/" + name))) {
+        Files.copy(in, classes.resolve(name));
+      }
     }
     return classes;
   }

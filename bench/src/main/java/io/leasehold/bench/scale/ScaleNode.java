@@ -1,10 +1,9 @@
 package io.leasehold.bench.scale;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.bench.process.Commands;
 import io.leasehold.harness.node.NodeLog;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RaftLeasesConfig;
@@ -13,9 +12,7 @@ import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.TableDigest;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,13 +27,10 @@ import java.util.function.Supplier;
 
 /**
  * A member, or a group of remote clients, that answers one command per line of standard input, and
- * closes at its end. It is a single class and uses released API only, so it also runs on an earlier
+ * closes at its end. It uses only {@link Commands} and released API, so it also runs on an earlier
  * release's harness jar.
  */
 final class ScaleNode {
-
-  /** Distinguishes responses from the JVM's own output. */
-  static final String RESPONSE = "= ";
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(1);
   private static final int ACQUIRES_IN_FLIGHT = 500;
@@ -73,10 +67,7 @@ final class ScaleNode {
             : connectClients(args[3], number);
     try {
       ScaleNode node = new ScaleNode(providers, id);
-      BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-      for (String line = in.readLine(); line != null; line = in.readLine()) {
-        System.out.println(RESPONSE + node.run(line.split(" ")));
-      }
+      Commands.serve(node::run);
     } finally {
       providers.forEach(LeaseProvider::close);
     }
@@ -129,10 +120,12 @@ final class ScaleNode {
     return node + "/shard-" + number;
   }
 
+  /** Spreads the leases over the providers. */
   private long hold(int count, Duration ttl) {
     List<CompletionStage<Boolean>> pending = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      Lease lease = leases.lease(LeaseSettings.of(leaseName(id, i), id, ttl));
+      Lease lease =
+          providers.get(i % providers.size()).lease(LeaseSettings.of(leaseName(id, i), id, ttl));
       held.add(lease);
       pending.add(lease.acquire());
       if (pending.size() == ACQUIRES_IN_FLIGHT || i == count - 1) {

@@ -1,15 +1,10 @@
 package io.leasehold.bench.scale;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.leasehold.bench.cluster.ClusterPlan;
+import io.leasehold.bench.process.ChildProcess;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.store.Member;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -22,6 +17,10 @@ final class ScaleProcess implements AutoCloseable {
   static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
 
   private static final Duration LIMIT = Duration.ofMinutes(5);
+
+  /** Covers acquiring a million leases in one command. */
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(30);
+
   private static final int PROBES = 50;
 
   /** The outcome of a load: its requests, and how many of the leases held throughout were lost. */
@@ -33,9 +32,7 @@ final class ScaleProcess implements AutoCloseable {
   }
 
   private final String id;
-  private final Process process;
-  private final PrintWriter commands;
-  private final BufferedReader responses;
+  private final ChildProcess process;
 
   static ScaleProcess member(ClusterPlan plan, String id, String classPath, int clientPort)
       throws IOException {
@@ -53,8 +50,9 @@ final class ScaleProcess implements AutoCloseable {
       throws IOException {
     this.id = id;
     this.process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        new ChildProcess(
+            id,
+            List.of(
                 "-Xmx3g",
                 "-cp",
                 classPath,
@@ -63,11 +61,8 @@ final class ScaleProcess implements AutoCloseable {
                 plan.folder().toString(),
                 role,
                 addresses,
-                Integer.toString(number))
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    this.commands = new PrintWriter(process.outputWriter(UTF_8), true);
-    this.responses = process.inputReader(UTF_8);
+                Integer.toString(number)),
+            RESPONSE_TIMEOUT);
   }
 
   String id() {
@@ -123,15 +118,11 @@ final class ScaleProcess implements AutoCloseable {
 
   /** Closes the node gracefully and waits for its process to end. */
   void shutDown() {
-    commands.close();
-    int code = process.onExit().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join().exitValue();
-    if (code != 0) {
-      throw new IllegalStateException(id + " exited with code " + code);
-    }
+    process.shutDown();
   }
 
   void kill() {
-    process.destroyForcibly().onExit().join();
+    process.close();
   }
 
   @Override
@@ -140,17 +131,7 @@ final class ScaleProcess implements AutoCloseable {
   }
 
   String ask(String command) {
-    commands.println(command);
-    try {
-      for (String line = responses.readLine(); line != null; line = responses.readLine()) {
-        if (line.startsWith(ScaleNode.RESPONSE)) {
-          return line.substring(ScaleNode.RESPONSE.length());
-        }
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    throw new IllegalStateException(id + " exited during: " + command);
+    return process.ask(command);
   }
 
   private void expect(String command, String expected) {
