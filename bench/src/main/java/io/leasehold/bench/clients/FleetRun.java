@@ -97,14 +97,15 @@ final class FleetRun implements AutoCloseable {
 
   private void startMembers() throws IOException {
     ClusterPlan cluster = ClusterPlan.ofThree(folder);
-    if (plan.tls) {
-      Certificates certificates = new Certificates(folder);
+    Certificates certificates = plan.tls ? new Certificates(folder) : null;
+    if (certificates != null) {
       certificates.createCa();
       certificates.issue(FleetStore.CLIENT_IDENTITY, "leasehold-client:" + MemberMain.CLUSTER);
       cluster
           .members()
           .forEach(member -> certificates.issue(member.id(), "leasehold:" + MemberMain.CLUSTER));
     }
+    FleetStore.named(build.store()).orElseThrow().prepare(cluster, certificates);
     for (int i = 0; i < cluster.members().size(); i++) {
       members.add(new MemberProcess(cluster, i, plan.tls ? folder : null, build));
     }

@@ -26,6 +26,9 @@ public interface FleetStore {
   /** The name on the command line. */
   String name();
 
+  /** Writes any files that the members share. Called once, in the parent process. */
+  default void prepare(ClusterPlan plan, @Nullable Certificates tls) throws IOException {}
+
   /** Starts a member in this JVM. Without certificates, it uses plaintext. */
   Server start(ClusterPlan plan, String id, int clientPort, @Nullable Certificates tls)
       throws IOException;

@@ -1,4 +1,4 @@
-/** Other systems' assignments of partitions. */
+/** Other systems' fleets of clients and assignments of partitions. */
 @NullMarked
 package io.leasehold.bench.clients.peers;
 
