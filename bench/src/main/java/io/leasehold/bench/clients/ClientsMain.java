@@ -5,16 +5,24 @@ import io.leasehold.bench.process.Commands;
 import io.leasehold.harness.node.NodeLog;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.Security;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /** A JVM of clients, which {@link FleetRun} controls. */
 final class ClientsMain {
 
+  /** Replaces DNS if the seeds use {@link Certificates#ALIAS}. In the log directory. */
+  static final String HOSTS_FILE = "hosts";
+
   private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(50);
 
   private final FleetMonitor monitor = new FleetMonitor(System::nanoTime);
+  private final List<FleetStore.Client> created = new CopyOnWriteArrayList<>();
   private final IntFunction<FleetStore.Client> factory;
 
   private ClientsMain(IntFunction<FleetStore.Client> factory) {
@@ -27,6 +35,10 @@ final class ClientsMain {
    */
   public static void main(String[] args) throws IOException {
     Commands.haltWithParent();
+    if (args[3].startsWith(Certificates.ALIAS)) {
+      System.setProperty("jdk.net.hosts.file", Path.of(args[2], HOSTS_FILE).toString());
+      Security.setProperty("networkaddress.cache.negative.ttl", "0");
+    }
     NodeLog.toFile(Path.of(args[2], args[1] + ".log"), "INFO");
     FleetStore store = FleetStore.named(args[0]).orElseThrow();
     Certificates tls = args.length > 5 ? new Certificates(Path.of(args[5])) : null;
@@ -49,7 +61,20 @@ final class ClientsMain {
         monitor.fault(Long.parseLong(words[1]));
         yield true;
       }
-      case "created" -> monitor.size();
+      case "create" -> {
+        startThread(
+            "creator",
+            () ->
+                IntStream.range(0, Integer.parseInt(words[1]))
+                    .mapToObj(factory)
+                    .forEach(created::add));
+        yield true;
+      }
+      case "created" -> created.size();
+      case "hold" -> {
+        startThread("connector", () -> created.forEach(monitor::add));
+        yield true;
+      }
       case "served" -> monitor.served();
       case "report" -> monitor.takeReport().encode();
       default -> throw new IllegalArgumentException("Unknown command: " + words[0]);

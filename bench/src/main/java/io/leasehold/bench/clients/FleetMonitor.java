@@ -66,10 +66,6 @@ final class FleetMonitor {
     }
   }
 
-  synchronized int size() {
-    return clients.size();
-  }
-
   synchronized void fault(long nanos) {
     lastFault = nanos;
     openFaults.add(nanos);

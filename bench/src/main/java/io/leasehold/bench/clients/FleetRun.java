@@ -6,6 +6,7 @@ import io.leasehold.bench.process.ChildProcess;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.PauseGuard;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ final class FleetRun implements AutoCloseable {
       Duration settle,
       Duration limit) {}
 
+  private static final String LOOPBACK = "127.0.0.1";
   private static final Duration FREEZE_TIME = FleetStore.TTL.plusSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
@@ -71,8 +73,9 @@ final class FleetRun implements AutoCloseable {
     var unused = cpu.take();
     phaseStart = System.nanoTime();
     acceptedBefore = accepted();
-    try (ChildProcess holders = startClients("holders")) {
-      connect(holders, "holders", plan.clients, plan.atOnce);
+    try (ChildProcess holders = startClients("holders", LOOPBACK)) {
+      holders.ask("connect " + plan.clients + " " + plan.atOnce);
+      cpu.add("holders", holders.pid());
       boolean served = endPhase("connect", holders);
       for (Scenario scenario : plan.scenarios) {
         if (!served || !settle(holders)) {
@@ -85,7 +88,7 @@ final class FleetRun implements AutoCloseable {
               case KILL -> killLeader(holders);
               case FREEZE -> freezeLeader(holders);
               case RESTART -> restartEach(holders);
-              case NEWCOMERS -> admitNewcomers();
+              case NEWCOMERS -> admitNewcomers(holders);
             };
         served = endPhase(phase, holders);
       }
@@ -118,20 +121,11 @@ final class FleetRun implements AutoCloseable {
     }
   }
 
-  private ChildProcess startClients(String name) throws IOException {
-    String seeds =
-        balancer != null
-            ? balancer.address()
-            : members.stream().map(MemberProcess::clientAddress).collect(Collectors.joining(","));
+  private ChildProcess startClients(String name, String host) throws IOException {
+    List<Integer> ports = balancer == null ? clientPorts() : List.of(balancer.port());
+    String seeds = ports.stream().map(port -> host + ":" + port).collect(Collectors.joining(","));
     return build.start(
         ClientsMain.class, name, List.of(folder, seeds, !plan.balancer), plan.tls ? folder : null);
-  }
-
-  private void connect(ChildProcess clients, String name, int count, int atOnce)
-      throws IOException {
-    clients.ask("served");
-    cpu.add(name, clients.pid());
-    clients.ask("connect " + count + " " + atOnce);
   }
 
   /** Waits until the clients have stopped adding standby connections. */
@@ -205,22 +199,28 @@ final class FleetRun implements AutoCloseable {
     }
   }
 
-  /** Newcomers have their own JVM, so that their handshakes do not run on the holders' threads. */
-  private String admitNewcomers() throws IOException {
-    try (ChildProcess newcomers = startClients("newcomers")) {
-      connect(newcomers, "newcomers", plan.newcomers, plan.newcomers);
-      long start = System.nanoTime();
+  /**
+   * Newcomers have their own JVM, so that their handshakes do not run on the holders' threads.
+   * Loading their keys takes long enough to pace them, so their seeds resolve only once all exist.
+   */
+  private String admitNewcomers(ChildProcess holders) throws IOException {
+    Path hosts = Files.writeString(folder.resolve(ClientsMain.HOSTS_FILE), "");
+    try (ChildProcess newcomers = startClients("newcomers", Certificates.ALIAS)) {
+      newcomers.ask("create " + plan.newcomers);
+      cpu.add("newcomers", newcomers.pid());
       await(newcomers, "created", plan.newcomers);
-      String created = seconds(System.nanoTime() - start);
+      endPhase("create newcomers", holders);
+      Files.writeString(hosts, LOOPBACK + " " + Certificates.ALIAS);
+      long start = System.nanoTime();
+      newcomers.ask("hold");
       int served = await(newcomers, "served", plan.newcomers);
       String took = seconds(System.nanoTime() - start);
       Patience.rest(FleetStore.VALIDITY);
       notes.add(
-          "%s of %s newcomers, started within %s s, held their leases after %s s; %s lost one."
+          "%s of %s newcomers held their leases after %s s; %s lost one."
               .formatted(
                   served,
                   plan.newcomers,
-                  created,
                   took,
                   FleetMonitor.Report.decode(newcomers.ask("report")).losers()));
       cpu.remove("newcomers");

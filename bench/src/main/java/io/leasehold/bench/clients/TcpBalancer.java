@@ -38,10 +38,8 @@ final class TcpBalancer implements AutoCloseable {
     accept();
   }
 
-  String address() throws IOException {
-    return LOOPBACK.getHostAddress()
-        + ":"
-        + ((InetSocketAddress) listener.getLocalAddress()).getPort();
+  int port() throws IOException {
+    return ((InetSocketAddress) listener.getLocalAddress()).getPort();
   }
 
   int accepted() {

@@ -8,6 +8,9 @@ public record Certificates(Path folder) {
   /** The password of the key stores. */
   public static final String PASSWORD = "benchmark";
 
+  /** A further host name for which the certificates are valid. */
+  public static final String ALIAS = "members.test";
+
   private static final String REQUEST =
       "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2";
 
@@ -31,7 +34,8 @@ public record Certificates(Path folder) {
             + " -addext basicConstraints=CA:FALSE"
             + " -addext subjectAltName=URI:"
             + uriPrefix
-            + "/{},IP:127.0.0.1,DNS:localhost";
+            + "/{},IP:127.0.0.1,DNS:localhost,DNS:"
+            + ALIAS;
     String export = "openssl pkcs12 -export -inkey {}.key -in {}.crt -out {}.p12 -passout pass:";
     Programs.run(folder, sign.replace("{}", name));
     Programs.run(folder, export.replace("{}", name) + PASSWORD);
