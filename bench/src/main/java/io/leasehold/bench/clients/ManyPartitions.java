@@ -2,17 +2,21 @@ package io.leasehold.bench.clients;
 
 import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.cluster.ClusterPlan;
+import io.leasehold.bench.process.ChildProcess;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -40,14 +44,35 @@ public final class ManyPartitions implements Callable<Integer> {
       description = "Group sizes, with " + PARTITIONS_PER_WORKER + " partitions per worker.")
   List<Integer> sizes = List.of(10, 100);
 
-  @Option(names = "--rounds", description = "Rounds per size, on the same members.")
+  @Option(names = "--rounds", description = "Rounds per size.")
   int rounds = 3;
 
-  private final Map<Row, Map<Integer, Spread>> table = new LinkedHashMap<>();
+  @Option(
+      names = "--cold-start",
+      description = "Measures only the start, on new JVMs in every round. Needs Linux.")
+  boolean coldStart;
+
+  @Option(
+      names = "--build",
+      paramLabel = "NAME=CLASSPATH",
+      description = "With --cold-start: another build to compare. Repeatable.")
+  Map<String, String> otherBuilds = new LinkedHashMap<>();
+
+  @Option(
+      names = "--late",
+      description = "With --cold-start: how many of the workers join once the others are balanced.")
+  int late;
+
+  private final Map<Row, Map<String, Spread>> table = new LinkedHashMap<>();
+  private String column = "";
   private int workers;
   private boolean failed;
 
   private record Row(String measure, int decimals) {}
+
+  private interface Measurement {
+    void run(List<MemberProcess> members, String seeds, Path folder) throws IOException;
+  }
 
   private ManyPartitions() {}
 
@@ -64,24 +89,95 @@ public final class ManyPartitions implements Callable<Integer> {
           WORKERS_MAX, sizes, rounds);
       return 2;
     }
-    try (WorkFolder folder = WorkFolder.create("many-partitions")) {
-      ClusterPlan plan = ClusterPlan.ofThree(folder.path());
-      try (MemberProcess first = new MemberProcess(plan, 0, null);
-          MemberProcess second = new MemberProcess(plan, 1, null);
-          MemberProcess third = new MemberProcess(plan, 2, null)) {
-        run(List.of(first, second, third), folder.path());
-      }
+    if (late < 0 || sizes.stream().anyMatch(size -> size <= late)) {
+      System.err.println("--late must be at least 0 and less than --workers: " + late);
+      return 2;
+    }
+    if (coldStart) {
+      compareColdStarts();
+    } else if (late == 0 && otherBuilds.isEmpty()) {
+      onNewMembers(Build.OWN, this::run);
+    } else {
+      System.err.println("--build and --late apply only to cold starts; add --cold-start");
+      return 2;
     }
     printTable();
     return failed ? 1 : 0;
   }
 
-  private void run(List<MemberProcess> members, Path folder) throws IOException {
-    members.forEach(MemberProcess::awaitReady);
-    String seeds =
-        members.stream().map(MemberProcess::clientAddress).collect(Collectors.joining(","));
+  private static void onNewMembers(Build build, Measurement measurement) throws IOException {
+    try (WorkFolder folder = WorkFolder.create("many-partitions")) {
+      ClusterPlan plan = ClusterPlan.ofThree(folder.path());
+      try (MemberProcess first = new MemberProcess(plan, 0, null, build);
+          MemberProcess second = new MemberProcess(plan, 1, null, build);
+          MemberProcess third = new MemberProcess(plan, 2, null, build)) {
+        List<MemberProcess> members = List.of(first, second, third);
+        members.forEach(MemberProcess::awaitReady);
+        String seeds =
+            members.stream().map(MemberProcess::clientAddress).collect(Collectors.joining(","));
+        measurement.run(members, seeds, folder.path());
+      }
+    }
+  }
+
+  private void selectColumn(int size, String suffix) {
+    workers = size;
+    column = String.format(Locale.ROOT, "%,d on %d%s", size * PARTITIONS_PER_WORKER, size, suffix);
+  }
+
+  private void compareColdStarts() throws IOException {
+    List<Map.Entry<String, Build>> builds = new ArrayList<>(List.of(Map.entry("", Build.OWN)));
+    otherBuilds.forEach(
+        (name, jars) -> builds.add(Map.entry(", " + name, Build.of(jars, List.of()))));
     for (int size : sizes) {
-      workers = size;
+      for (int round = 0; round < rounds; round++) {
+        for (Map.Entry<String, Build> build : builds) {
+          selectColumn(size, build.getKey());
+          onNewMembers(
+              build.getValue(),
+              (members, seeds, folder) -> measureColdStart(build.getValue(), seeds));
+        }
+        Collections.rotate(builds, 1);
+      }
+    }
+  }
+
+  private void measureColdStart(Build build, String seeds) throws IOException {
+    List<?> arguments = List.of(seeds, workers * PARTITIONS_PER_WORKER);
+    try (ChildProcess group = build.start(ColdStartMain.class, "workers", arguments, null)) {
+      double before = loopbackMegabytes();
+      double seconds = Double.parseDouble(group.ask("add " + (workers - late)));
+      if (late > 0) {
+        seconds += Double.parseDouble(group.ask("add " + late));
+      }
+      add("Balanced after, s", 1, seconds);
+      add("Traffic until balanced, MB", 0, loopbackMegabytes() - before);
+      add("All owners known after, s", 1, seconds + Double.parseDouble(group.ask("owners")));
+      add("Traffic until all owners are known, MB", 0, loopbackMegabytes() - before);
+      Patience.rest(WINDOW); // a delayed renewal causes its loss later
+      add("Task starts", 0, Double.parseDouble(group.ask("starts")));
+      double lost = Double.parseDouble(group.ask("lost"));
+      double overlaps = Double.parseDouble(group.ask("overlaps"));
+      add("Lost leases", 0, lost);
+      add("Overlapping tasks", 0, overlaps);
+      failed |= lost > 0 || overlaps > 0;
+    }
+  }
+
+  /** Includes the members' replication, and any other process of this machine. */
+  private static double loopbackMegabytes() throws IOException {
+    String counters =
+        Files.readAllLines(Path.of("/proc/net/dev")).stream()
+            .map(String::strip)
+            .filter(line -> line.startsWith("lo:"))
+            .findFirst()
+            .orElseThrow();
+    return Long.parseLong(counters.split("[: ]+")[1]) / 1e6;
+  }
+
+  private void run(List<MemberProcess> members, String seeds, Path folder) throws IOException {
+    for (int size : sizes) {
+      selectColumn(size, "");
       for (int round = 0; round < rounds; round++) {
         try (Clients idle = new Clients(seeds, null)) {
           idle.growTo(workers);
@@ -96,6 +192,7 @@ public final class ManyPartitions implements Callable<Integer> {
 
   private void measure(WorkerGroup group, MemberProcess member, Path folder) throws IOException {
     double seconds = group.add(workers).toNanos() / 1e9;
+    var unused = group.awaitOwners();
     int starts = group.takePeriod().starts();
     add("Log entries/s at rest", 1, entriesPerSecond(member));
     // After the window, so that losses and reconnections that the start caused are included.
@@ -158,17 +255,14 @@ public final class ManyPartitions implements Callable<Integer> {
   private void add(String measure, int decimals, double value) {
     table
         .computeIfAbsent(new Row(measure, decimals), row -> new LinkedHashMap<>())
-        .computeIfAbsent(workers, size -> new Spread())
+        .computeIfAbsent(column, name -> new Spread())
         .add(value);
-    System.err.printf(Locale.ROOT, "%d workers: %s = %.2f%n", workers, measure, value);
+    System.err.printf(Locale.ROOT, "%s: %s = %.2f%n", column, measure, value);
   }
 
   private void printTable() {
-    List<Integer> columns = sizes.stream().distinct().toList();
-    System.out.print("| Partitions on workers |");
-    for (int size : columns) {
-      System.out.printf(Locale.ROOT, " %,d on %d |", size * PARTITIONS_PER_WORKER, size);
-    }
+    Set<String> columns = table.values().iterator().next().keySet();
+    System.out.print("| Partitions on workers | " + String.join(" | ", columns) + " |");
     System.out.printf("%n| --- |%s%n", " --: |".repeat(columns.size()));
     table.forEach(
         (row, cells) ->

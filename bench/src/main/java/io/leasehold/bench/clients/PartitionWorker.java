@@ -1,5 +1,7 @@
 package io.leasehold.bench.clients;
 
+import static java.util.Objects.requireNonNull;
+
 import io.leasehold.LeaseSettings;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.partition.AsyncPartitionTask;
@@ -11,6 +13,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A worker with its own remote client, both with default settings. Not thread-safe. */
@@ -39,6 +42,11 @@ final class PartitionWorker implements AutoCloseable {
     partitions =
         Partitions.builder(client, LeaseSettings.of("orders", name, Clients.TTL), count)
             .startAsync(task);
+  }
+
+  boolean knowsAllOwners() {
+    Partitions started = requireNonNull(partitions);
+    return IntStream.range(0, started.count()).allMatch(it -> started.ownerOf(it).isPresent());
   }
 
   double lostLeases() {

@@ -71,6 +71,18 @@ final class WorkerGroup implements AutoCloseable {
     return Duration.ofNanos(System.nanoTime() - start);
   }
 
+  /** Waits until every worker knows an owner for every partition, and returns the time taken. */
+  Duration awaitOwners() {
+    long start = System.nanoTime();
+    workers.forEach(
+        (name, worker) ->
+            Patience.until(
+                name + " knows all owners",
+                MemberProcess.LIMIT,
+                () -> Optional.of(worker).filter(PartitionWorker::knowsAllOwners)));
+    return Duration.ofNanos(System.nanoTime() - start);
+  }
+
   private CompletableFuture<Void> run(String worker, PartitionContext context) {
     log.started(context.partition(), worker);
     CompletableFuture<Void> stopped = new CompletableFuture<>();
