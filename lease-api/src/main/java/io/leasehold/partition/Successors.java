@@ -3,12 +3,11 @@ package io.leasehold.partition;
 import io.leasehold.LeaseStatus;
 import io.leasehold.time.Timer;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -26,6 +25,11 @@ final class Successors {
 
   /** Stays well below a remote client's limit of pending reads. */
   private static final int READS_MAX = 64;
+
+  /** The watch events per second that a group's hand-overs may cause, at two per worker each. */
+  private static final int EVENTS_PER_SECOND = 50_000;
+
+  private static final int READS_PER_SECOND_MIN = 4;
 
   private final class Offer {
     final int partition;
@@ -47,8 +51,11 @@ final class Successors {
   private final Timer timer;
   private final Executor events;
   private final Map<Integer, Offer> offers = new HashMap<>();
-  private final Queue<Offer> due = new ArrayDeque<>();
+  private final Set<Offer> due = new LinkedHashSet<>();
   private final Set<Offer> reading = new HashSet<>();
+  private int readsPerSecond;
+  private int readsThisSecond;
+  private long secondBeganAt;
 
   Successors(
       IntFunction<CompletionStage<Optional<LeaseStatus>>> finder,
@@ -65,13 +72,26 @@ final class Successors {
 
   /**
    * Replaces the partitions on offer, and renews each offer whose timer or response was dropped.
+   *
+   * @param heldFraction this worker's part of the partitions, and so of the group's rate of reads
    */
-  void offer(Set<Integer> partitions) {
+  void offer(Set<Integer> partitions, int workers, double heldFraction) {
+    readsPerSecond =
+        Math.max(
+            READS_PER_SECOND_MIN,
+            (int) (heldFraction * EVENTS_PER_SECOND / 2 / Math.max(1, workers)));
+    if (clock.since(secondBeganAt) >= Math.max(1, clock.ticks(Duration.ofSeconds(1)))) {
+      secondBeganAt = clock.now();
+      readsThisSecond = 0;
+    }
+
     long silenceMax = 2 * clock.ttl + clock.ticks(FIRST_DELAY);
     offers
         .values()
         .removeIf(
-            it -> !partitions.contains(it.partition) || clock.since(it.activeAt) > silenceMax);
+            it ->
+                !partitions.contains(it.partition)
+                    || (clock.since(it.activeAt) > silenceMax && !due.contains(it)));
     reading.removeIf(it -> !it.isOpen());
     for (int partition : partitions) {
       if (!offers.containsKey(partition)) {
@@ -97,10 +117,13 @@ final class Successors {
   }
 
   private void readDue() {
-    while (reading.size() < READS_MAX && !due.isEmpty()) {
-      Offer offer = due.remove();
+    while (reading.size() < READS_MAX && readsThisSecond < readsPerSecond && !due.isEmpty()) {
+      Offer offer = due.iterator().next();
+      due.remove(offer);
       if (offer.isOpen()) {
         reading.add(offer);
+        readsThisSecond++;
+        offer.activeAt = clock.now();
         var unused =
             finder
                 .apply(offer.partition)

@@ -52,7 +52,6 @@ final class Worker implements PartitionStatistics {
   private final Registration registration;
   private final LeaseNames names;
   private final String id;
-  private final Singletons singletons;
   private final Timer timer;
   private final WorkerClock clock;
   private final Periodic ticks;
@@ -92,7 +91,6 @@ final class Worker implements PartitionStatistics {
     this.registration = registration;
     this.names = new LeaseNames(settings.name());
     this.id = settings.owner();
-    this.singletons = singletons;
     this.timer = timer;
     this.clock = new WorkerClock(settings.ttl(), retryInterval);
     this.ticks = new Periodic(timer, clock.tick, () -> events.execute(this::tick));
@@ -364,7 +362,8 @@ final class Worker implements PartitionStatistics {
 
   private void offer(Set<Integer> partitions) {
     if (successors != null) {
-      successors.offer(partitions);
+      double held = share.plan().own().length + partitions.size();
+      successors.offer(partitions, share.plan().workers(), held / registration.count());
     }
   }
 

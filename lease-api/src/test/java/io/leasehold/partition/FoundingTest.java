@@ -106,6 +106,19 @@ final class FoundingTest {
   }
 
   @Test
+  void handOversToManyLatecomersArePaced() {
+    launchUntilFirstTask(30);
+    group.advance(1);
+    IntStream.range(0, 20).forEach(it -> launch("late" + it));
+    advanceMillis(500);
+    assertThat(group.runs.size() - COUNT).isPositive().isLessThanOrEqualTo(500);
+
+    group.advance(5);
+    assertBalanced();
+    assertThat(group.runs).hasSize(COUNT + COUNT * 20 / 50);
+  }
+
+  @Test
   void founderWhoseTasksFailLeavesItsShare() {
     group.failAfter(Duration.ofMillis(10), run -> run.node().equals("n7"));
     launchUntilFirstTask(30);
