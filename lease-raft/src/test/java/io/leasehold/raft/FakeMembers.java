@@ -64,6 +64,9 @@ final class FakeMembers implements Network {
   /** Whether the members support standbys. */
   boolean standbys;
 
+  /** Whether every member reports commits for other clients. */
+  boolean othersCommit;
+
   /** The members that belong to another cluster with the same name. */
   final Set<String> foreign = new HashSet<>();
 
@@ -237,6 +240,7 @@ final class FakeMembers implements Network {
       requests.add(request);
       standby = request.getStandby();
       Response.Builder response = Response.newBuilder().setId(request.getId());
+      response.setCommits(othersCommit ? requests.size() : 0);
       if (request.hasHello()) {
         events = store().watch(this);
         response

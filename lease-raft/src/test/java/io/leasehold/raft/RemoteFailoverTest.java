@@ -10,7 +10,6 @@ import io.leasehold.LeaseStatus;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.raft.FakeMembers.Fault;
-import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -426,19 +425,5 @@ final class RemoteFailoverTest {
     assertThat(members.result(client.inspector().list("", 501)))
         .extracting(LeaseStatus::name)
         .isEqualTo(all.subList(0, 501));
-  }
-
-  @Test
-  void aNewClientBacksOffFromBusyMembersAndNamesTheCause() {
-    members.setAll(Fault.BUSY);
-    RemoteLeases client = members.connect("n1:1,n2:1,n3:1");
-
-    assertThatThrownBy(() -> held(client, TTL)).hasMessageContaining(Network.BUSY);
-    time.advance(Duration.ofMinutes(1));
-    assertThat(members.streams).hasSizeBetween(5, 14);
-
-    members.setAll(Fault.NONE);
-    time.advance(Duration.ofSeconds(16));
-    held(client, TTL);
   }
 }

@@ -100,9 +100,7 @@ final class ClientStream extends ServerCall.Listener<Request> {
           Status.FAILED_PRECONDITION,
           "this member belongs to cluster %s, not %s; correct the cluster name or the address"
               .formatted(Quoted.text(cluster), Quoted.text(hello.getCluster())));
-    } else if (!standby
-        && !hello.getMember().isEmpty()
-        && !hello.getMember().equals(port.store().nodeId())) {
+    } else if (!standby && isForAnotherMember(hello)) {
       out.close(Status.UNAVAILABLE.withDescription("this is member " + port.store().nodeId()));
     } else {
       CommandPolicy policy = policy(hello);
@@ -122,6 +120,12 @@ final class ClientStream extends ServerCall.Listener<Request> {
                           .setWelcome(welcome.setNode(policy.node()))
                           .build()));
     }
+  }
+
+  private boolean isForAnotherMember(Hello hello) {
+    String self = port.store().nodeId();
+    return hello.getAvoidedMember().equals(self)
+        || !(hello.getMember().isEmpty() || hello.getMember().equals(self));
   }
 
   private CommandPolicy policy(Hello hello) {

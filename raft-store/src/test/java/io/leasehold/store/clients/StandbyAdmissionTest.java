@@ -100,4 +100,16 @@ final class StandbyAdmissionTest {
 
     assertThat(client.ask(ping(false)).getCommits()).isGreaterThan(before);
   }
+
+  @Test
+  void aSearchThatAvoidsThisMemberDoesNotReplaceTheStreamInUse() {
+    Request.Builder hello = Requests.hello("test", "a");
+    hello.getHelloBuilder().setAvoidedMember("n1");
+    FakeClient search = new FakeClient(member, Optional.empty(), "a");
+
+    search.send(hello);
+
+    assertThat(search.closed).contains(Status.Code.UNAVAILABLE);
+    assertThat(client.closed).isEmpty();
+  }
 }

@@ -37,12 +37,9 @@ final class Candidate implements MemberStream.Owner {
    */
   record Dialer(
       Network network, ClientRuntime runtime, FailoverBudget budget, Hello hello, ByteString noOp) {
-    /**
-     * @param member the only member that may accept the stream; empty for any
-     */
-    MemberStream open(Address address, String member, boolean standby, MemberStream.Owner owner) {
-      Request.Builder request =
-          Request.newBuilder().setStandby(standby).setHello(hello.toBuilder().setMember(member));
+    MemberStream open(
+        Address address, Hello.Builder greeting, boolean standby, MemberStream.Owner owner) {
+      Request.Builder request = Request.newBuilder().setStandby(standby).setHello(greeting);
       return new MemberStream(network, runtime, address, request, owner);
     }
   }
@@ -57,13 +54,10 @@ final class Candidate implements MemberStream.Owner {
     void failed(Candidate candidate, String reason);
   }
 
-  /**
-   * @param member the only member that may accept the stream; empty for any
-   */
-  Candidate(Dialer dialer, Address address, String member, Observer observer) {
+  Candidate(Dialer dialer, Address address, Hello.Builder hello, Observer observer) {
     this.dialer = dialer;
     this.observer = observer;
-    this.stream = dialer.open(address, member, false, this);
+    this.stream = dialer.open(address, hello, false, this);
     this.timeout = dialer.runtime().after(TIMEOUT, this::check);
   }
 

@@ -94,6 +94,16 @@ final class FailoverBudget {
     return !isSpent() && nanosLeft.getAsLong() < HORIZON_NANOS;
   }
 
+  /** Whether only enough time is left for a handshake and a commit, or none. */
+  boolean isAlmostSpent() {
+    return isSpent() || nanosLeft.getAsLong() < HORIZON_NANOS / 4;
+  }
+
+  /** Shortens a pause to a third of the time until a deadline that can still be met. */
+  long limit(long pauseNanos) {
+    return isSpent() ? pauseNanos : Math.min(pauseNanos, nanosLeft.getAsLong() / 3);
+  }
+
   private long leftNanos() {
     return leftNanos(0);
   }

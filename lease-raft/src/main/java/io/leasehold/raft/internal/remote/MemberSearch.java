@@ -35,7 +35,8 @@ final class MemberSearch implements Candidate.Observer {
   private final Policy policy;
   private final List<Candidate> open = new ArrayList<>();
 
-  private final Set<Address> untried = new LinkedHashSet<>();
+  private final Set<Address> rejected = new LinkedHashSet<>();
+  private Set<Address> untried = new LinkedHashSet<>();
   private Timer.Cancellable next = () -> {};
   private long nextNanos;
   private Phase phase = Phase.IDLE;
@@ -58,6 +59,9 @@ final class MemberSearch implements Candidate.Observer {
 
     /** Returns the only acceptable member; empty for any. */
     String target();
+
+    /** Returns the member whose stream must not be replaced; empty for none. */
+    String avoided();
 
     /** Whether the client is not served, and another member may serve it. */
     boolean isUrgent();
@@ -115,9 +119,8 @@ final class MemberSearch implements Candidate.Observer {
   }
 
   private long stepNanos() {
-    return busy == 0 || isUrgent()
-        ? policy.stepNanos()
-        : Math.max(policy.stepNanos(), BUSY_NANOS << Math.min(busy - 1, 4));
+    long busyNanos = busy == 0 ? 0 : BUSY_NANOS << Math.min(busy - 1, 4);
+    return Math.max(policy.stepNanos(), policy.isUrgent() ? budget.limit(busyNanos) : busyNanos);
   }
 
   private long backoffNanos() {
@@ -142,6 +145,7 @@ final class MemberSearch implements Candidate.Observer {
     phase = Phase.IDLE;
     next.cancel();
     untried.clear();
+    rejected.clear();
     responsive().forEach(candidate -> standby.offer(take(candidate)));
     List.copyOf(open).forEach(candidate -> standby.offer(take(candidate)));
     standby.searchEnded();
@@ -188,18 +192,25 @@ final class MemberSearch implements Candidate.Observer {
     List<Address> all = policy.addresses();
     // A load balancer may pick a failed member several times in a row, so its attempts double.
     List<Address> shared = addresses.select(all, String::isEmpty).toList();
-    int wanted = urgent && !shared.isEmpty() ? Math.min(DOUBLED_MAX, 2 * open.size()) : 0;
+    int wanted =
+        urgent && busy == 0 && !shared.isEmpty() ? Math.min(DOUBLED_MAX, 2 * open.size()) : 0;
     while (open.size() < wanted) {
       connect(shared.get(open.size() % shared.size()));
     }
-    untried.retainAll(all);
-    untried.addAll(all);
-    var unused = connectNext(urgent);
+    Set<Address> order = new LinkedHashSet<>(rejected); // a load balancer may pick another member
+    order.addAll(untried);
+    order.addAll(all);
+    order.retainAll(all);
+    untried = order;
+    rejected.clear();
+    var unused = connectNext(urgent && open.size() < DOUBLED_MAX);
     enter(Phase.WAITING, open.isEmpty() ? backoffNanos() : stepNanos(), this::resolve);
   }
 
   private void connect(Address address) {
-    open.add(new Candidate(dialer, address, policy.target(), this));
+    var hello =
+        dialer.hello().toBuilder().setMember(policy.target()).setAvoidedMember(policy.avoided());
+    open.add(new Candidate(dialer, address, hello, this));
   }
 
   private boolean connectNext(boolean urgent) {
@@ -242,9 +253,14 @@ final class MemberSearch implements Candidate.Observer {
       timeouts++; // the next round is scheduled
     } else if (reason.equals(Network.BUSY)) {
       busy++;
-      enter(Phase.WAITING, budget.jitter(stepNanos()), this::resolve);
-    } else if (!connectNext(false) && open.isEmpty()) {
-      startWithin(backoffNanos());
+      if (!isUrgent()) {
+        enter(Phase.WAITING, budget.jitter(stepNanos()), this::resolve);
+      }
+    } else {
+      rejected.add(candidate.stream.address());
+      if (!connectNext(false) && open.isEmpty()) {
+        startWithin(backoffNanos());
+      }
     }
   }
 }

@@ -279,10 +279,15 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
                   addresses.select(all, member -> member.isEmpty() && placement.isReturning()))
               .toList();
     }
-    String skipped = latest != null && isResponsive() ? latest.member() : null;
+
     return goal == Goal.FAIL_OVER && !isUrgent()
         ? List.of()
-        : addresses.select(all, member -> !member.equals(skipped)).toList();
+        : addresses.select(all, member -> member.isEmpty() || !member.equals(avoided())).toList();
+  }
+
+  @Override
+  public String avoided() {
+    return latest != null && isResponsive() ? latest.member() : "";
   }
 
   @Override
@@ -304,7 +309,7 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
         && latest.isResponsive()
         && latest.spreadNanos() > 0
         && !commits.isStalled()
-        && !budget.isSpent();
+        && !budget.isAlmostSpent();
   }
 
   /** If a majority is healthy, any majority includes one of its members. */
@@ -361,8 +366,7 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     stream.transferTo(this);
     stream.promote();
     standby.selected(stream);
-    MemberStream previous = current();
-    MemberStream spare = previous == null ? null : new MemberStream(previous);
+    MemberStream spare = latest != null && isResponsive() ? new MemberStream(latest) : null;
     if (latest == null && stream.isReady()) {
       commits.end(); // the first batch has waited for the handshake, not for the member
     }
@@ -371,10 +375,10 @@ final class MemberSelector implements MemberSearch.Policy, MemberStream.Owner {
     addresses.update(stream);
     placement.connected(stream.member());
     listener.connected(stream, identity.selected(stream));
-    if (spare != null) {
-      standby.offer(spare);
-    }
     review();
+    if (spare != null) {
+      standby.offer(spare); // last, since its member may have failed
+    }
   }
 
   @Override

@@ -94,7 +94,7 @@ final class MemberStream {
     this.topology = previous.topology;
     this.lastId = previous.lastId;
     this.eventIndex = previous.eventIndex;
-    this.silent = previous.silent;
+
     receiver.stream = this;
   }
 

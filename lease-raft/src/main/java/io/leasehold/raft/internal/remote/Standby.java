@@ -17,7 +17,10 @@ import org.slf4j.LoggerFactory;
 final class Standby implements MemberStream.Owner {
   private static final Logger LOG = LoggerFactory.getLogger(Standby.class);
 
-  /** No member has this id, so members without standbys end the stream before it takes a place. */
+  /**
+   * No member has this id, so members of release f9b15d6 end the stream before it takes a place.
+   * Earlier ones accept it, and the client closes it on their welcome.
+   */
   private static final String NO_MEMBER = "/";
 
   private static final long SECOND_NANOS = 1_000_000_000L;
@@ -63,7 +66,7 @@ final class Standby implements MemberStream.Owner {
     selected = next;
     failures = 0;
     if (stream != null && !isSuitable(stream)) {
-      close();
+      discard();
     }
     if (stream == null) {
       cancelTimer();
@@ -115,6 +118,11 @@ final class Standby implements MemberStream.Owner {
   }
 
   void close() {
+    selected = null;
+    discard();
+  }
+
+  private void discard() {
     cancelTimer();
     if (stream != null) {
       stream.close();
@@ -145,11 +153,11 @@ final class Standby implements MemberStream.Owner {
     timer = null;
     MemberStream spare = stream;
     if (!isNeeded()) {
-      close();
+      discard();
     } else if (spare != null) {
       checkHealth(spare);
     } else if (mayOpen()) {
-      checkAfter(delayNanos());
+      timer = runtime.after(Duration.ofSeconds(1), this::open); // in case a lookup is slow
       addresses.refresh(this::open, (name, reason) -> {});
     } else if (budget.hasDeadline()) {
       checkAfter(delayNanos());
@@ -183,6 +191,9 @@ final class Standby implements MemberStream.Owner {
   private void open() {
     MemberStream inUse = selected;
     if (inUse == null || !mayOpen()) {
+      if (timer != null && stream == null) {
+        checkAfter(delayNanos());
+      }
       return;
     }
     List<Address> others =
@@ -197,7 +208,11 @@ final class Standby implements MemberStream.Owner {
     boolean first =
         failures == 0 || (others.get(0).equals(inUse.address()) && failures % QUICK_RETRIES != 0);
     stream =
-        dialer.open(others.get(first ? 0 : random.nextInt(others.size())), NO_MEMBER, true, this);
+        dialer.open(
+            others.get(first ? 0 : random.nextInt(others.size())),
+            dialer.hello().toBuilder().setMember(NO_MEMBER),
+            true,
+            this);
     checkAfter(Candidate.TIMEOUT.toNanos());
   }
 

@@ -1,0 +1,71 @@
+package io.leasehold.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.leasehold.Lease;
+import io.leasehold.LeaseSettings;
+import io.leasehold.raft.FakeMembers.Fault;
+import io.leasehold.raft.internal.remote.Network;
+import io.leasehold.time.VirtualTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A client without a standby on overloaded members, in virtual time. */
+final class BusyMembersTest {
+  private static final Duration TTL = Duration.ofSeconds(30);
+
+  private final FakeMembers members = new FakeMembers();
+  private final VirtualTime time = members.time;
+
+  private Lease held(RemoteLeases client, String name) {
+    Lease lease = client.lease(LeaseSettings.of(name, "a", TTL));
+    assertThat(members.result(lease.acquire())).isTrue();
+    return lease;
+  }
+
+  @Test
+  void aNewClientBacksOffAndNamesTheCause() {
+    members.setAll(Fault.BUSY);
+    RemoteLeases client = members.connect("n1:1,n2:1,n3:1");
+
+    assertThatThrownBy(() -> held(client, "invoices")).hasMessageContaining(Network.BUSY);
+    time.advance(Duration.ofMinutes(1));
+    assertThat(members.streams).hasSizeBetween(5, 14);
+
+    members.setAll(Fault.NONE);
+    time.advance(Duration.ofSeconds(16));
+    held(client, "invoices");
+  }
+
+  @Test
+  void aHolderDoesNotBackOffBeyondItsDeadline() {
+    List<Lease> leases =
+        IntStream.range(0, 20).mapToObj(i -> held(members.connect("n2:1"), "lease-" + i)).toList();
+    members.set("n1", Fault.BUSY);
+    members.set("n3", Fault.BUSY);
+    members.set("n2", Fault.SILENT);
+    time.advance(Duration.ofSeconds(22));
+
+    members.set("n1", Fault.NONE);
+    time.advance(TTL);
+
+    assertThat(leases).allMatch(Lease::checkAlive);
+  }
+
+  @Test
+  void aMemberThatServesOnlyOtherClientsIsLeftShortlyBeforeTheDeadline() {
+    members.othersCommit = true;
+    members.reconnectSpreadMillis = 1_000;
+    Lease lease = held(members.connect("n2:1"), "invoices");
+
+    members.set("n2", Fault.STALLED);
+    time.advance(Duration.ofSeconds(22));
+    assertThat(members.streams).hasSize(1);
+    time.advance(TTL);
+
+    assertThat(lease.checkAlive()).isTrue();
+  }
+}
