@@ -158,6 +158,8 @@ public final class GrpcNetwork implements Network, AutoCloseable {
     return NettyChannelBuilder.forAddress(new InetSocketAddress(ip, address.port()))
         .proxyDetector(target -> null)
         .disableRetry()
+        // Turns the timer off. It would take every other event loop, and leave those idle.
+        .idleTimeout(31, TimeUnit.DAYS)
         .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW) // no pings to tune it
         .directExecutor()
         .offloadExecutor(HANDSHAKES::proceed)
