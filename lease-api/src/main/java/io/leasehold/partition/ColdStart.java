@@ -19,11 +19,15 @@ final class ColdStart {
   /** Also bounds the rejected requests of a client at its lease limit. */
   private static final int ACQUIRES_MAX = 256;
 
+  private final int count;
   private final Duration pause;
   private int pausesLeft = PAUSES_MAX;
   private int knownWorkers;
+  private int waitsLeft = PAUSES_MAX;
+  private int knownHeld;
 
   ColdStart(int count) {
+    this.count = count;
     this.pause = PAUSE_PER_THOUSAND.multipliedBy(count / 1_000);
   }
 
@@ -44,6 +48,17 @@ final class ColdStart {
     knownWorkers = pausesLeft == PAUSES_MAX ? 0 : workers; // the first pause is for registering
     pausesLeft--;
     return pause;
+  }
+
+  /**
+   * Returns how long a latecomer waits while a large group is still taking its partitions. Founders
+   * would not notice that it takes theirs, and would wait for them. Once zero, it stays zero.
+   */
+  Duration nextWait(int workers, int held) {
+    boolean starting = held > knownHeld && (long) (count - held) * workers > EVENTS_MAX;
+    knownHeld = held;
+    waitsLeft = starting ? waitsLeft - 1 : -1;
+    return waitsLeft >= 0 ? pause : Duration.ZERO;
   }
 
   /**

@@ -17,8 +17,11 @@ final class Founding {
   /** The rate at which the whole group reads the holders. */
   private static final int LEASES_PER_SECOND = 100_000;
 
-  /** After this time without a grant, other workers probably hold the rest of the share. */
-  private static final Duration STALL = Duration.ofSeconds(3);
+  /**
+   * After this time without a grant, other workers probably hold the rest of the share. Longer than
+   * an election or a slow commit, which reading would make worse.
+   */
+  private static final Duration STALL = Duration.ofSeconds(8);
 
   private enum Phase {
     UNDECIDED,
@@ -56,15 +59,18 @@ final class Founding {
     }
     List<String> ids = view.ranked().stream().map(GroupView.Ranked::id).toList();
     int rank = ids.indexOf(id);
-    boolean founds =
-        isNewGroup
-            && rank >= 0
-            && ColdStart.isLarge(count, ids.size())
-            && view.conflict().isEmpty()
-            && !view.isHeldUnderOtherScheme();
+    boolean founds = isNewGroup && rank >= 0 && mayBegin();
     turnDelay = clock.ticks(Duration.ofSeconds((long) rank * count).dividedBy(LEASES_PER_SECOND));
     phase = founds ? Phase.ACQUIRING : Phase.OVER;
     return founds;
+  }
+
+  /** Returns whether the group's first grant would make a registered worker a founder. */
+  boolean mayBegin() {
+    return phase == Phase.UNDECIDED
+        && ColdStart.isLarge(count, view.ranked().size())
+        && view.conflict().isEmpty()
+        && !view.isHeldUnderOtherScheme();
   }
 
   /** Returns whether the view lacks holders. */

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -126,6 +127,10 @@ final class GroupWatch implements Subscription {
                             if (lease.filter(it -> !it.revoked()).isEmpty()
                                 && unconfirmed.contains(name)) {
                               reportFree(name);
+                            } else if (lease
+                                .map(LeaseStatus::fencingToken)
+                                .equals(Optional.ofNullable(tokens.get(name)))) {
+                              unconfirmed.remove(name);
                             }
                           }));
     }

@@ -203,8 +203,18 @@ final class Share {
     }
   }
 
-  /** Plans from the holders in the view. */
-  void replan(List<Ranked> workers) {
+  /** Requests one partition of a new group. The first grant decides who the founders are. */
+  void requestFirst(List<Ranked> workers) {
+    replan(workers);
+    slots.add(plan.own(), view.holders::isFree, 1, breaker.cap());
+  }
+
+  /** Ignores the first grants, of which the founders may know different ones. */
+  void planAsFounder(List<Ranked> workers) {
+    follow(Plan.of(withProbation(workers), new Holders(registration.count()), id, List.of()));
+  }
+
+  private void replan(List<Ranked> workers) {
     follow(Plan.of(withProbation(workers), view.holders, id, slots.held()));
   }
 

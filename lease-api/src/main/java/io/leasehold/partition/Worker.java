@@ -258,7 +258,7 @@ final class Worker implements PartitionStatistics {
   }
 
   private void found() {
-    share.replan(view.ranked());
+    share.planAsFounder(view.ranked());
     adjustWatch();
     schedulePlan(PLAN_DELAY);
   }
@@ -340,15 +340,19 @@ final class Worker implements PartitionStatistics {
     }
     List<Ranked> workers = view.ranked();
     Duration pause = coldStart.nextPause(workers.size(), view.holders.held() > 0);
+    if (pause.isZero()) {
+      pause = coldStart.nextWait(workers.size(), founding.isActive() ? 0 : view.holders.held());
+    }
     if (!pause.isZero()) {
       schedulePlan(pause);
       return;
     }
-    if (founding.tryBegin(view.holders.held() == 0)) {
-      found();
-      return;
-    }
     try {
+      if (founding.mayBegin() && view.holders.held() == 0) {
+        share.requestFirst(workers);
+        return;
+      }
+      var unused = founding.tryBegin(false);
       offer(founding.isActive() ? share.reconcileAsFounder(workers) : share.reconcile(workers));
     } catch (IllegalStateException providerClosed) {
       close();

@@ -88,4 +88,15 @@ final class ColdStartTest {
     assertThat(ColdStart.acquiresMax(10_000, 10)).isEqualTo(256);
     assertThat(ColdStart.acquiresMax(100, 100)).isEqualTo(256);
   }
+
+  @Test
+  void latecomerWaitsOnlyWhileManyPartitionsAreBeingTaken() {
+    ColdStart start = new ColdStart(10_000);
+
+    assertThat(
+            IntStream.of(100, 3_000, 3_000, 4_000)
+                .mapToLong(held -> start.nextWait(100, held).toSeconds()))
+        .containsExactly(2L, 2L, 0L, 0L);
+    assertThat(new ColdStart(10_000).nextWait(100, 9_900)).isZero();
+  }
 }
