@@ -118,9 +118,11 @@ final class MemberSearch implements Candidate.Observer {
     return policy.isUrgent() && budget.isDeadlineNear();
   }
 
+  /** A client that has never been connected has no lease to lose. */
   private long stepNanos() {
     long busyNanos = busy == 0 ? 0 : BUSY_NANOS << Math.min(busy - 1, 4);
-    return Math.max(policy.stepNanos(), policy.isUrgent() ? budget.limit(busyNanos) : busyNanos);
+    return Math.max(
+        policy.stepNanos(), addresses.knowsMembers() ? budget.limit(busyNanos) : busyNanos);
   }
 
   private long backoffNanos() {

@@ -105,10 +105,12 @@ final class Standby implements MemberStream.Owner {
 
   /** Keeps a stream that is left over from a search or a move, or closes it. */
   void offer(MemberStream spare) {
-    if (stream != null || !isNeeded() || !isSuitable(spare)) {
+    boolean better = stream == null || (stream.member().isEmpty() && spare.isResponsive());
+    if (!better || !isNeeded() || !isSuitable(spare)) {
       spare.close();
       return;
     }
+    discard();
     stream = spare;
     spare.transferTo(this);
     if (spare.supportsStandby()) {
