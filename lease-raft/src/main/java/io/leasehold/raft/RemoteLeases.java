@@ -202,7 +202,6 @@ public final class RemoteLeases implements LeaseProvider {
     private RemoteLeases assemble(String name, SecureRandom random, ProviderAssembly assembly) {
       GrpcNetwork network =
           new GrpcNetwork(name, config.cluster(), config.tls(), config.insecureNetwork());
-      assembly.closeLast(network);
       AtomicReference<Consumer<Throwable>> abort = new AtomicReference<>(error -> {});
       Consumer<Throwable> onFatalError = error -> requireNonNull(abort.get()).accept(error);
       SharedTimer.Share timer = SystemClocks.sharedTimer(onFatalError);

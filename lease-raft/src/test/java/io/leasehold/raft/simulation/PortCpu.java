@@ -30,7 +30,7 @@ final class PortCpu {
   PortCpu(World world, Model model) {
     this.world = world;
     this.model = model;
-    this.waiting = new HandshakeQueue<>(1, world::nanos);
+    this.waiting = new HandshakeQueue<>(1, world);
   }
 
   /** Runs a request after the earlier ones. */

@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -36,20 +35,34 @@ import org.apache.ratis.thirdparty.io.netty.util.NetUtil;
 
 /**
  * Connects with gRPC, on the event loops that all its channels in a class loader share. Name
- * lookups and reads of TLS files run on short-lived threads, and TLS handshakes on shared ones.
+ * lookups and reads of TLS files run on short-lived shared threads, as do TLS handshakes.
  * Thread-safe.
  */
-public final class GrpcNetwork implements Network, AutoCloseable {
+public final class GrpcNetwork implements Network {
 
   /** Shared like the event loops, so that many clients in one JVM cannot take all its CPU. */
   private static final HandshakeThreads HANDSHAKES = HandshakeThreads.named("lease-handshakes");
+
+  /**
+   * Shared, so that threads are reused: starting one for each task would hold up the timer that
+   * renews all clients' leases. Each client's search limits the tasks to one per name and a few
+   * dozen connection attempts.
+   */
+  private static final Executor BLOCKING =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          1,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          Threads.daemons("lease-connect"));
 
   /** Times connection attempts against Netty's timeouts, which run on real time. */
   final Ticker ticker = System::nanoTime;
 
   private final Optional<ClientTls> tls;
   private final boolean insecureNetwork;
-  private final ExecutorService blocking;
+
   private volatile boolean loaded;
 
   /**
@@ -67,23 +80,13 @@ public final class GrpcNetwork implements Network, AutoCloseable {
       throw new IllegalArgumentException(
           "The client's TLS files cannot be used: " + e.getMessage(), e);
     }
-    // The search limits the tasks: one per name, and a few dozen connection attempts.
-    blocking =
-        new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE,
-            1,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            Threads.daemons("lease-connect-" + name),
-            new ThreadPoolExecutor.DiscardPolicy());
   }
 
   @Override
   public CompletionStage<List<Address>> resolve(Address address) {
     return NetUtil.isValidIpV4Address(address.host())
         ? CompletableFuture.completedFuture(List.of(address))
-        : CompletableFuture.supplyAsync(() -> lookUp(address), blocking);
+        : CompletableFuture.supplyAsync(() -> lookUp(address), BLOCKING);
   }
 
   static List<Address> lookUp(Address address) {
@@ -104,7 +107,7 @@ public final class GrpcNetwork implements Network, AutoCloseable {
     Executor starter =
         loaded && tls.isEmpty() && NetUtil.isValidIpV4Address(address.host())
             ? Runnable::run
-            : blocking;
+            : BLOCKING;
     starter.execute(() -> connection.attempt(() -> connect(address, hello, connection)));
     return connection;
   }
@@ -137,7 +140,7 @@ public final class GrpcNetwork implements Network, AutoCloseable {
     if (tls.isEmpty()) {
       return () -> {};
     }
-    TlsRefresh refresh = new TlsRefresh(tls.get(), timer, blocking);
+    TlsRefresh refresh = new TlsRefresh(tls.get(), timer, BLOCKING);
     refresh.start();
     return refresh::close;
   }
@@ -164,11 +167,5 @@ public final class GrpcNetwork implements Network, AutoCloseable {
         .directExecutor()
         .offloadExecutor(HANDSHAKES::proceed)
         .maxInboundMessageSize(ClientProtocol.RESPONSE_BYTES_MAX);
-  }
-
-  /** Ends this object's threads. The transport closes the connections. */
-  @Override
-  public void close() {
-    blocking.shutdown();
   }
 }

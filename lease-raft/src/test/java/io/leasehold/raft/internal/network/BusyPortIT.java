@@ -50,7 +50,7 @@ final class BusyPortIT {
   private final List<AutoCloseable> opened = new ArrayList<>();
   @AutoClose private final RecordedLog log = RecordedLog.of("io.leasehold.store.guard");
   @AutoClose private PausablePort port;
-  @AutoClose private GrpcNetwork network;
+  private GrpcNetwork network;
   private Address address;
 
   @BeforeAll
