@@ -38,8 +38,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Three real members with mutual TLS, administered through each kind of {@link ClusterAdmin}. */
+@Isolated("asserts on the audit log, which all members in the JVM share")
 final class ClusterAdminIT {
 
   private static final Duration LIMIT = Duration.ofSeconds(30);
