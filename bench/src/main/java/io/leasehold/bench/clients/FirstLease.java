@@ -54,7 +54,11 @@ public final class FirstLease implements Callable<Integer> {
   private FirstLease() {}
 
   public static void main(String[] args) {
-    System.exit(new CommandLine(new FirstLease()).execute(args));
+    System.exit(run(args));
+  }
+
+  static int run(String... args) {
+    return new CommandLine(new FirstLease()).execute(args);
   }
 
   @Override

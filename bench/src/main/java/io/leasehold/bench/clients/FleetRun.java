@@ -35,6 +35,7 @@ final class FleetRun implements AutoCloseable {
       int atOnce,
       int newcomers,
       boolean tls,
+      @Nullable Path secrets,
       boolean balancer,
       int busyLoops,
       Duration settle,
@@ -101,7 +102,9 @@ final class FleetRun implements AutoCloseable {
   private void startMembers() throws IOException {
     ClusterPlan cluster = ClusterPlan.ofThree(folder);
     Certificates certificates = plan.tls ? new Certificates(folder) : null;
-    if (certificates != null) {
+    if (plan.secrets != null) {
+      new Certificates(folder).copyFrom(plan.secrets);
+    } else if (certificates != null) {
       certificates.createCa();
       certificates.issue(FleetStore.CLIENT_IDENTITY, "leasehold-client:" + MemberMain.CLUSTER);
       cluster

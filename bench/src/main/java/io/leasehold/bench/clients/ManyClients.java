@@ -4,6 +4,7 @@ import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -43,8 +45,19 @@ public final class ManyClients implements Callable<Integer> {
   @Option(names = "--newcomers", description = "Clients that connect at once in that scenario.")
   int newcomers = 1_000;
 
-  @Option(names = "--tls", description = "Uses mutual TLS everywhere. Needs openssl.")
-  boolean tls;
+  @Option(
+      names = "--tls",
+      arity = "0..1",
+      paramLabel = "DIR",
+      description =
+          "Uses mutual TLS everywhere, with new certificates from openssl, or those that docs/deploy/secrets.sh wrote into DIR for: clients n1 n2 n3")
+  @Nullable String tls;
+
+  @Option(names = "--losses-only", description = "Skips the scenario rest, and FirstLease.")
+  boolean lossesOnly;
+
+  @Option(names = "--client-class-path", description = "First runs FirstLease with these jars.")
+  @Nullable String clientClassPath;
 
   @Option(
       names = "--balancer",
@@ -115,7 +128,10 @@ public final class ManyClients implements Callable<Integer> {
       System.err.println(e.getMessage());
       return 2;
     }
-    int exitCode = 0;
+    int exitCode =
+        clientClassPath == null || lossesOnly
+            ? 0
+            : FirstLease.run("--client-class-path", clientClassPath);
     for (int count : counts) {
       for (int round = 0; round < rounds; round++) {
         for (var store : selected.entrySet()) {
@@ -150,15 +166,16 @@ public final class ManyClients implements Callable<Integer> {
         "%n%s: %,d clients, %s, %s%n%n",
         name,
         count,
-        tls ? "TLS" : "plaintext",
+        tls != null ? "TLS" : "plaintext",
         balancer ? "behind a balancer" : "direct");
     var plan =
         new FleetRun.Plan(
-            scenarios,
+            scenarios.stream().filter(it -> !lossesOnly || it != FleetRun.Scenario.REST).toList(),
             count,
             atOnce,
             newcomers,
-            tls,
+            tls != null,
+            tls == null || tls.isEmpty() ? null : Path.of(tls),
             balancer,
             busyLoops,
             Duration.ofSeconds(settleSeconds),

@@ -1,6 +1,10 @@
 package io.leasehold.bench.compare;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
 
 /** A throwaway CA and one P-256 certificate per node, in the formats that the stores read. */
 public record Certificates(Path folder) {
@@ -18,6 +22,17 @@ public record Certificates(Path folder) {
     createCa();
     for (int node = 0; node < Site.NODES; node++) {
       issue("n" + node, "leasehold:bench");
+    }
+  }
+
+  /** Takes the keys and certificates that docs/deploy/secrets.sh has written into a directory. */
+  public void copyFrom(Path secrets) throws IOException {
+    for (String secret : List.of("leasehold-members", "leasehold-client")) {
+      try (var files = Files.newDirectoryStream(secrets.resolve(secret), "*.{key,crt}")) {
+        for (Path file : files) {
+          Files.copy(file, folder.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+        }
+      }
     }
   }
 
