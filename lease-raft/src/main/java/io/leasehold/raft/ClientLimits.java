@@ -20,38 +20,18 @@ final class ClientLimits {
       Duration sessionTtl,
       Duration closeTimeout,
       int callsMax) {
-    return new ClientSettings(
-        margin(margin),
-        requestTimeout(requestTimeout),
-        sessionTtl(sessionTtl),
-        closeTimeout(closeTimeout),
-        callsMax(callsMax));
-  }
-
-  static double margin(double margin) {
     if (!(margin >= 0.01 && margin <= 0.9)) {
       throw new IllegalArgumentException("margin must be from 0.01 to 0.9: " + margin);
     }
-    return margin;
-  }
-
-  static Duration requestTimeout(Duration timeout) {
-    return within("requestTimeout", timeout, Duration.ofMillis(50), Duration.ofHours(1));
-  }
-
-  static Duration sessionTtl(Duration ttl) {
-    return within("sessionTtl", ttl, Duration.ofSeconds(1), Duration.ofHours(1));
-  }
-
-  static Duration closeTimeout(Duration timeout) {
-    return within("closeTimeout", timeout, Duration.ZERO, Duration.ofMinutes(1));
-  }
-
-  static int callsMax(int max) {
-    if (max < 1) {
-      throw new IllegalArgumentException("callsMax must be at least 1: " + max);
+    if (callsMax < 1) {
+      throw new IllegalArgumentException("callsMax must be at least 1: " + callsMax);
     }
-    return max;
+    return new ClientSettings(
+        margin,
+        within("requestTimeout", requestTimeout, Duration.ofMillis(50), Duration.ofHours(1)),
+        within("sessionTtl", sessionTtl, Duration.ofSeconds(1), Duration.ofHours(1)),
+        within("closeTimeout", closeTimeout, Duration.ZERO, Duration.ofMinutes(1)),
+        callsMax);
   }
 
   static void require(String field, @Nullable Object value) {

@@ -1,332 +1,227 @@
 package io.leasehold.raft;
 
-import static io.leasehold.raft.ConfigKey.ALLOW_UNSUPPORTED_RATIS;
-import static io.leasehold.raft.ConfigKey.AUTO_REPLACE_AFTER;
-import static io.leasehold.raft.ConfigKey.BIND_HOST;
-import static io.leasehold.raft.ConfigKey.BIND_PORT;
-import static io.leasehold.raft.ConfigKey.BOOTSTRAP;
-import static io.leasehold.raft.ConfigKey.CALLS_MAX;
-import static io.leasehold.raft.ConfigKey.CLIENT_ADMINS;
-import static io.leasehold.raft.ConfigKey.CLIENT_ADVERTISED_ADDRESS;
-import static io.leasehold.raft.ConfigKey.CLIENT_BIND_HOST;
-import static io.leasehold.raft.ConfigKey.CLIENT_IDENTITY;
-import static io.leasehold.raft.ConfigKey.CLIENT_MAX_CONNECTIONS;
-import static io.leasehold.raft.ConfigKey.CLIENT_MAX_LEASES;
-import static io.leasehold.raft.ConfigKey.CLIENT_MAX_SESSIONS;
-import static io.leasehold.raft.ConfigKey.CLIENT_PORT;
-import static io.leasehold.raft.ConfigKey.CLIENT_REVOKERS;
-import static io.leasehold.raft.ConfigKey.CLOSE_TIMEOUT;
-import static io.leasehold.raft.ConfigKey.CLUSTER;
-import static io.leasehold.raft.ConfigKey.CONNECT;
-import static io.leasehold.raft.ConfigKey.DIR;
-import static io.leasehold.raft.ConfigKey.DISCOVERY;
-import static io.leasehold.raft.ConfigKey.ELECTION_TIMEOUT_MAX;
-import static io.leasehold.raft.ConfigKey.ELECTION_TIMEOUT_MIN;
-import static io.leasehold.raft.ConfigKey.FENCING_TOKEN_FLOOR;
-import static io.leasehold.raft.ConfigKey.ID;
-import static io.leasehold.raft.ConfigKey.INSECURE_NETWORK;
-import static io.leasehold.raft.ConfigKey.LISTENER;
-import static io.leasehold.raft.ConfigKey.MARGIN;
-import static io.leasehold.raft.ConfigKey.MEMBERS;
-import static io.leasehold.raft.ConfigKey.READ_TIMEOUT;
-import static io.leasehold.raft.ConfigKey.REQUEST_TIMEOUT;
-import static io.leasehold.raft.ConfigKey.ROLE;
-import static io.leasehold.raft.ConfigKey.SESSION_TTL;
-import static io.leasehold.raft.ConfigKey.SNAPSHOT_LOG_BYTES;
-import static io.leasehold.raft.ConfigKey.STORE_CLOSE_TIMEOUT;
-import static io.leasehold.raft.ConfigKey.TLS_CERTIFICATES;
-import static io.leasehold.raft.ConfigKey.TLS_CLIENT_CERTIFICATES;
-import static io.leasehold.raft.ConfigKey.TLS_CLIENT_KEY;
-import static io.leasehold.raft.ConfigKey.TLS_CLIENT_PASSWORD;
-import static io.leasehold.raft.ConfigKey.TLS_CLIENT_PASSWORD_FILE;
-import static io.leasehold.raft.ConfigKey.TLS_IDENTITY;
-import static io.leasehold.raft.ConfigKey.TLS_KEY;
-import static io.leasehold.raft.ConfigKey.TLS_PASSWORD;
-import static io.leasehold.raft.ConfigKey.TLS_PASSWORD_FILE;
-import static io.leasehold.raft.ConfigKey.TLS_TRUSTED;
-import static io.leasehold.raft.ConfigKey.TLS_TRUSTED_PASSWORD;
-import static io.leasehold.raft.ConfigKey.TLS_TRUSTED_PASSWORD_FILE;
+import static io.leasehold.raft.Setting.BOOTSTRAP;
+import static io.leasehold.raft.Setting.CLIENT_PORT;
+import static io.leasehold.raft.Setting.CLUSTER;
+import static io.leasehold.raft.Setting.CONNECT;
+import static io.leasehold.raft.Setting.DIR;
+import static io.leasehold.raft.Setting.ID;
+import static io.leasehold.raft.Setting.MEMBERS;
+import static io.leasehold.raft.Setting.ROLE;
+import static io.leasehold.raft.Setting.TLS_CERTIFICATES;
+import static io.leasehold.raft.Setting.TLS_CLIENT_CERTIFICATES;
+import static io.leasehold.raft.Setting.TLS_CLIENT_KEY;
+import static io.leasehold.raft.Setting.TLS_CLIENT_PASSWORD;
+import static io.leasehold.raft.Setting.TLS_CLIENT_PASSWORD_FILE;
+import static io.leasehold.raft.Setting.TLS_IDENTITY;
+import static io.leasehold.raft.Setting.TLS_KEY;
+import static io.leasehold.raft.Setting.TLS_PASSWORD;
+import static io.leasehold.raft.Setting.TLS_PASSWORD_FILE;
+import static io.leasehold.raft.Setting.TLS_TRUSTED;
+import static io.leasehold.raft.Setting.TLS_TRUSTED_PASSWORD;
+import static io.leasehold.raft.Setting.TLS_TRUSTED_PASSWORD_FILE;
 
-import io.leasehold.raft.internal.session.ClientSettings;
-import io.leasehold.store.ClientPortConfig;
+import io.leasehold.Internal;
+import io.leasehold.raft.Setting.Scope;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
-import io.leasehold.store.StoreOptions;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
 import io.leasehold.store.TlsPassword;
-import io.leasehold.text.Quoted;
-import io.leasehold.time.DurationText;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads groups of settings from text, for the config classes to assemble. Defaults and limits stay
- * with the types that hold the settings.
+ * Builds configurations from any source, and holds the rules between keys.
+ *
+ * @hidden
  */
-final class ConfigReader {
+@Internal
+public record ConfigReader(SettingValues values) {
 
-  private final ConfigValues values;
-
-  ConfigReader(ConfigValues values) {
-    this.values = values;
+  public ConfigReader(SettingSource source) {
+    this(new SettingValues(source));
   }
 
   /** Returns the choice that the role makes; empty if no role is set. */
-  Optional<RoleChoice> readRole() {
-    return values.get(ROLE, Role::parse).map(this::choice);
-  }
-
-  private RoleChoice choice(Role role) {
-    if (role != Role.AUTO) {
-      return RoleChoice.fixed(role);
+  public Optional<RoleChoice> readRole() {
+    if (!hasRole(Role.AUTO)) {
+      return values.get(ROLE, Role::parse).map(RoleChoice::fixed);
     }
-    values.checkKeys(List.of(CLUSTER, ID, MEMBERS));
-    return new RoleChoice(role, values.get(ID, text -> text).orElseThrow(), members());
+    values.require(ID, MEMBERS);
+    return Optional.of(
+        new RoleChoice(Role.AUTO, read(ID, text -> text), read(MEMBERS, Member::parseAll)));
   }
 
-  /** Checks the keys of a member, and reads its replica's settings. */
-  StoreConfig readStore() {
+  public MemberConfig readMember() {
+    RaftLeasesConfig config = readRecordWithoutTls();
+    return addOptions(readTls(Role.MEMBER).map(config::withTls).orElse(config), Optional.empty());
+  }
+
+  RaftLeasesConfig readRecord() {
+    values.reportUnused(
+        it -> it == ROLE || it.scope() == Scope.MEMBER || it.scope() == Scope.CLIENT_KEY,
+        "settings that do not apply to RaftLeasesConfig: %s; remove them, or use MemberConfig");
+    return readMember().asRecord();
+  }
+
+  public RemoteLeasesConfig readClient() {
+    RemoteLeasesConfig config = readClientWithoutTls();
+    return readTls(Role.CLIENT).map(config::withTls).orElse(config);
+  }
+
+  public RaftLeasesConfig readRecordWithoutTls() {
+    checkRole(Role.MEMBER, Role.CLIENT);
+    values.require(CLUSTER, ID, MEMBERS, DIR);
+    Path dir = read(DIR, Path::of);
+    List<Member> members = read(MEMBERS, Member::parseAll);
+    // Each step adds one setting, so that an error names that one.
+    String first =
+        read(MEMBERS, text -> StoreConfig.of("any", members.get(0).id(), members, dir)).nodeId();
+    String cluster = read(CLUSTER, text -> StoreConfig.of(text, first, members, dir)).cluster();
+    MemberConfig config = read(ID, id -> MemberConfig.of(cluster, id, members, dir));
+    return apply(config, it -> it.scope() != Scope.MEMBER).asRecord();
+  }
+
+  /**
+   * Adds the settings that the record cannot hold.
+   *
+   * @param warning a problem for the member's health to report
+   */
+  public MemberConfig addOptions(RaftLeasesConfig base, Optional<String> warning) {
+    // An unreadable value must not permit a bootstrap.
+    MemberConfig config = MemberConfig.from(base).withBootstrap(!values.has(BOOTSTRAP));
+    if (hasRole(Role.AUTO) && config.clientPort().isEmpty()) {
+      reportMissing(CLIENT_PORT, it -> it == ROLE);
+    }
+    return apply(warning.map(config::withWarning).orElse(config), it -> it.scope() == Scope.MEMBER);
+  }
+
+  private MemberConfig apply(MemberConfig base, Predicate<Setting> group) {
+    MemberConfig config = base;
+    for (Setting setting : values.given(group)) {
+      if (setting != CLIENT_PORT
+          && setting.name().startsWith("CLIENT_")
+          && config.clientPort().isEmpty()) {
+        reportMissing(CLIENT_PORT, setting::equals);
+      } else {
+        config = set(config, setting, setting.memberSetter);
+      }
+    }
+    return config;
+  }
+
+  public RemoteLeasesConfig readClientWithoutTls() {
+    if (!values.has(ROLE) && values.has(MEMBERS) && values.has(CONNECT)) {
+      // A member that silently became a client would weaken the quorum.
+      throw new IllegalArgumentException(
+          "both a member list and seeds are set: %s; keep one, or set %s"
+              .formatted(values.describe(List.of(MEMBERS, CONNECT)), values.source().name(ROLE)));
+    }
+    checkRole(Role.CLIENT, Role.MEMBER);
+    boolean derived = values.has(MEMBERS) && !values.has(CONNECT);
+    values.require(CLUSTER, derived ? CLIENT_PORT : CONNECT);
+    String cluster = read(CLUSTER, text -> RemoteLeasesConfig.checkName("cluster", text));
+    List<Member> members = derived ? read(MEMBERS, Member::parseAll) : List.of();
+    RemoteLeasesConfig config =
+        read(
+            derived ? CLIENT_PORT : CONNECT,
+            text ->
+                RemoteLeasesConfig.of(
+                    cluster, derived ? RoleChoice.seeds(members, Syntax.PORT.parse(text)) : text));
+    for (Setting setting : Setting.values()) {
+      config = set(config, setting, setting.clientSetter);
+    }
+    return set(config, ID, RemoteLeasesConfig::withName);
+  }
+
+  /** Whether the client key replaces the shared one. */
+  public boolean usesClientKey(Role role) {
+    return role == Role.CLIENT
+        && values.has(ROLE)
+        && !values.given(it -> it.scope() == Scope.CLIENT_KEY).isEmpty();
+  }
+
+  /** Returns the files of a member or a client; empty for plaintext. */
+  public Optional<TlsFiles> readTls(Role role) {
+    boolean own = usesClientKey(role);
+    List<Setting> given =
+        values.given(it -> it.scope() == Scope.TLS || (own && it.scope() == Scope.CLIENT_KEY));
+    if (given.isEmpty()) {
+      reportMissing(TLS_KEY, it -> it.scope() == Scope.CLIENT_KEY);
+      return Optional.empty();
+    }
+    try {
+      values.require(own ? TLS_CLIENT_KEY : TLS_KEY, TLS_TRUSTED);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          e.getMessage() + ", needed by " + values.describe(given), e);
+    }
+    Path key = read(own ? TLS_CLIENT_KEY : TLS_KEY, Path::of);
+    return Optional.of(
+        new TlsFiles(
+            key,
+            values.get(own ? TLS_CLIENT_CERTIFICATES : TLS_CERTIFICATES, Path::of).orElse(key),
+            read(TLS_TRUSTED, Path::of),
+            own
+                ? password(TLS_CLIENT_PASSWORD, TLS_CLIENT_PASSWORD_FILE)
+                : password(TLS_PASSWORD, TLS_PASSWORD_FILE),
+            password(TLS_TRUSTED_PASSWORD, TLS_TRUSTED_PASSWORD_FILE),
+            values.get(TLS_IDENTITY, TlsIdentity::parse)));
+  }
+
+  private Optional<TlsPassword> password(Setting literal, Setting file) {
+    if (values.has(literal) && values.has(file)) {
+      throw new IllegalArgumentException(
+          "both %s and %s are set; keep one"
+              .formatted(values.describe(List.of(literal)), values.describe(List.of(file))));
+    }
+    return values
+        .get(literal, TlsPassword::of)
+        .or(() -> values.get(file, Path::of).map(TlsPassword::fromFile));
+  }
+
+  private void checkRole(Role role, Role other) {
     if (!values.has(ROLE)) {
-      reject(key -> key == CONNECT || key == DISCOVERY, "a node", "RemoteLeasesConfig");
+      reportMissing(ROLE, it -> it.scope() == Scope.CLIENT_KEY);
+      values.reportUnused(
+          it -> !it.appliesTo(role) && it.scope() != Scope.CLIENT_KEY,
+          "settings that do not apply to a "
+              + role
+              + ": %s; remove them, or set "
+              + values.source().name(ROLE));
+    } else if (hasRole(other)) {
+      values.reportUnused(
+          it -> it == ROLE,
+          "%s contradicts the configuration of a " + role + "; change it, or use Leasehold.start");
     }
-    rejectRole(Role.CLIENT, "MemberConfig");
-    List<ConfigKey> required = new ArrayList<>(List.of(CLUSTER, ID, MEMBERS, DIR));
-    if (hasAny(ConfigKey::isClientPort) || hasRole(Role.AUTO)) {
-      required.add(CLIENT_PORT);
+    if (values.isStrict()) {
+      values.checkSyntax(it -> true);
     }
-    checkKeys(required, TLS_KEY);
-    StoreConfig config = replica(defaults());
-    config = values.has(CLIENT_PORT) ? config.withClientPort(clientPort()) : config;
-    return hasAny(ConfigKey::isTls) ? config.withTls(ownTls()) : config;
   }
 
-  StoreOptions readOptions() {
-    StoreOptions options = StoreOptions.DEFAULT;
-    options = set(options, BOOTSTRAP, ConfigReader::flag, StoreOptions::withBootstrap);
-    options =
-        set(
-            options,
-            FENCING_TOKEN_FLOOR,
-            number(Long::valueOf),
-            StoreOptions::withFencingTokenFloor);
-    options = set(options, CLIENT_ADMINS, ConfigReader::names, StoreOptions::withClientAdmins);
-    return set(
-        options, AUTO_REPLACE_AFTER, DurationText::parse, StoreOptions::withAutoReplaceAfter);
-  }
-
-  ClientSettings readClient() {
-    ClientSettings defaults = ClientLimits.DEFAULTS;
-    return new ClientSettings(
-        values
-            .get(MARGIN, number(Double::valueOf).andThen(ClientLimits::margin))
-            .orElse(defaults.margin()),
-        duration(REQUEST_TIMEOUT, ClientLimits::requestTimeout).orElse(defaults.requestTimeout()),
-        duration(SESSION_TTL, ClientLimits::sessionTtl).orElse(defaults.sessionTtl()),
-        duration(CLOSE_TIMEOUT, ClientLimits::closeTimeout).orElse(defaults.closeTimeout()),
-        values
-            .get(CALLS_MAX, number(Integer::valueOf).andThen(ClientLimits::callsMax))
-            .orElse(defaults.callsMax()));
-  }
-
-  private Optional<Duration> duration(ConfigKey key, UnaryOperator<Duration> check) {
-    return values.get(key, text -> check.apply(DurationText.parse(text)));
-  }
-
-  /** Checks the keys of a remote client, and passes its cluster and seeds to a factory. */
-  <C> C readRemote(BiFunction<String, String, C> factory) {
-    if (!values.has(ROLE)) {
-      reject(key -> !key.appliesToRemoteClient(), "a remote client", "MemberConfig");
-    }
-    rejectRole(Role.MEMBER, "RemoteLeasesConfig");
-    boolean seedsFromMembers = values.has(MEMBERS) && !values.has(CONNECT);
-    ConfigKey seedKey = seedsFromMembers ? CLIENT_PORT : CONNECT;
-    checkKeys(List.of(CLUSTER, seedKey), hasAny(ConfigKey::isClientKey) ? TLS_CLIENT_KEY : TLS_KEY);
-    String cluster = values.get(CLUSTER, text -> text).orElseThrow();
-    String seeds =
-        seedsFromMembers
-            ? RoleChoice.seeds(
-                members(), values.get(CLIENT_PORT, number(Integer::valueOf)).orElseThrow())
-            : values.get(CONNECT, text -> text).orElseThrow();
-    return values.naming(List.of(CLUSTER, seedKey), () -> factory.apply(cluster, seeds));
-  }
-
-  Optional<String> readName(UnaryOperator<String> check) {
-    return values.get(ID, check);
-  }
-
-  boolean readDiscovery() {
-    return values.get(DISCOVERY, ConfigReader::flag).orElse(true);
-  }
-
-  Optional<TlsFiles> readRemoteTls() {
-    return hasAny(ConfigKey::isTls)
-        ? Optional.of(hasAny(ConfigKey::isClientKey) ? clientTls() : ownTls())
-        : Optional.empty();
-  }
-
-  private boolean hasAny(Predicate<ConfigKey> group) {
-    return Stream.of(ConfigKey.values()).filter(group).anyMatch(values::has);
-  }
-
-  private void checkKeys(List<ConfigKey> always, ConfigKey tlsKey) {
-    List<ConfigKey> required = new ArrayList<>(always);
-    if (hasAny(ConfigKey::isTls)) {
-      required.addAll(List.of(tlsKey, TLS_TRUSTED));
-    }
-    if (hasAny(ConfigKey::isClientKey)) {
-      required.add(ROLE);
-    }
-    values.checkKeys(required);
+  private void reportMissing(Setting missing, Predicate<Setting> dependent) {
+    values.reportUnused(
+        dependent,
+        "missing required settings: " + values.source().name(missing) + ", needed by %s");
   }
 
   private boolean hasRole(Role role) {
     return values.get(ROLE, Role::parse).equals(Optional.of(role));
   }
 
-  private void rejectRole(Role role, String reader) {
-    if (hasRole(role)) {
-      throw new IllegalArgumentException(
-          "%s is %s, which contradicts %s; change the role, or use Leasehold.start"
-              .formatted(values.name(ROLE), role, reader));
-    }
+  private <T> T read(Setting required, Function<String, T> parser) {
+    return values.get(required, parser).orElseThrow();
   }
 
-  private List<Member> members() {
-    return values.get(MEMBERS, Member::parseAll).orElseThrow();
-  }
-
-  void reject(Predicate<ConfigKey> group, String role, String alternative) {
-    List<String> names =
-        Stream.of(ConfigKey.values()).filter(group).filter(values::has).map(values::name).toList();
-    if (!names.isEmpty()) {
-      throw new IllegalArgumentException(
-          "settings that do not apply to %s: %s; remove them, or use %s"
-              .formatted(role, String.join(", ", names), alternative));
-    }
-  }
-
-  private ClientPortConfig clientPort() {
-    Function<String, Integer> integer = number(Integer::valueOf);
-    ClientPortConfig port =
-        values.get(CLIENT_PORT, integer.andThen(ClientPortConfig::of)).orElseThrow();
-    port = set(port, CLIENT_BIND_HOST, text -> text, ClientPortConfig::withBindHost);
-    port =
-        set(port, CLIENT_ADVERTISED_ADDRESS, text -> text, ClientPortConfig::withAdvertisedAddress);
-    port = set(port, CLIENT_IDENTITY, TlsIdentity::parse, ClientPortConfig::withIdentity);
-    port = set(port, CLIENT_REVOKERS, ConfigReader::names, ClientPortConfig::withRevokers);
-    port = set(port, CLIENT_MAX_CONNECTIONS, integer, ClientPortConfig::withMaxConnections);
-    port = set(port, CLIENT_MAX_SESSIONS, integer, ClientPortConfig::withMaxSessionsPerClient);
-    return set(port, CLIENT_MAX_LEASES, integer, ClientPortConfig::withMaxLeasesPerClient);
-  }
-
-  private static Set<String> names(String list) {
-    return Stream.of(list.split(",", -1))
-        .map(String::strip)
-        .filter(name -> !name.isEmpty())
-        .collect(Collectors.toSet());
-  }
-
-  private StoreConfig defaults() {
-    String cluster = values.get(CLUSTER, text -> text).orElseThrow();
-    String id = values.get(ID, text -> text).orElseThrow();
-    List<Member> members = members();
-    Path dir = values.get(DIR, Path::of).orElseThrow();
-    return values.naming(
-        List.of(CLUSTER, ID, MEMBERS), () -> StoreConfig.of(cluster, id, members, dir));
-  }
-
-  private StoreConfig replica(StoreConfig defaults) {
-    Duration min =
-        values.get(ELECTION_TIMEOUT_MIN, DurationText::parse).orElse(defaults.electionTimeoutMin());
-    Duration max =
-        values
-            .get(ELECTION_TIMEOUT_MAX, DurationText::parse)
-            .orElse(ElectionTimeouts.defaultMax(min));
-    StoreConfig config =
-        values.naming(
-            List.of(ELECTION_TIMEOUT_MIN, ELECTION_TIMEOUT_MAX),
-            () -> defaults.withElectionTimeout(min, max));
-    config = set(config, BIND_HOST, text -> text, StoreConfig::withBindHost);
-    config = set(config, BIND_PORT, number(Integer::valueOf), StoreConfig::withBindPort);
-    config = set(config, READ_TIMEOUT, DurationText::parse, StoreConfig::withReadTimeout);
-    config = set(config, STORE_CLOSE_TIMEOUT, DurationText::parse, StoreConfig::withCloseTimeout);
-    config =
-        set(config, SNAPSHOT_LOG_BYTES, number(Long::valueOf), StoreConfig::withSnapshotLogBytes);
-    config = isOn(INSECURE_NETWORK) ? config.withInsecureNetwork() : config;
-    config = isOn(LISTENER) ? config.asListener() : config;
-    return config.withAllowUnsupportedRatis(isOn(ALLOW_UNSUPPORTED_RATIS));
-  }
-
-  private TlsFiles ownTls() {
-    return tls(TLS_KEY, TLS_CERTIFICATES, password(TLS_PASSWORD, TLS_PASSWORD_FILE));
-  }
-
-  private TlsFiles clientTls() {
-    return tls(
-        TLS_CLIENT_KEY,
-        TLS_CLIENT_CERTIFICATES,
-        password(TLS_CLIENT_PASSWORD, TLS_CLIENT_PASSWORD_FILE));
-  }
-
-  private TlsFiles tls(ConfigKey key, ConfigKey certificates, Optional<TlsPassword> password) {
-    Path keyFile = values.get(key, Path::of).orElseThrow();
-    return new TlsFiles(
-        keyFile,
-        values.get(certificates, Path::of).orElse(keyFile),
-        values.get(TLS_TRUSTED, Path::of).orElseThrow(),
-        password,
-        password(TLS_TRUSTED_PASSWORD, TLS_TRUSTED_PASSWORD_FILE),
-        values.get(TLS_IDENTITY, TlsIdentity::parse));
-  }
-
-  private Optional<TlsPassword> password(ConfigKey literal, ConfigKey file) {
-    if (values.has(literal) && values.has(file)) {
-      throw new IllegalArgumentException(
-          "both %s and %s are set; keep one".formatted(values.name(literal), values.name(file)));
-    }
-    return values
-        .verbatim(literal)
-        .map(TlsPassword::of)
-        .or(() -> values.get(file, Path::of).map(TlsPassword::fromFile));
-  }
-
-  private <C, V> C set(
-      C config, ConfigKey key, Function<String, V> parser, BiFunction<C, V, C> wither) {
-    return values.get(key, text -> wither.apply(config, parser.apply(text))).orElse(config);
-  }
-
-  boolean isOn(ConfigKey key) {
-    return values.get(key, ConfigReader::flag).orElse(false);
-  }
-
-  private static boolean flag(String text) {
-    return switch (text.toLowerCase(Locale.ROOT)) {
-      case "true", "yes", "on", "1" -> true;
-      case "false", "no", "off", "0" -> false;
-      default -> throw new IllegalArgumentException("must be true or false: " + Quoted.text(text));
-    };
-  }
-
-  private static <N> Function<String, N> number(Function<String, N> parser) {
-    return text -> {
-      try {
-        return parser.apply(text);
-      } catch (NumberFormatException e) {
-        throw new IllegalArgumentException(
-            "must be a number in range, without a unit or commas: " + Quoted.text(text), e);
-      }
-    };
+  private <C> C set(C config, Setting setting, @Nullable BiFunction<C, String, C> setter) {
+    return setter == null
+        ? config
+        : values.get(setting, text -> setter.apply(config, text)).orElse(config);
   }
 }

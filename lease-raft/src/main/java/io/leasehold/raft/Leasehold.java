@@ -44,12 +44,12 @@ public final class Leasehold {
 
   /** Returns a builder that tells the role, and sets metrics, an executor or a shutdown hook. */
   public static Builder builder(Map<String, String> properties) {
-    return new Builder(new ConfigValues(properties, ConfigKey::property));
+    return new Builder(TextSource.ofProperties(properties));
   }
 
   /** Like {@link #builder(Map)}, including the defaults and values that are not strings. */
   public static Builder builder(Properties properties) {
-    return builder(ConfigValues.asText(properties));
+    return builder(TextSource.asText(properties));
   }
 
   /** Like {@link #builder(Map)}, with this process's {@code LEASEHOLD_*} variables. */
@@ -59,7 +59,7 @@ public final class Leasehold {
 
   /** Like {@link #builderFromEnvironment()}, with the given variables. */
   public static Builder builderFromEnvironment(Map<String, String> variables) {
-    return new Builder(new ConfigValues(variables, ConfigKey::variable));
+    return new Builder(TextSource.ofVariables(variables));
   }
 
   /** Configures and starts a provider in either role. Not thread-safe. */
@@ -74,14 +74,15 @@ public final class Leasehold {
     private boolean metersByLease;
     private boolean shutdownHook;
 
-    private Builder(ConfigValues values) {
+    private Builder(SettingSource source) {
+      SettingValues values = new SettingValues(source);
       settings = new ConfigReader(values);
       choice = settings.readRole();
-      dir = values.get(ConfigKey.DIR, Path::of);
+      dir = values.get(Setting.DIR, Path::of);
       role =
           choice
               .map(RoleChoice::chosen)
-              .orElse(values.has(ConfigKey.CONNECT) ? Role.CLIENT : Role.MEMBER);
+              .orElse(values.has(Setting.CONNECT) ? Role.CLIENT : Role.MEMBER);
     }
 
     /** Returns the role that {@link #start} takes: {@link Role#MEMBER} or {@link Role#CLIENT}. */
@@ -123,19 +124,23 @@ public final class Leasehold {
     }
 
     private RaftLeases startMember() {
-      RaftLeases.Builder builder = RaftLeases.builder(MemberConfig.read(settings));
+      RaftLeases.Builder builder = RaftLeases.builder(settings.readMember());
       builder = callbacks == null ? builder : builder.callbackExecutor(callbacks);
       builder = meters == null ? builder : builder.meters(meters);
       builder = metersByLease ? builder.metersByLease() : builder;
-      return (shutdownHook ? builder.closeOnJvmShutdown() : builder).start();
+      return settings
+          .values()
+          .explaining((shutdownHook ? builder.closeOnJvmShutdown() : builder)::start);
     }
 
     private RemoteLeases startClient() {
-      RemoteLeases.Builder builder = RemoteLeases.builder(RemoteLeasesConfig.read(settings));
+      RemoteLeases.Builder builder = RemoteLeases.builder(settings.readClient());
       builder = callbacks == null ? builder : builder.callbackExecutor(callbacks);
       builder = meters == null ? builder : builder.meters(meters);
       builder = metersByLease ? builder.metersByLease() : builder;
-      return (shutdownHook ? builder.closeOnJvmShutdown() : builder).connect();
+      return settings
+          .values()
+          .explaining((shutdownHook ? builder.closeOnJvmShutdown() : builder)::connect);
     }
   }
 }

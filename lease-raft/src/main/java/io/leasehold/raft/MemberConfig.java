@@ -66,12 +66,12 @@ public final class MemberConfig {
    * @throws IllegalArgumentException naming the unknown, missing or invalid keys
    */
   public static MemberConfig fromProperties(Map<String, String> properties) {
-    return read(new ConfigReader(new ConfigValues(properties, ConfigKey::property)));
+    return new ConfigReader(TextSource.ofProperties(properties)).readMember();
   }
 
   /** Like {@link #fromProperties(Map)}, including the defaults and values that are not strings. */
   public static MemberConfig fromProperties(Properties properties) {
-    return fromProperties(ConfigValues.asText(properties));
+    return fromProperties(TextSource.asText(properties));
   }
 
   /**
@@ -84,7 +84,7 @@ public final class MemberConfig {
 
   /** Like {@link #fromEnvironment()}, with the given variables. */
   public static MemberConfig fromEnvironment(Map<String, String> variables) {
-    return read(new ConfigReader(new ConfigValues(variables, ConfigKey::variable)));
+    return new ConfigReader(TextSource.ofVariables(variables)).readMember();
   }
 
   /** Returns the cluster name. */
@@ -430,8 +430,9 @@ public final class MemberConfig {
     return with(clients.withMaxLeasesPerClient(max));
   }
 
-  static MemberConfig read(ConfigReader reader) {
-    return from(RaftLeasesConfig.read(reader)).with(reader.readOptions());
+  /** See {@link StoreOptions#warning}. */
+  MemberConfig withWarning(String warning) {
+    return with(options.withWarning(warning));
   }
 
   private MemberConfig with(RaftLeasesConfig newBase) {

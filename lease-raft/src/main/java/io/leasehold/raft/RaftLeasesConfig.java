@@ -73,12 +73,12 @@ public record RaftLeasesConfig(
    *     only {@link MemberConfig} has
    */
   public static RaftLeasesConfig fromProperties(Map<String, String> properties) {
-    return readStrictly(new ConfigReader(new ConfigValues(properties, ConfigKey::property)));
+    return new ConfigReader(TextSource.ofProperties(properties)).readRecord();
   }
 
   /** Like {@link #fromProperties(Map)}, including the defaults and values that are not strings. */
   public static RaftLeasesConfig fromProperties(Properties properties) {
-    return fromProperties(ConfigValues.asText(properties));
+    return fromProperties(TextSource.asText(properties));
   }
 
   /**
@@ -94,7 +94,7 @@ public record RaftLeasesConfig(
 
   /** Like {@link #fromEnvironment()}, with the given variables. */
   public static RaftLeasesConfig fromEnvironment(Map<String, String> variables) {
-    return readStrictly(new ConfigReader(new ConfigValues(variables, ConfigKey::variable)));
+    return new ConfigReader(TextSource.ofVariables(variables)).readRecord();
   }
 
   /** Returns a copy with the given replica configuration. */
@@ -141,23 +141,6 @@ public record RaftLeasesConfig(
   public RaftLeasesConfig withCallsMax(int newCallsMax) {
     return new RaftLeasesConfig(
         store, margin, requestTimeout, sessionTtl, closeTimeout, newCallsMax);
-  }
-
-  private static RaftLeasesConfig readStrictly(ConfigReader reader) {
-    reader.reject(ConfigKey::needsMemberConfig, "RaftLeasesConfig", "MemberConfig");
-    return read(reader);
-  }
-
-  static RaftLeasesConfig read(ConfigReader reader) {
-    StoreConfig store = reader.readStore();
-    ClientSettings client = reader.readClient();
-    return new RaftLeasesConfig(
-        store,
-        client.margin(),
-        client.requestTimeout(),
-        client.sessionTtl(),
-        client.closeTimeout(),
-        client.callsMax());
   }
 
   ClientSettings clientSettings() {

@@ -75,12 +75,12 @@ public final class RemoteLeasesConfig {
    *     nodes only
    */
   public static RemoteLeasesConfig fromProperties(Map<String, String> properties) {
-    return read(new ConfigReader(new ConfigValues(properties, ConfigKey::property)));
+    return new ConfigReader(TextSource.ofProperties(properties)).readClient();
   }
 
   /** Like {@link #fromProperties(Map)}, including the defaults and values that are not strings. */
   public static RemoteLeasesConfig fromProperties(Properties properties) {
-    return fromProperties(ConfigValues.asText(properties));
+    return fromProperties(TextSource.asText(properties));
   }
 
   /**
@@ -93,22 +93,10 @@ public final class RemoteLeasesConfig {
 
   /** Like {@link #fromEnvironment()}, with the given variables. */
   public static RemoteLeasesConfig fromEnvironment(Map<String, String> variables) {
-    return read(new ConfigReader(new ConfigValues(variables, ConfigKey::variable)));
+    return new ConfigReader(TextSource.ofVariables(variables)).readClient();
   }
 
-  static RemoteLeasesConfig read(ConfigReader reader) {
-    RemoteLeasesConfig required = reader.readRemote(RemoteLeasesConfig::of);
-    return new RemoteLeasesConfig(
-        required.cluster,
-        required.seeds,
-        reader.readDiscovery(),
-        reader.readName(text -> checkName("name", text)).orElse(null),
-        reader.readRemoteTls().orElse(null),
-        reader.isOn(ConfigKey.INSECURE_NETWORK),
-        reader.readClient());
-  }
-
-  private static String checkName(String field, String value) {
+  static String checkName(String field, String value) {
     require(field, value);
     if (!value.matches("[A-Za-z0-9._-]{1,128}")) {
       throw new IllegalArgumentException(

@@ -7,7 +7,6 @@ import io.leasehold.store.folder.StoreLocation;
 import io.leasehold.text.Quoted;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -61,7 +60,8 @@ public record RoleChoice(Role configured, String id, List<Member> members) {
         : "the role is " + configured;
   }
 
-  Optional<String> warning(Optional<Path> dir) {
+  /** Returns why a client was probably meant to be a member. */
+  public Optional<String> warning(Optional<Path> dir) {
     if (configured != Role.AUTO || chosen() == Role.MEMBER) {
       return Optional.empty();
     }
@@ -81,13 +81,9 @@ public record RoleChoice(Role configured, String id, List<Member> members) {
 
   /** Matches another case or separator, and a host name in place of the id. */
   private boolean resembles(Member member) {
-    return letters(id).equals(letters(member.id()))
+    return SettingNames.letters(id).equals(SettingNames.letters(member.id()))
         || id.startsWith(member.id() + ".")
         || (member.host() + ".").regionMatches(true, 0, id + ".", 0, id.length() + 1);
-  }
-
-  private static String letters(String name) {
-    return name.toLowerCase(Locale.ROOT).replaceAll("[._-]", "");
   }
 
   private List<String> ids() {

@@ -146,7 +146,8 @@ final class ConfigReaderTest {
         .isThrownBy(() -> RaftLeasesConfig.fromEnvironment(variables))
         .withMessageContainingAll(
             "missing required settings: LEASEHOLD_ID, LEASEHOLD_MEMBERS, LEASEHOLD_DIR;",
-            "unknown settings: LEASEHOLD_PORT, LEASEHOLD_TLS_PASWORD;")
+            "unknown settings: LEASEHOLD_PORT (",
+            "LEASEHOLD_TLS_PASWORD (from the environment; did you mean LEASEHOLD_TLS_PASSWORD?)")
         .withMessageNotContaining("hunter2");
   }
 

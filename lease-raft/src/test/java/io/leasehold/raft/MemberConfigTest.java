@@ -132,7 +132,12 @@ final class MemberConfigTest {
     assertThat(config.options())
         .isEqualTo(
             new StoreOptions(
-                Set.of("ops", "backup"), Optional.of(seconds(60)), false, 1L << 52, false));
+                Set.of("ops", "backup"),
+                Optional.of(seconds(60)),
+                false,
+                1L << 52,
+                false,
+                Optional.empty()));
   }
 
   @ParameterizedTest

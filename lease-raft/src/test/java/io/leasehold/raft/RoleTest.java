@@ -95,7 +95,7 @@ final class RoleTest {
         "role=client tls.client-certificates=c tls.trusted=t | missing required settings: leasehold.tls.client-key",
         "role=member id=shop-2 | must be one of the members",
         "id=shop-2 | must be one of the members",
-        "id=shop-0 connect=b:2 | do not apply to a remote client: leasehold.members",
+        "id=shop-0 connect=b:2 | both a member list and seeds are set: leasehold.members",
         "id=shop-0 tls.key=k tls.trusted=t tls.client-key=c | missing required settings: leasehold.role"
       })
   void mistakeIsNamed(String settings, String message) {
@@ -108,10 +108,10 @@ final class RoleTest {
   void configClassRejectsTheOppositeRole() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> MemberConfig.fromProperties(shared("role=client id=shop-0")))
-        .withMessageStartingWith("leasehold.role is client");
+        .withMessageStartingWith("leasehold.role (\"client\" from the properties) contradicts");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> RemoteLeasesConfig.fromProperties(shared("role=member")))
-        .withMessageStartingWith("leasehold.role is member");
+        .withMessageStartingWith("leasehold.role (\"member\" from the properties) contradicts");
   }
 
   @ParameterizedTest

@@ -20,6 +20,7 @@ import java.util.Set;
  * @param fencingTokenFloor a value that new tokens exceed once this node has led; 0 for none
  * @param ephemeralPort whether its port was chosen at random, so that no existing cluster can call
  *     it
+ * @param warning a configuration error that did not prevent the start, for the health to report
  */
 @Internal
 public record StoreOptions(
@@ -27,13 +28,14 @@ public record StoreOptions(
     Optional<Duration> autoReplaceAfter,
     boolean bootstrap,
     long fencingTokenFloor,
-    boolean ephemeralPort) {
+    boolean ephemeralPort,
+    Optional<String> warning) {
 
   /** Half the range of tokens, which leaves room for grants and restores. */
   private static final long FENCING_TOKEN_FLOOR_MAX = 1L << 52;
 
   public static final StoreOptions DEFAULT =
-      new StoreOptions(Set.of(), Optional.empty(), true, 0, false);
+      new StoreOptions(Set.of(), Optional.empty(), true, 0, false, Optional.empty());
 
   /**
    * Validates the settings.
@@ -64,24 +66,36 @@ public record StoreOptions(
 
   public StoreOptions withClientAdmins(Set<String> identities) {
     return new StoreOptions(
-        identities, autoReplaceAfter, bootstrap, fencingTokenFloor, ephemeralPort);
+        identities, autoReplaceAfter, bootstrap, fencingTokenFloor, ephemeralPort, warning);
   }
 
   public StoreOptions withAutoReplaceAfter(Duration delay) {
     return new StoreOptions(
-        clientAdmins, Optional.of(delay), bootstrap, fencingTokenFloor, ephemeralPort);
+        clientAdmins, Optional.of(delay), bootstrap, fencingTokenFloor, ephemeralPort, warning);
   }
 
   public StoreOptions withBootstrap(boolean allowed) {
     return new StoreOptions(
-        clientAdmins, autoReplaceAfter, allowed, fencingTokenFloor, ephemeralPort);
+        clientAdmins, autoReplaceAfter, allowed, fencingTokenFloor, ephemeralPort, warning);
   }
 
   public StoreOptions withFencingTokenFloor(long floor) {
-    return new StoreOptions(clientAdmins, autoReplaceAfter, bootstrap, floor, ephemeralPort);
+    return new StoreOptions(
+        clientAdmins, autoReplaceAfter, bootstrap, floor, ephemeralPort, warning);
   }
 
   public StoreOptions withEphemeralPort() {
-    return new StoreOptions(clientAdmins, autoReplaceAfter, bootstrap, fencingTokenFloor, true);
+    return new StoreOptions(
+        clientAdmins, autoReplaceAfter, bootstrap, fencingTokenFloor, true, warning);
+  }
+
+  public StoreOptions withWarning(String text) {
+    return new StoreOptions(
+        clientAdmins,
+        autoReplaceAfter,
+        bootstrap,
+        fencingTokenFloor,
+        ephemeralPort,
+        Optional.of(text));
   }
 }

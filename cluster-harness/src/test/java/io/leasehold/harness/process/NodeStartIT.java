@@ -132,7 +132,7 @@ final class NodeStartIT {
             plan.electionTimeout(),
             plan.jvmOptions());
 
-    assertFailure(stranger, 2, "n9 is not among the --members");
+    assertFailure(stranger, 2, "invalid --id: nodeId must be one of the members");
   }
 
   @Test

@@ -8,8 +8,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Configures a lock registry for Spring Integration 6, which has no {@code DistributedLock}. */
@@ -18,7 +18,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 @ConditionalOnClass(LockRegistry.class)
 @ConditionalOnMissingClass("org.springframework.integration.support.locks.DistributedLock")
 @ConditionalOnSingleCandidate(LeaseProvider.class)
-@EnableConfigurationProperties(LeaseholdProperties.class)
+@Import(LeaseholdProperties.class)
 public final class BasicLeaseLockRegistryAutoConfiguration {
 
   @Bean

@@ -6,6 +6,7 @@ import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +34,11 @@ record HealthReport(String status, Map<String, Object> details) {
       return () -> of(member.health()).with(workers);
     }
     RemoteLeases client = beans.getBean(RemoteLeases.class);
-    return () -> of(client).with(workers);
+    List<String> ofSettings =
+        beans.getBeanProvider(LeaseholdProperties.class).stream()
+            .flatMap(it -> it.warning().stream())
+            .toList();
+    return () -> of(client).with(ofSettings).with(workers);
   }
 
   /** Waits for a health check. A node that serves is up, even if it is degraded. */
@@ -78,11 +83,13 @@ record HealthReport(String status, Map<String, Object> details) {
    * unowned partition, so a probe would take all of them out of service.
    */
   HealthReport with(WorkerBeans workers) {
+    return with(workers.warnings());
+  }
+
+  private HealthReport with(List<String> warnings) {
     Map<String, Object> all = new LinkedHashMap<>(details);
-    workers
-        .warnings()
-        .forEach(
-            warning -> all.merge("warning", warning, (earlier, next) -> earlier + "; " + next));
+    warnings.forEach(
+        warning -> all.merge("warning", warning, (earlier, next) -> earlier + "; " + next));
     return new HealthReport(status, all);
   }
 }

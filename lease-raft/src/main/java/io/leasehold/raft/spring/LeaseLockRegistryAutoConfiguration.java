@@ -7,8 +7,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -17,7 +17,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 @ConditionalOnProperty(name = "leasehold.enabled", havingValue = "true", matchIfMissing = true)
 @ConditionalOnClass(DistributedLock.class)
 @ConditionalOnSingleCandidate(LeaseProvider.class)
-@EnableConfigurationProperties(LeaseholdProperties.class)
+@Import(LeaseholdProperties.class)
 public final class LeaseLockRegistryAutoConfiguration {
 
   @Bean

@@ -9,11 +9,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
@@ -26,27 +24,20 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration
 @Conditional(OnLeaseholdCondition.class)
 @ConditionalOnMissingBean(LeaseProvider.class)
-@EnableConfigurationProperties({LeaseholdProperties.class, ClientPortProperties.class})
+@Import(LeaseholdProperties.class)
 public final class LeaseholdAutoConfiguration {
 
   /** Applications may inject or replace this record, so the member's settings pass through it. */
   @Bean
   @ConditionalOnMissingBean({RaftLeasesConfig.class, MemberConfig.class})
-  RaftLeasesConfig raftLeasesConfig(
-      LeaseholdProperties properties,
-      ClientPortProperties clientPort,
-      Environment environment,
-      ObjectProvider<SslBundles> bundles) {
-    LenientSecurity security = new LenientSecurity(Binder.get(environment), bundles::getIfUnique);
-    return clientPort.applyTo(
-        properties.config(MembersProperty.read(environment), security), environment);
+  RaftLeasesConfig raftLeasesConfig(LeaseholdProperties properties) {
+    return properties.memberRecord();
   }
 
   @Bean
   @ConditionalOnMissingBean
-  MemberConfig leaseholdMemberConfig(RaftLeasesConfig config, Environment environment) {
-    return LenientProperties.applyTo(
-        TokenFloorProperty.applyTo(MemberConfig.from(config), environment), environment);
+  MemberConfig leaseholdMemberConfig(RaftLeasesConfig config, LeaseholdProperties properties) {
+    return properties.member(config);
   }
 
   /**
@@ -56,18 +47,13 @@ public final class LeaseholdAutoConfiguration {
   @Bean(destroyMethod = "close")
   @Lazy(false)
   RaftLeases raftLeases(
-      MemberConfig config,
-      LeaseholdProperties properties,
-      ObjectProvider<MeterRegistry> meters,
-      Environment environment) {
-    RoleProperty.log(environment);
-    TlsLocations.requireExisting(config.tls(), environment);
+      MemberConfig config, LeaseholdProperties properties, ObjectProvider<MeterRegistry> meters) {
     RaftLeases.Builder builder = RaftLeases.builder(config);
     meters.ifUnique(builder::meters);
     if (properties.metersByLease()) {
       builder.metersByLease();
     }
-    return builder.start();
+    return properties.start(builder::start);
   }
 
   @Bean

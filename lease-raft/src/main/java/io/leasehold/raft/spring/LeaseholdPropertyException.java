@@ -1,5 +1,7 @@
 package io.leasehold.raft.spring;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A property is missing or invalid; the message names it. */
@@ -9,5 +11,16 @@ final class LeaseholdPropertyException extends RuntimeException {
 
   LeaseholdPropertyException(String message, @Nullable IllegalArgumentException cause) {
     super(message, cause);
+  }
+
+  /** Runs a step of the reader, and converts its error for the failure analyzer. */
+  @CanIgnoreReturnValue
+  static <T> T checked(Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (IllegalArgumentException e) {
+      throw new LeaseholdPropertyException(
+          String.valueOf(e.getMessage()).replaceFirst("^invalid", "Invalid"), e);
+    }
   }
 }

@@ -10,7 +10,6 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.core.env.Environment;
 
@@ -26,9 +25,9 @@ final class MembersProperty {
   private MembersProperty() {}
 
   /** Returns the members as text for {@link io.leasehold.store.Member#parseAll}; empty if unset. */
-  static String read(Environment environment) {
+  static String read(List<ConfigurationPropertySource> sources, Environment environment) {
     List<ConfigurationPropertySource> maps = new ArrayList<>();
-    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+    for (ConfigurationPropertySource source : sources) {
       if (hasList(source)) {
         String list =
             String.join(
@@ -44,6 +43,10 @@ final class MembersProperty {
           throw new LeaseholdPropertyException(
               "Map entries of leasehold.members cannot override the list "
                   + Quoted.text(list)
+                  + " from "
+                  + SpringSource.origin(
+                      source.getConfigurationProperty(NAME) == null ? NAME.append("[0]") : NAME,
+                      source)
                   + "; use one form in all property sources",
               null);
         }

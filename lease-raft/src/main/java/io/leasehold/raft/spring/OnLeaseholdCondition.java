@@ -1,10 +1,10 @@
 package io.leasehold.raft.spring;
 
-import java.util.stream.Stream;
+import io.leasehold.raft.Setting;
+import io.leasehold.raft.SettingValues;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
@@ -29,23 +29,18 @@ final class OnLeaseholdCondition extends SpringBootCondition {
                     : ConditionOutcome.noMatch("no leasehold node property is set"));
   }
 
-  /**
-   * Only known names count, because Kubernetes sets variables such as LEASEHOLD_PORT for a service
-   * of that name. The lock properties apply to any provider.
-   */
   private static boolean hasNodeProperty(Environment environment) {
-    Binder binder = Binder.get(environment);
-    return !MembersProperty.read(environment).isBlank()
-        || ClientPortProperties.port(environment).isPresent()
-        || !OnRemoteClientCondition.seeds(environment).isBlank()
-        || Stream.concat(
-                names("leasehold.", LeaseholdProperties.class),
-                names("leasehold.tls.", LeaseholdProperties.Tls.class))
-            .anyMatch(name -> !binder.bind(name, String.class).orElseGet(() -> "").isBlank());
+    return !new SettingValues(new SpringSource(environment))
+        .given(OnLeaseholdCondition::enables)
+        .isEmpty();
   }
 
-  static Stream<String> names(String prefix, Class<? extends Record> properties) {
-    return Stream.of(properties.getRecordComponents())
-        .map(component -> prefix + DataObjectPropertyName.toDashedForm(component.getName()));
+  /** Keys that earlier releases ignored must start nothing. The lock keys apply to any provider. */
+  static boolean enables(Setting setting) {
+    return switch (setting.scope()) {
+      case BOTH, TLS, CLIENT -> true;
+      case REPLICA -> setting == Setting.CLIENT_PORT || !setting.name().startsWith("CLIENT_");
+      case READER, MEMBER, CLIENT_KEY, SPRING -> setting == Setting.METERS_BY_LEASE;
+    };
   }
 }

@@ -1,13 +1,10 @@
 package io.leasehold.raft.spring;
 
 import io.leasehold.raft.Role;
-import java.util.List;
+import io.leasehold.raft.Setting;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
-import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Matches if {@code leasehold.role} selects a client, or else if there are seeds. */
@@ -16,23 +13,14 @@ final class OnRemoteClientCondition extends SpringBootCondition {
   @Override
   public ConditionOutcome getMatchOutcome(
       ConditionContext context, AnnotatedTypeMetadata annotated) {
-    Environment environment = context.getEnvironment();
-    if (RoleProperty.read(environment).isPresent()) {
-      return RoleProperty.choice(environment).filter(it -> it.chosen() == Role.CLIENT).isPresent()
+    SpringSource source = new SpringSource(context.getEnvironment());
+    if (source.find(Setting.ROLE).isPresent()) {
+      return source.choice().filter(it -> it.chosen() == Role.CLIENT).isPresent()
           ? ConditionOutcome.match("leasehold.role selects a client")
           : ConditionOutcome.noMatch("leasehold.role selects a member");
     }
-    return seeds(environment).isBlank()
+    return source.find(Setting.CONNECT).isEmpty()
         ? ConditionOutcome.noMatch("leasehold.connect is not set")
         : ConditionOutcome.match("leasehold.connect is set");
-  }
-
-  /** Returns {@code leasehold.connect}, which is a string or a list; empty if unset. */
-  static String seeds(Environment environment) {
-    return String.join(
-        ",",
-        Binder.get(environment)
-            .bind("leasehold.connect", Bindable.listOf(String.class))
-            .orElseGet(List::of));
   }
 }

@@ -13,8 +13,6 @@ import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.env.Environment;
 
 /**
@@ -34,7 +32,7 @@ final class RunTimeRole implements BeanFactoryPostProcessor {
 
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-    Role chosen = RoleProperty.choice(environment).map(RoleChoice::chosen).orElse(configured);
+    Role chosen = new SpringSource(environment).choice().map(RoleChoice::chosen).orElse(configured);
     if (chosen == configured) {
       return;
     }
@@ -47,25 +45,22 @@ final class RunTimeRole implements BeanFactoryPostProcessor {
     }
   }
 
-  private void defineMember(ConfigurableListableBeanFactory beans) {
+  private static void defineMember(ConfigurableListableBeanFactory beans) {
     var member = new LeaseholdAutoConfiguration();
     if (isMissing(MemberConfig.class, beans)) {
       define(
           beans,
           "raftLeasesConfig",
           RaftLeasesConfig.class,
-          () ->
-              member.raftLeasesConfig(
-                  beans.getBean(LeaseholdProperties.class),
-                  Binder.get(environment).bindOrCreate("leasehold", ClientPortProperties.class),
-                  environment,
-                  beans.getBeanProvider(SslBundles.class)));
+          () -> beans.getBean(LeaseholdProperties.class).memberRecord());
     }
     define(
         beans,
         "leaseholdMemberConfig",
         MemberConfig.class,
-        () -> member.leaseholdMemberConfig(beans.getBean(RaftLeasesConfig.class), environment));
+        () ->
+            member.leaseholdMemberConfig(
+                beans.getBean(RaftLeasesConfig.class), beans.getBean(LeaseholdProperties.class)));
     define(
         beans,
         "raftLeases",
@@ -74,22 +69,16 @@ final class RunTimeRole implements BeanFactoryPostProcessor {
             member.raftLeases(
                 beans.getBean(MemberConfig.class),
                 beans.getBean(LeaseholdProperties.class),
-                beans.getBeanProvider(MeterRegistry.class),
-                environment));
+                beans.getBeanProvider(MeterRegistry.class)));
   }
 
-  private void defineClient(ConfigurableListableBeanFactory beans) {
+  private static void defineClient(ConfigurableListableBeanFactory beans) {
     var client = new LeaseholdRemoteAutoConfiguration();
     define(
         beans,
         "remoteLeasesConfig",
         RemoteLeasesConfig.class,
-        () ->
-            client.remoteLeasesConfig(
-                beans.getBean(LeaseholdProperties.class),
-                Binder.get(environment).bindOrCreate("leasehold.tls", ClientKeyProperties.class),
-                environment,
-                beans.getBeanProvider(SslBundles.class)));
+        () -> beans.getBean(LeaseholdProperties.class).client());
     define(
         beans,
         "remoteLeases",
@@ -98,8 +87,7 @@ final class RunTimeRole implements BeanFactoryPostProcessor {
             client.remoteLeases(
                 beans.getBean(RemoteLeasesConfig.class),
                 beans.getBean(LeaseholdProperties.class),
-                beans.getBeanProvider(MeterRegistry.class),
-                environment));
+                beans.getBeanProvider(MeterRegistry.class)));
   }
 
   /** The configurations only become lazy, because the application's own may have the same names. */

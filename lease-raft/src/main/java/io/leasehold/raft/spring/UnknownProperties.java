@@ -1,140 +1,87 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.text.Quoted;
-import java.util.Comparator;
+import io.leasehold.raft.Setting;
+import io.leasehold.raft.SettingNames;
+import io.leasehold.raft.SettingValues;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.context.ApplicationListener;
-import org.springframework.core.env.Environment;
-import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * Warns of {@code leasehold.*} properties that nothing reads. It runs before any bean is created,
+ * Reports {@code leasehold.*} properties that nothing reads. It runs before any bean is created,
  * because a mistyped key can also be the reason for a failed start.
  */
 final class UnknownProperties implements ApplicationListener<ApplicationPreparedEvent> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(UnknownProperties.class);
-  private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("leasehold");
-
-  /** All properties, including the second spellings. */
-  static final List<String> KNOWN =
-      Stream.of(
-              OnLeaseholdCondition.names("leasehold.", LeaseholdProperties.class)
-                  .filter(name -> !name.equals("leasehold.tls") && !name.equals("leasehold.locks")),
-              OnLeaseholdCondition.names("leasehold.", ClientPortProperties.class),
-              OnLeaseholdCondition.names("leasehold.tls.", LeaseholdProperties.Tls.class),
-              OnLeaseholdCondition.names("leasehold.tls.", ClientKeyProperties.class),
-              OnLeaseholdCondition.names("leasehold.locks.", LeaseholdProperties.Locks.class),
-              Stream.of(
-                      "enabled",
-                      "members",
-                      "connect",
-                      "role",
-                      "client-port",
-                      "client-admins",
-                      "bootstrap",
-                      "fencing-token-floor",
-                      "auto-replace-after",
-                      "insecure",
-                      "tls.certificate",
-                      "tls.client-certificate",
-                      "tls.bundle",
-                      "tls.client-bundle",
-                      "shedlock.ttl")
-                  .map(name -> "leasehold." + name))
-          .flatMap(names -> names)
-          .toList();
-
-  /**
-   * Elements of lists and maps, empty sections, and the settings of other components that share the
-   * prefix.
-   */
-  private static final Pattern ELSEWHERE =
-      Pattern.compile(
-          "leasehold\\.((members|connect|client.?revokers|client.?admins|logging|pekko)[.\\[].*"
-              + "|tls|locks|shedlock|token\\.file|fencing\\.token|locks\\.slot)");
-
-  /** The variables that Kubernetes injects for a Service whose name starts with leasehold. */
-  private static final Pattern SERVICE_LINK =
-      Pattern.compile(".*\\.(service\\.(host|port).*|port\\[\\d+].*|port=(tcp|udp|sctp)://.*)");
-
   @Override
   public void onApplicationEvent(ApplicationPreparedEvent event) {
-    warnings(event.getApplicationContext().getEnvironment()).forEach(LOG::warn);
+    report(new SpringSource(event.getApplicationContext().getEnvironment()));
   }
 
-  /** Returns one message per unknown property, without its value, which may be a password. */
-  static Set<String> warnings(Environment environment) {
-    Set<String> warnings = new TreeSet<>();
-    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+  static void report(SpringSource settings) {
+    Set<String> unknown = find(settings);
+    try {
+      if (!unknown.isEmpty()) {
+        new SettingValues(settings).report("unknown settings: " + String.join(", ", unknown), true);
+      }
+    } catch (IllegalArgumentException e) {
+      throw new LeaseholdPropertyException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  static Set<String> find(SpringSource settings) {
+    Set<String> unknown = new TreeSet<>();
+    for (ConfigurationPropertySource source : settings.sources()) {
       if (source instanceof IterableConfigurationPropertySource names) {
-        names.stream()
-            .filter(name -> PREFIX.isAncestorOf(name) && !isRead(name, source))
-            .forEach(
-                name ->
-                    warnings.add(
-                        "Ignoring the unknown property %s; did you mean %s?"
-                            .formatted(Quoted.line(name.toString()), nearest(name.toString()))));
+        for (ConfigurationPropertyName name : names) {
+          if (SpringSource.PREFIX.isAncestorOf(name) && !isRead(name, source)) {
+            unknown.add(
+                SettingNames.describeUnknown(
+                    name.toString(),
+                    SpringSource.origin(name, source),
+                    Stream.of(Setting.values()).map(Setting::property)));
+          }
+        }
       }
     }
-    return warnings;
+    return unknown;
   }
 
   private static boolean isRead(
       ConfigurationPropertyName name, ConfigurationPropertySource source) {
-    if (ELSEWHERE.matcher(name.toString()).matches()) {
-      return true;
-    }
-    if (KNOWN.stream().map(ConfigurationPropertyName::of).anyMatch(name::equals)) {
-      return true;
-    }
-    if (!(source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)) {
-      return false;
-    }
-    ConfigurationProperty variable = source.getConfigurationProperty(name);
-    // Spring also binds a variable with an underscore for every dash, but not for only some.
-    return KNOWN.stream().map(known -> known.replace('-', '.')).anyMatch(name.toString()::equals)
-        || SERVICE_LINK
-            .matcher(name + "=" + (variable == null ? "" : variable.getValue()))
-            .matches();
-  }
-
-  private static String nearest(String name) {
-    String typed = letters(name);
-    return KNOWN.stream()
-        .min(Comparator.comparingInt(known -> distance(typed, letters(known))))
-        .orElseThrow();
-  }
-
-  private static String letters(String name) {
-    return name.toLowerCase(Locale.ROOT).replaceAll("[._-]", "");
-  }
-
-  /** Returns the Levenshtein distance. */
-  private static int distance(String from, String to) {
-    int[] row = IntStream.rangeClosed(0, to.length()).toArray();
-    for (int i = 0; i < from.length(); i++) {
-      int diagonal = row[0]++;
-      for (int j = 0; j < to.length(); j++) {
-        int replaced = diagonal + (from.charAt(i) == to.charAt(j) ? 0 : 1);
-        diagonal = row[j + 1];
-        row[j + 1] = Math.min(replaced, Math.min(row[j], diagonal) + 1);
+    for (Setting setting : Setting.values()) {
+      for (String key :
+          List.of(
+              setting.property(),
+              setting.alias().map("leasehold."::concat).orElse(setting.property()))) {
+        // Spring also binds a variable with an underscore for every dash, but not for only some.
+        if (covers(setting, key, name)
+            || (SpringSource.hasVariables(source)
+                && covers(setting, key.replace('-', '.'), name))) {
+          return true;
+        }
       }
     }
-    return row[to.length()];
+    ConfigurationProperty property = source.getConfigurationProperty(name);
+    boolean isEmptySection =
+        name.toString().matches("leasehold\\.(tls|locks|shedlock)")
+            && (property == null || property.getValue().toString().isEmpty());
+    return isEmptySection || SettingNames.belongsToAnotherComponent(name.toString());
+  }
+
+  private static boolean covers(Setting setting, String key, ConfigurationPropertyName name) {
+    ConfigurationPropertyName known = ConfigurationPropertyName.of(key);
+    return known.equals(name)
+        || (setting == Setting.MEMBERS && known.isAncestorOf(name))
+        || (setting.syntax().isList()
+            && known.isParentOf(name)
+            && name.isNumericIndex(known.getNumberOfElements()));
   }
 }

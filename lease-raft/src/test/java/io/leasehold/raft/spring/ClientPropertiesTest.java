@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.raft.Setting;
+import io.leasehold.raft.SettingValues;
+import io.leasehold.raft.TextSource;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.TlsFiles;
 import io.leasehold.store.TlsIdentity;
+import io.leasehold.testing.RecordedLog;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,10 +24,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.beans.factory.ObjectProvider;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -152,13 +155,99 @@ final class ClientPropertiesTest {
     "client-admins=ops",
     "auto-replace-after=soon",
     "auto-replace-after=30",
-    "bootstrap=a:1",
     "bootstrap=",
     "tls.client-key=c"
   })
   void unusablePropertyThatEarlierReleasesIgnoredHasNoEffect(String property) {
     assertThat(member(environment(properties(NODE + property))))
         .isEqualTo(MemberConfig.fromProperties(properties(NODE.strip())));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"flase", "\"false\"", "false # since March", "true # new", "${UNSET}"})
+  void unreadableValueNeverPermitsABootstrap(String value) {
+    Map<String, String> properties = new HashMap<>(properties(NODE.strip()));
+    properties.put("leasehold.bootstrap", value);
+
+    assertThat(member(environment(properties)).bootstrap()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "bootstrap=flase",
+        "auto-replace-after=soon",
+        "client-max-leases=5",
+        "client-admins=ops",
+        "discovery=false",
+        "insecure=maybe",
+        "tls.bundle=none",
+        "tls.client-bundle=none",
+        "tls.certificate=c",
+        "tls.client-key=c"
+      })
+  void ignoredValueCausesAWarningAndWithStrictAnError(String property) {
+    String[] parts = property.split("=");
+    String details =
+        "(\"%s\" from \"leasehold.%s\" from property source \"test\")"
+            .formatted(parts[1], parts[0]);
+    try (RecordedLog log = RecordedLog.of(SettingValues.class)) {
+      assertThat(member(environment(properties(NODE + property))).id()).isEqualTo("n1");
+      assertThat(log.warningsWith(details)).isNotEmpty();
+    }
+    assertThatThrownBy(() -> member(environment(properties(NODE + "strict=true " + property))))
+        .hasMessageContaining(details);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "strict=ture, leasehold.strict",
+    "strict=true bootstarp=false, leasehold.bootstrap?",
+    "strict=true client-admins.ops=x, leasehold.client-admins?",
+    "strict=true tls=true, leasehold.tls",
+    "strict=true bind-host=\"a\", quotes"
+  })
+  void strictRejectsOtherMistakes(String text, String message) {
+    assertThatThrownBy(() -> member(environment(properties(NODE + text))))
+        .hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "_BIND",
+        "_CLIENT",
+        "_MEMBERS",
+        "_MEMBERS_0",
+        "_CONNECT",
+        "_CLIENT_ADMINS_1",
+        "_TLS"
+      })
+  void variablesOfAnyServiceChangeNothing(String service) {
+    String prefix = "LEASEHOLD" + service;
+    Map<String, String> links =
+        Map.of(
+            prefix + "_PORT",
+            "tcp://10.0.0.1:80",
+            prefix + "_SERVICE_HOST",
+            "10.0.0.1",
+            prefix + "_SERVICE_PORT_RAFT",
+            "80",
+            prefix + "_PORT_80_TCP",
+            "tcp://10.0.0.1:80",
+            prefix + "_PORT_80_TCP_PORT",
+            "80");
+    Map<String, String> own =
+        properties(NODE + "strict=true bind-port=9 client-port=8 client-admins=ops");
+    StandardEnvironment environment = environment(own);
+    environment
+        .getPropertySources()
+        .addFirst(new SystemEnvironmentPropertySource("systemEnvironment", Map.copyOf(links)));
+
+    assertThat(member(environment)).isEqualTo(MemberConfig.fromProperties(own));
+    assertThat(TextSource.ofVariables(links).all()).isEmpty();
+    assertThat(TextSource.ofVariables(links).unknown()).isEmpty();
   }
 
   @Test
@@ -186,7 +275,8 @@ final class ClientPropertiesTest {
 
     assertThat(RemoteLeasesConfig.fromEnvironment(variables).seeds()).containsExactly("a:1");
     assertThat(client(environment).seeds()).containsExactly("a:1");
-    assertThat(ClientPortProperties.port(environment)).hasValue(7201);
+    assertThat(new SpringSource(environment).find(Setting.CLIENT_PORT).orElseThrow().text())
+        .isEqualTo("7201");
   }
 
   private static Map<String, String> properties(String text) {
@@ -204,32 +294,18 @@ final class ClientPropertiesTest {
   }
 
   private static RaftLeasesConfig node(StandardEnvironment environment) {
-    return new LeaseholdAutoConfiguration()
-        .raftLeasesConfig(
-            bind(environment, LeaseholdProperties.class),
-            bind(environment, ClientPortProperties.class),
-            environment,
-            noBundles());
+    return bind(environment).memberRecord();
   }
 
   private static MemberConfig member(StandardEnvironment environment) {
-    return new LeaseholdAutoConfiguration().leaseholdMemberConfig(node(environment), environment);
+    return bind(environment).member(node(environment));
   }
 
   private static RemoteLeasesConfig client(StandardEnvironment environment) {
-    return new LeaseholdRemoteAutoConfiguration()
-        .remoteLeasesConfig(
-            bind(environment, LeaseholdProperties.class),
-            Binder.get(environment).bindOrCreate("leasehold.tls", ClientKeyProperties.class),
-            environment,
-            noBundles());
+    return bind(environment).client();
   }
 
-  private static ObjectProvider<SslBundles> noBundles() {
-    return new DefaultListableBeanFactory().getBeanProvider(SslBundles.class);
-  }
-
-  private static <T> T bind(StandardEnvironment environment, Class<T> type) {
-    return Binder.get(environment).bindOrCreate("leasehold", type);
+  private static LeaseholdProperties bind(StandardEnvironment environment) {
+    return new LeaseholdProperties(environment, new DefaultListableBeanFactory());
   }
 }

@@ -165,14 +165,14 @@ final class LeaseholdAutoConfigurationTest {
             context -> {
               assertThat(context).hasFailed();
               FailureAnalysis analysis = analysisOf(requireNonNull(context.getStartupFailure()));
-              assertThat(analysis.getDescription()).contains("must be set");
+              assertThat(analysis.getDescription()).contains("missing required settings");
               assertThat(analysis.getAction()).contains("leasehold.enabled=false");
             });
   }
 
   @ParameterizedTest
   @CsvSource({
-    "role=auto, id=, leasehold.id must be set",
+    "role=auto, id=, missing required settings: leasehold.id",
     "role=auto, members=n1, Invalid leasehold.members",
     "role=member, id=n9, must be one of the members",
     "role=atuo, id=n9, must be one of the members"
@@ -272,8 +272,7 @@ final class LeaseholdAutoConfigurationTest {
         .run(
             context ->
                 assertThat(analysisOf(requireNonNull(context.getStartupFailure())).getDescription())
-                    .isEqualTo(
-                        "The property leasehold.id must be set: which of leasehold.members this node is"));
+                    .isEqualTo("missing required settings: leasehold.id"));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.RaftLeasesConfig;
+import io.leasehold.raft.Setting;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
@@ -14,25 +15,22 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.StandardEnvironment;
 
 final class LeaseholdPropertiesTest {
 
   private static final String LIST = "n1=10.0.0.1:7101,n2=10.0.0.2:7101";
   private static final List<Member> MEMBERS = Member.parseAll(LIST);
   private static final Path DIR = Path.of("/data/n1");
-  private static final LenientSecurity NO_BUNDLES =
-      new LenientSecurity(new Binder(List.of()), () -> null);
 
   private static LeaseholdProperties with(Map<String, String> more) {
     Map<String, String> all =
@@ -42,16 +40,17 @@ final class LeaseholdPropertiesTest {
                 "leasehold.id", "n1",
                 "leasehold.dir", DIR.toString()));
     all.putAll(more);
-    return new Binder(new MapConfigurationPropertySource(all))
-        .bind("leasehold", LeaseholdProperties.class)
-        .get();
+    all.putIfAbsent("leasehold.members", LIST);
+    StandardEnvironment environment = new StandardEnvironment();
+    environment.getPropertySources().addFirst(new MapPropertySource("test", Map.copyOf(all)));
+    return new LeaseholdProperties(environment, new DefaultListableBeanFactory());
   }
 
   @Test
   void whatIsNotSetIsAsInTheApi() {
     LeaseholdProperties properties = with(Map.of());
 
-    assertThat(properties.config(LIST, NO_BUNDLES))
+    assertThat(properties.memberRecord())
         .isEqualTo(RaftLeasesConfig.of("shop", "n1", MEMBERS, DIR));
     assertThat(properties.lockSettings())
         .isEqualTo(LeaseSettings.of("locks/", "n1", Duration.ofSeconds(10)));
@@ -97,7 +96,7 @@ final class LeaseholdPropertiesTest {
                 new TlsFiles(
                     Path.of("/tls/key.pem"), Path.of("/tls/chain.pem"), Path.of("/tls/ca.pem")))
             .asListener();
-    assertThat(properties.config(LIST, NO_BUNDLES))
+    assertThat(properties.memberRecord())
         .isEqualTo(
             RaftLeasesConfig.of("shop", "n1", MEMBERS, DIR)
                 .withStore(store)
@@ -116,15 +115,15 @@ final class LeaseholdPropertiesTest {
     LeaseholdProperties properties =
         with(Map.of("leasehold.request-timeout", text, "leasehold.locks.ttl", text));
 
-    assertThat(properties.config(LIST, NO_BUNDLES).requestTimeout()).hasMillis(millis);
+    assertThat(properties.memberRecord().requestTimeout()).hasMillis(millis);
     assertThat(properties.lockSettings().ttl()).hasMillis(millis);
   }
 
   @Test
   void emptyDurationIsTheDefaultAndMalformedOneIsNamed() {
-    assertThat(with(Map.of("leasehold.session-ttl", "")).config(LIST, NO_BUNDLES).sessionTtl())
+    assertThat(with(Map.of("leasehold.session-ttl", "")).memberRecord().sessionTtl())
         .hasSeconds(30);
-    assertThatThrownBy(() -> with(Map.of("leasehold.session-ttl", "soon")).config(LIST, NO_BUNDLES))
+    assertThatThrownBy(() -> with(Map.of("leasehold.session-ttl", "soon")).memberRecord())
         .hasMessageContainingAll("leasehold.session-ttl", "soon");
   }
 
@@ -161,8 +160,8 @@ final class LeaseholdPropertiesTest {
             "leasehold." + name,
             value);
 
-    assertThat(with(all).config(LIST, NO_BUNDLES)).isEqualTo(RaftLeasesConfig.fromProperties(all));
-    assertThat(with(all).toString()).doesNotContain("hunter2");
+    assertThat(with(all).memberRecord()).isEqualTo(RaftLeasesConfig.fromProperties(all));
+    assertThat(with(all).memberRecord().toString()).doesNotContain("hunter2");
   }
 
   @Test
@@ -179,39 +178,38 @@ final class LeaseholdPropertiesTest {
                 "leasehold.tls.password-file",
                 "password"));
 
-    assertThatThrownBy(() -> properties.config(LIST, NO_BUNDLES))
-        .hasMessage(
-            "Both leasehold.tls.password and leasehold.tls.password-file are set; remove one");
+    assertThatThrownBy(() -> properties.memberRecord())
+        .hasMessageContainingAll("both leasehold.tls.password (", "leasehold.tls.password-file")
+        .hasMessageNotContaining("hunter2");
   }
 
   @Test
   void whatIsMissingIsNamed() {
-    assertMissing("cluster", "the cluster's name, the same on all its members");
-    assertMissing("id", "which of leasehold.members this node is");
-    assertMissing("dir", "this node's data directory, on a persistent disk");
-    assertThatThrownBy(() -> with(Map.of()).config("", NO_BUNDLES))
-        .hasMessageStartingWith("The property leasehold.members must be set");
-    assertThatThrownBy(
-            () -> with(Map.of("leasehold.tls.key", "/tls/key.pem")).config(LIST, NO_BUNDLES))
-        .hasMessageStartingWith("The property leasehold.tls.trusted must be set");
+    assertMissing("cluster");
+    assertMissing("id");
+    assertMissing("dir");
+    assertThatThrownBy(() -> with(Map.of("leasehold.members", "")).memberRecord())
+        .hasMessageStartingWith("missing required settings: leasehold.members");
+    assertThatThrownBy(() -> with(Map.of("leasehold.tls.key", "/tls/key.pem")).memberRecord())
+        .hasMessageStartingWith("missing required settings: leasehold.tls.trusted");
   }
 
-  private static void assertMissing(String name, String meaning) {
-    assertThatThrownBy(() -> with(Map.of("leasehold." + name, "")).config(LIST, NO_BUNDLES))
+  private static void assertMissing(String name) {
+    assertThatThrownBy(() -> with(Map.of("leasehold." + name, "")).memberRecord())
         .isInstanceOf(LeaseholdPropertyException.class)
-        .hasMessage("The property leasehold.%s must be set: %s", name, meaning);
+        .hasMessage("missing required settings: leasehold.%s", name);
   }
 
   @Test
   void valueThatIsRefusedIsToldWithTheReason() {
-    assertThatThrownBy(() -> with(Map.of()).config("n1@host", NO_BUNDLES))
+    assertThatThrownBy(() -> with(Map.of("leasehold.members", "n1@host")).memberRecord())
         .isInstanceOf(LeaseholdPropertyException.class)
         .hasMessageStartingWith("Invalid leasehold.members: ")
         .hasMessageContaining("n1@host");
-    assertThatThrownBy(() -> with(Map.of("leasehold.id", "n9")).config(LIST, NO_BUNDLES))
-        .hasMessageEndingWith("nodeId must be one of the members [n1, n2]: n9");
-    assertThatThrownBy(() -> with(Map.of("leasehold.margin", "2")).config(LIST, NO_BUNDLES))
-        .hasMessage("Invalid leasehold.margin: margin must be from 0.01 to 0.9: 2.0");
+    assertThatThrownBy(() -> with(Map.of("leasehold.id", "n9")).memberRecord())
+        .hasMessageContaining("nodeId must be one of the members [n1, n2]: n9");
+    assertThatThrownBy(() -> with(Map.of("leasehold.margin", "2")).memberRecord())
+        .hasMessageStartingWith("Invalid leasehold.margin: margin must be from 0.01 to 0.9: 2.0");
     assertThatThrownBy(() -> with(Map.of("leasehold.locks.ttl", "1ms")).lockSettings())
         .hasMessageStartingWith("Invalid leasehold.locks.ttl: ttl must be between");
   }
@@ -228,15 +226,14 @@ final class LeaseholdPropertiesTest {
     "snapshot-log-bytes, 1"
   })
   void errorNamesTheOneProperty(String name, String value) {
-    assertThatThrownBy(() -> with(Map.of("leasehold." + name, value)).config(LIST, NO_BUNDLES))
+    assertThatThrownBy(() -> with(Map.of("leasehold." + name, value)).memberRecord())
         .hasMessageStartingWith("Invalid leasehold." + name + ": ");
   }
 
   @ParameterizedTest
   @CsvSource({"300ms, 1000", "2s, 4000", "45s, 60000"})
   void longestElectionTimeoutFollowsTheShortest(String min, long maxMillis) {
-    RaftLeasesConfig config =
-        with(Map.of("leasehold.election-timeout-min", min)).config(LIST, NO_BUNDLES);
+    RaftLeasesConfig config = with(Map.of("leasehold.election-timeout-min", min)).memberRecord();
 
     assertThat(config.store().electionTimeoutMax()).hasMillis(maxMillis);
   }
@@ -246,12 +243,12 @@ final class LeaseholdPropertiesTest {
     String padded = parent.resolve("data") + " ";
     LeaseholdProperties properties =
         with(Map.of("leasehold.cluster", "shop ", "leasehold.id", " n1", "leasehold.dir", padded));
-    assertThat(properties.config(LIST, NO_BUNDLES))
+    assertThat(properties.memberRecord())
         .isEqualTo(RaftLeasesConfig.of("shop", "n1", MEMBERS, parent.resolve("data")));
 
     Path existing = Files.createDirectory(Path.of(padded));
 
-    assertThat(properties.config(LIST, NO_BUNDLES).store().folder()).isEqualTo(existing);
+    assertThat(properties.memberRecord().store().folder()).isEqualTo(existing);
   }
 
   /** Editors complete and explain them. */
@@ -259,16 +256,8 @@ final class LeaseholdPropertiesTest {
   void everyPropertyIsDescribed() throws IOException {
     String metadata = metadata();
 
-    List<String> names =
-        Arrays.stream(LeaseholdProperties.class.getRecordComponents())
-            .map(
-                component ->
-                    component.getName().replaceAll("(\\p{Upper})", "-$1").toLowerCase(Locale.ROOT))
-            .filter(name -> !name.equals("locks") && !name.equals("tls"))
-            .toList();
-    assertThat(names)
-        .hasSize(20)
-        .allSatisfy(name -> assertThat(metadata).contains("\"leasehold." + name + "\""));
+    assertThat(Setting.values())
+        .allSatisfy(it -> assertThat(metadata).contains(it.property(), it.description()));
     assertThat(metadata)
         .contains(
             "\"leasehold.enabled\"",

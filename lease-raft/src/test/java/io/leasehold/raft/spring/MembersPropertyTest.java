@@ -25,7 +25,9 @@ final class MembersPropertyTest {
     environment
         .getPropertySources()
         .addFirst(new SystemEnvironmentPropertySource("systemEnvironment", variables));
-    return Member.parseAll(MembersProperty.read(environment)).stream()
+    return Member.parseAll(
+            MembersProperty.read(new SpringSource(environment).sources(), environment))
+        .stream()
         .map(Member::text)
         .sorted()
         .toList();

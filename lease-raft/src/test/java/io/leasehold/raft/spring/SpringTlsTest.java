@@ -2,22 +2,27 @@ package io.leasehold.raft.spring;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.MemberConfig;
+import io.leasehold.raft.NodeHealth;
+import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.TlsFiles;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
@@ -31,6 +36,9 @@ import org.springframework.boot.ssl.SslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.core.io.ByteArrayResource;
 import org.springframework.util.FileSystemUtils;
 
 /** SSL bundles, resource locations and the flags' spellings. */
@@ -152,9 +160,71 @@ final class SpringTlsTest {
   }
 
   @Test
-  void bundleOfAnotherMemberThatEarlierReleasesIgnoredStillStarts() {
+  void memberWithAnUnusableBundleIsDegraded() {
     with(member("n1"), "tls.bundle=n2")
-        .run(context -> assertThat(context.getBean(MemberConfig.class).tls()).isEmpty());
+        .run(
+            context ->
+                await()
+                    .atMost(LIMIT)
+                    .untilAsserted(
+                        () -> {
+                          NodeHealth health =
+                              context
+                                  .getBean(RaftLeases.class)
+                                  .health()
+                                  .toCompletableFuture()
+                                  .join();
+                          assertThat(health.state()).isEqualTo(NodeHealth.State.DEGRADED);
+                          assertThat(health.reason())
+                              .contains("TLS is off", "leasehold.tls.bundle");
+                        }));
+  }
+
+  @Test
+  void clientWithAnUnknownBundleHasAHealthWarning() {
+    with(client, "tls.bundle=none")
+        .run(
+            context ->
+                assertThat(
+                        HealthReport.check(context.getBeanFactory())
+                            .call()
+                            .details()
+                            .get("warning"))
+                    .asString()
+                    .contains("TLS is off", "there is no bundle"));
+  }
+
+  @Test
+  void failedStartNamesTheVariableThatReplacedTheCertificate() {
+    var shell =
+        new SystemEnvironmentPropertySource(
+            "systemEnvironment",
+            Map.of(
+                "LEASEHOLD_TLS_KEY",
+                "classpath:tls/ec-key.der",
+                "LEASEHOLD_TLS_CERTIFICATES",
+                "classpath:tls/ec.crt"));
+    with(
+            member("n1"),
+            "tls.key=classpath:tls/rsa-pkcs1.key tls.certificates=classpath:tls/rsa.crt tls.trusted=classpath:tls/ca.crt")
+        .withInitializer(context -> context.getEnvironment().getPropertySources().addFirst(shell))
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining("LEASEHOLD_TLS_CERTIFICATES"));
+  }
+
+  @Test
+  void filesOfAPlaceholderConfigurerAreRead() {
+    var configurer = new PropertySourcesPlaceholderConfigurer();
+    configurer.setLocation(
+        new ByteArrayResource("leasehold.calls-max=7".getBytes(StandardCharsets.UTF_8)));
+    client
+        .withBean(PropertySourcesPlaceholderConfigurer.class, () -> configurer)
+        .run(
+            context ->
+                assertThat(context.getBean(RemoteLeasesConfig.class).callsMax()).isEqualTo(7));
   }
 
   @Test
@@ -189,8 +259,8 @@ final class SpringTlsTest {
                               .analyze(requireNonNull(context.getStartupFailure())))
                       .extracting("description")
                       .asString()
-                      .startsWith("Invalid leasehold.tls.key: there is no file")
-                      .contains("such.key"));
+                      .contains(
+                          "there is no file", "leasehold.tls.key (\"file:/no/such.key\" from"));
     }
   }
 
@@ -205,7 +275,7 @@ final class SpringTlsTest {
     ClassLoader before = thread.getContextClassLoader();
     try (URLClassLoader loader = new URLClassLoader(new URL[] {jar.toUri().toURL()}, before)) {
       thread.setContextClassLoader(loader);
-      assertThat(TlsLocations.resolve("tls.key", "classpath:own.pem ")).hasContent("x");
+      assertThat(TlsLocations.resolve("classpath:own.pem")).hasContent("x");
     } finally {
       thread.setContextClassLoader(before);
     }

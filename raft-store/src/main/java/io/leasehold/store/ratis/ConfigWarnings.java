@@ -18,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds settings that are valid but probably mistaken. Uses neither the disk nor DNS. */
-final class ConfigWarnings {
+public final class ConfigWarnings {
 
   /** A path element {@code ~} or {@code ~user}, also after the path has been made absolute. */
   private static final Pattern HOME = Pattern.compile("(?<![^/\\\\])~[\\w.-]*(?![^/\\\\])");
@@ -30,7 +30,7 @@ final class ConfigWarnings {
   private ConfigWarnings() {}
 
   /** Returns each suspicious setting with its cause and remedy. */
-  static List<String> of(StoreConfig config) {
+  public static List<String> of(StoreConfig config) {
     List<String> warnings = new ArrayList<>();
     checkMembers(config.members(), warnings);
     List<String> directory = new ArrayList<>();

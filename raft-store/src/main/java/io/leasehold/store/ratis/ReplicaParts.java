@@ -233,6 +233,7 @@ final class ReplicaParts {
     this.report =
         new ReplicaReport(
             config,
+            options,
             local,
             stateMachine,
             roster,

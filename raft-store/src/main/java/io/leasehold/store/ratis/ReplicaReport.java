@@ -2,6 +2,7 @@ package io.leasehold.store.ratis;
 
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.StoreFigures;
+import io.leasehold.store.StoreOptions;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.core.StoreState;
 import io.leasehold.store.folder.DiskMeasure;
@@ -28,6 +29,7 @@ import org.apache.ratis.server.RaftConfiguration;
 /** Assembles a replica's status and metrics from local state. Thread-safe. */
 record ReplicaReport(
     StoreConfig config,
+    StoreOptions options,
     LocalServer local,
     LeaseStateMachine stateMachine,
     Roster roster,
@@ -100,7 +102,8 @@ record ReplicaReport(
         .or(diskMeasure::warning)
         .or(() -> tls.flatMap(MemberTls::warning))
         .or(() -> Membership.warning(behind))
-        .or(stateMachine.stamp()::floorWarning);
+        .or(stateMachine.stamp()::floorWarning)
+        .or(options::warning);
   }
 
   /** Takes no lock that a stalled disk could hold. Omits details, because non-members may ask. */

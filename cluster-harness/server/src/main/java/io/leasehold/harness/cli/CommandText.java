@@ -4,7 +4,6 @@ import io.leasehold.harness.DurationNotation;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.MemberList;
 import io.leasehold.store.Member;
-import io.leasehold.store.TlsIdentity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +23,7 @@ final class CommandText {
   static void register(CommandLine commandLine) {
     commandLine.registerConverter(Duration.class, validating(DurationNotation::parse));
     commandLine.registerConverter(Path.class, validating(LocaleInput::checkedPath));
-    commandLine.registerConverter(TlsIdentity.class, validating(TlsIdentity::parse));
+
     commandLine.registerConverter(HostPort.class, validating(HostPort::parse));
     commandLine.registerConverter(Members.class, validating(t -> new Members(MemberList.parse(t))));
   }

@@ -1,23 +1,25 @@
 package io.leasehold.harness.cli;
 
-import static java.util.Objects.requireNonNull;
-
 import io.leasehold.harness.HostPort;
+import io.leasehold.harness.http.HttpAccess;
 import io.leasehold.harness.node.NodeMain;
-import io.leasehold.harness.node.NodeOptions;
 import io.leasehold.harness.node.NodeSettings;
 import io.leasehold.harness.node.ProcessSettings;
+import io.leasehold.raft.ConfigReader;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.raft.Role;
 import io.leasehold.raft.RoleChoice;
+import io.leasehold.raft.Setting;
+import io.leasehold.raft.SettingValues;
+import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -26,6 +28,11 @@ import picocli.CommandLine.Spec;
 /** Runs one node. */
 @Command(
     name = "node",
+    customSynopsis = {
+      "leasehold node --id=NAME --members=N1=HOST:PORT,... --dir=DIR",
+      "                      --http=HOST:PORT [OPTIONS]",
+      "       leasehold node --config=FILE --http=HOST:PORT [OPTIONS]"
+    },
     mixinStandardHelpOptions = true,
     description = {
       "Run one node of a cluster until Ctrl-C or SIGTERM.",
@@ -40,37 +47,22 @@ final class NodeCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Option(
-      names = "--id",
-      required = true,
-      paramLabel = "ID",
-      description = "This node's ID. A member's is in --members, and fixed for its data directory.")
-  private String id;
+  @Mixin private NodeSources sources = new NodeSources();
 
   @Option(
-      names = "--members",
-      required = true,
-      paramLabel = "N1=HOST:PORT,...",
+      names = "--check",
       description =
-          "All members, including this node. A new cluster needs the same list on every node.")
-  private CommandText.Members members;
-
-  @Option(
-      names = "--dir",
-      required = true,
-      paramLabel = "DIR",
-      description = "Data directory; created if missing.")
-  private Path dir;
+          "Validate the settings and TLS files, print each value with its origin, and exit.")
+  private boolean check;
 
   @Option(
       names = "--http",
-      required = true,
       paramLabel = "HOST:PORT",
       description = {
         "Address of the HTTP API. A port alone means loopback; port 0 picks a free"
             + " port. A non-loopback address requires --http-token-file."
       })
-  private HostPort http;
+  private @Nullable HostPort http;
 
   @Option(
       names = "--http-token-file",
@@ -79,87 +71,6 @@ final class NodeCommand implements Callable<Integer> {
           "File with the bearer token required for changes over HTTP. Pass it to other"
               + " commands as --token-file.")
   private @Nullable Path httpTokenFile;
-
-  @Option(
-      names = "--bind-host",
-      paramLabel = "HOST",
-      description = "Address to listen on for Raft traffic (default: this node's in --members).")
-  private @Nullable String bindHost;
-
-  @Option(
-      names = "--bind-port",
-      paramLabel = "PORT",
-      description = "Port to listen on for Raft traffic (default: this node's in --members).")
-  private @Nullable Integer bindPort;
-
-  @Option(
-      names = "--allow-unsupported-ratis",
-      description = "Start even with an Apache Ratis version whose safety has not been verified.")
-  private boolean allowUnsupportedRatis;
-
-  @ArgGroup(exclusive = false)
-  private @Nullable TlsOptions tls;
-
-  @ArgGroup(exclusive = false)
-  private @Nullable ClientPortOptions clientPort;
-
-  @ArgGroup(exclusive = false)
-  private RoleOptions role = new RoleOptions();
-
-  @Option(
-      names = {"--insecure", "--insecure-network"},
-      description =
-          "Allow plaintext Raft and client traffic on non-loopback addresses. Anyone who can"
-              + " reach them can revoke leases and change the membership.")
-  private boolean insecure;
-
-  @Option(
-      names = "--cluster",
-      defaultValue = DEFAULT_CLUSTER,
-      paramLabel = "NAME",
-      description = "The cluster's name, the same on every node (default: ${DEFAULT-VALUE}).")
-  private String cluster;
-
-  @Option(
-      names = "--listener",
-      description =
-          "Join as a non-voting member, which still serves requests. Fixed for the"
-              + " life of the data directory.")
-  private boolean listener;
-
-  @Option(
-      names = "--election-timeout",
-      defaultValue = "500ms",
-      paramLabel = "DURATION",
-      description =
-          "Minimum election timeout; the maximum is twice this (default: ${DEFAULT-VALUE}).")
-  private Duration electionTimeout;
-
-  @Option(
-      names = "--auto-replace-after",
-      paramLabel = "DURATION",
-      description =
-          "As the leader, replace a member that has responded with an empty data directory for"
-              + " this long (default: never).")
-  private @Nullable Duration autoReplaceAfter;
-
-  @Option(
-      names = "--bootstrap",
-      arity = "1",
-      defaultValue = "true",
-      paramLabel = "BOOLEAN",
-      description =
-          "Whether empty members may form a new cluster (default: ${DEFAULT-VALUE}). Set it to"
-              + " false once the cluster exists.")
-  private boolean bootstrap;
-
-  @Option(
-      names = "--fencing-token-floor",
-      paramLabel = "TOKEN",
-      description =
-          "Grant only fencing tokens above this one, permanently. Give all members the same value"
-              + " (default: none).")
-  private long fencingTokenFloor;
 
   @Option(
       names = "--log-to",
@@ -186,66 +97,67 @@ final class NodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    checkRole();
-    RoleChoice choice = new RoleChoice(role.role(), id, members.list());
+    try {
+      return run(sources.read(this::warn));
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
+  }
+
+  private int run(ConfigReader reader) {
+    SettingValues values = reader.values();
+    RoleChoice choice = reader.readRole().orElse(RoleChoice.fixed(Role.MEMBER));
+    BiFunction<HostPort, Optional<String>, NodeSettings> settings;
+    if (choice.chosen() == Role.MEMBER) {
+      MemberConfig config = reader.readMember();
+      settings = (address, token) -> NodeSettings.member(config, address, token);
+    } else {
+      RemoteLeasesConfig config = reader.readClient();
+      settings = (address, token) -> NodeSettings.client(config, address, token);
+    }
+    values.require(Setting.ID, Setting.DIR);
+    String id = values.get(Setting.ID, text -> text).orElseThrow();
+    Path dir = values.get(Setting.DIR, store -> Path.of(store).resolveSibling("")).orElseThrow();
     DirOption.requireNotOfUp(spec, dir);
     Optional<String> token = Optional.ofNullable(httpTokenFile).map(TokenFile::read);
+    PrintWriter out = spec.commandLine().getOut();
+    if (check) {
+      new NodeCheck(reader, out, this::warn).run(choice.chosen());
+      choice.warning(Optional.empty()).ifPresent(this::warn);
+      if (http != null) {
+        var unused = HttpAccess.of(http, token);
+      }
+      out.printf(
+          "The settings are valid for the %s %s.%s%n",
+          choice.chosen(), id, http == null ? " A start also needs --http." : "");
+      out.flush();
+      return 0;
+    }
+    if (http == null) {
+      throw new IllegalArgumentException("missing required option: --http");
+    }
+    NodeSettings node = settings.apply(http, token);
     return NodeMain.run(
         new ProcessSettings(id, dir, logLevel.name(), logTo == LogTarget.STDERR, endWithStdin),
         () -> {
           choice.log(Optional.of(dir));
-          return choice.chosen() == Role.MEMBER
-              ? NodeSettings.member(config(), http, token)
-              : NodeSettings.client(clientConfig(), http, token);
+          return sources.hasOnlyFlags() ? node : node.explainedBy(values);
         },
-        spec.commandLine().getOut(),
+        out,
         spec.commandLine().getErr());
   }
 
   MemberConfig config() {
-    MemberConfig config =
-        MemberConfig.of(cluster, id, members.list(), NodeOptions.storeIn(dir))
-            .withElectionTimeout(electionTimeout, electionTimeout.multipliedBy(2))
-            .withAllowUnsupportedRatis(allowUnsupportedRatis)
-            .withBootstrap(bootstrap)
-            .withFencingTokenFloor(fencingTokenFloor);
-    config = listener ? config.asListener() : config;
-    config = insecure ? config.withInsecureNetwork() : config;
-    config = tls == null ? config : config.withTls(tls.files());
-    config = bindHost == null ? config : config.withBindHost(bindHost);
-    config = bindPort == null ? config : config.withBindPort(bindPort);
-    config = autoReplaceAfter == null ? config : config.withAutoReplaceAfter(autoReplaceAfter);
-    return clientPort == null ? config : clientPort.applyTo(config);
+    return sources.read(this::warn).readMember();
   }
 
   RemoteLeasesConfig clientConfig() {
-    String seeds =
-        role.seeds()
-            .orElseGet(() -> RoleChoice.seeds(members.list(), requireNonNull(clientPort).port()));
-    RemoteLeasesConfig config = RemoteLeasesConfig.of(cluster, seeds).withName(id);
-    config = insecure ? config.withInsecureNetwork() : config;
-    return tls == null ? config : config.withTls(role.clientTls(tls.files()));
+    return sources.read(this::warn).readClient();
   }
 
-  private void checkRole() {
-    if (role.role() == Role.MEMBER
-        && members.list().stream().noneMatch(member -> member.id().equals(id))) {
-      throw usageError(
-          "--id " + id + " is not among the --members; correct it, or pass --role=auto");
-    }
-    if (clientPort == null && role.role() == Role.AUTO) {
-      throw usageError("--role=auto needs --client-port, on which the members serve the clients");
-    }
-    if (clientPort == null && role.role() == Role.CLIENT && role.seeds().isEmpty()) {
-      throw usageError("--role=client has no seeds; pass --connect or --client-port");
-    }
-    if (tls == null && role.hasClientKey()) {
-      throw usageError("--tls-client-key needs --tls-key and --tls-trusted");
-    }
-  }
-
-  private ParameterException usageError(String message) {
-    return new ParameterException(spec.commandLine(), message);
+  private void warn(String message) {
+    spec.commandLine().getErr().println("warning: " + message);
+    spec.commandLine().getErr().flush();
   }
 
   private enum LogTarget {

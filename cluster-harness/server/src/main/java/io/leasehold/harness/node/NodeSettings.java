@@ -4,6 +4,7 @@ import io.leasehold.Internal;
 import io.leasehold.harness.HostPort;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.raft.SettingValues;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Optional;
 import java.util.function.Function;
@@ -37,6 +38,12 @@ public final class NodeSettings {
   public static NodeSettings client(
       RemoteLeasesConfig config, HostPort http, Optional<String> httpToken) {
     return new NodeSettings(meters -> new RemoteClient(config, meters), http, httpToken);
+  }
+
+  /** Returns a copy whose start failures name the origin of the settings involved. */
+  public NodeSettings explainedBy(SettingValues values) {
+    return new NodeSettings(
+        meters -> values.explaining(() -> backend.apply(meters)), http, httpToken);
   }
 
   Backend startBackend(MeterRegistry meters) {

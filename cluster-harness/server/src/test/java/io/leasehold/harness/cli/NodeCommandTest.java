@@ -131,8 +131,8 @@ final class NodeCommandTest {
     "--role=client, --connect",
     "--role=voter, --role",
     "--connect=127.0.0.1:7201, --role",
-    "--role=member --tls-client-key=k, --tls-trusted",
-    "--bootstrap=no, --bootstrap",
+    "--role=member --tls-client-key=k, --tls-key",
+    "--bootstrap=flase, --bootstrap",
     "--fencing-token-floor=2e15, --fencing-token-floor",
     "--auto-replace-after=soon, --auto-replace-after",
     "--log-to=syslog, --log-to"

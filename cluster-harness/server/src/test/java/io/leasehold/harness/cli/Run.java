@@ -50,6 +50,8 @@ record Run(int code, String out, String err) {
   private static void inject(Map<String, String> environment, CommandSpec spec) {
     if (spec.userObject() instanceof ClientOptions options) {
       options.setEnvironment(environment);
+    } else if (spec.userObject() instanceof NodeSources sources) {
+      sources.setEnvironment(environment);
     }
     spec.mixins().values().forEach(mixin -> inject(environment, mixin));
   }

@@ -1,0 +1,121 @@
+package io.leasehold.harness.cli;
+
+import static io.leasehold.raft.Setting.BIND_HOST;
+import static io.leasehold.raft.Setting.BIND_PORT;
+import static io.leasehold.raft.Setting.CLIENT_ADVERTISED_ADDRESS;
+import static io.leasehold.raft.Setting.CLIENT_BIND_HOST;
+import static io.leasehold.raft.Setting.CONNECT;
+import static io.leasehold.raft.Setting.DIR;
+import static io.leasehold.raft.Setting.ELECTION_TIMEOUT_MAX;
+import static io.leasehold.raft.Setting.ROLE;
+import static io.leasehold.raft.Setting.TLS_CERTIFICATES;
+import static io.leasehold.raft.Setting.TLS_CLIENT_CERTIFICATES;
+import static io.leasehold.raft.Setting.TLS_KEY;
+import static io.leasehold.raft.Setting.TLS_PASSWORD;
+import static io.leasehold.raft.Setting.TLS_PASSWORD_FILE;
+
+import io.leasehold.harness.DurationNotation;
+import io.leasehold.raft.ConfigReader;
+import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.raft.Role;
+import io.leasehold.raft.RoleChoice;
+import io.leasehold.raft.Setting;
+import io.leasehold.raft.Setting.Scope;
+import io.leasehold.raft.SettingSource.Value;
+import io.leasehold.store.StoreConfig;
+import io.leasehold.store.guard.ClientTls;
+import io.leasehold.store.guard.PlaintextCheck;
+import io.leasehold.store.guard.TlsCheck;
+import io.leasehold.store.ratis.ConfigWarnings;
+import io.leasehold.text.Quoted;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The report of {@code node --check}. It reads the TLS files, and writes nothing. */
+record NodeCheck(ConfigReader reader, PrintWriter out, Consumer<String> warnings) {
+
+  /** Prints the effective settings, and throws if the node could not start with them. */
+  void run(Role role) {
+    Map<Setting, Object> derived = new EnumMap<>(Map.of(ROLE, role));
+    Optional<String> problem = role == Role.MEMBER ? checkMember(derived) : checkClient(derived);
+    boolean clientKey = reader.usesClientKey(role);
+    reader
+        .readTls(role)
+        .ifPresent(
+            files ->
+                derived.put(
+                    clientKey ? TLS_CLIENT_CERTIFICATES : TLS_CERTIFICATES, files.certificates()));
+    Set<Setting> replaced =
+        clientKey ? Set.of(TLS_KEY, TLS_CERTIFICATES, TLS_PASSWORD, TLS_PASSWORD_FILE) : Set.of();
+    for (Setting setting :
+        Setting.where(
+            it ->
+                (it.appliesTo(role) || it == DIR)
+                    && it.scope() != Scope.SPRING
+                    && !replaced.contains(it))) {
+      Optional<Value> value = reader.values().source().find(setting);
+      String text =
+          value
+              .map(it -> setting.isSecret() ? "<hidden>" : it.text())
+              .orElse(derived.getOrDefault(setting, setting.defaultText()).toString());
+      out.printf(
+          "%-60s (%s)%n",
+          setting.property() + "=" + Quoted.line(text),
+          Quoted.line(value.map(Value::origin).orElse("the default")));
+    }
+    out.flush();
+    if (problem.isPresent()) {
+      throw new CommandFailedException(reader.values().explain(problem.get()));
+    }
+  }
+
+  private Optional<String> checkMember(Map<Setting, Object> derived) {
+    StoreConfig plain = reader.readRecordWithoutTls().store();
+    StoreConfig store = reader.readMember().tls().map(plain::withTls).orElse(plain);
+    derived.putAll(
+        Map.of(
+            BIND_HOST,
+            store.bindHost(),
+            BIND_PORT,
+            store.bindPort(),
+            ELECTION_TIMEOUT_MAX,
+            DurationNotation.of(store.electionTimeoutMax())));
+    store
+        .clientPort()
+        .ifPresent(
+            port ->
+                derived.putAll(
+                    Map.of(
+                        CLIENT_BIND_HOST,
+                        store.bindHost(),
+                        CLIENT_ADVERTISED_ADDRESS,
+                        RoleChoice.seeds(List.of(store.self()), port.port()))));
+    ConfigWarnings.of(store).forEach(warnings);
+    return store
+        .tls()
+        .flatMap(files -> TlsCheck.ofMember(store, files, Instant::now))
+        .or(() -> PlaintextCheck.of(store));
+  }
+
+  private Optional<String> checkClient(Map<Setting, Object> derived) {
+    RemoteLeasesConfig config = reader.readClient();
+    derived.put(CONNECT, String.join(",", config.seeds()));
+    try {
+      if (config.tls().isPresent()) {
+        new ClientTls("check", config.cluster(), config.tls().get(), Instant::now)
+            .warning()
+            .ifPresent(warnings);
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package io.leasehold.harness.cli;
+
+import static io.leasehold.raft.Setting.BOOTSTRAP;
+import static io.leasehold.raft.Setting.CLUSTER;
+import static io.leasehold.raft.Setting.DIR;
+import static io.leasehold.raft.Setting.ELECTION_TIMEOUT_MAX;
+import static io.leasehold.raft.Setting.ELECTION_TIMEOUT_MIN;
+import static io.leasehold.raft.Setting.TLS_CLIENT_KEY;
+import static io.leasehold.raft.Setting.TLS_PASSWORD_FILE;
+import static io.leasehold.raft.Setting.TLS_TRUSTED_PASSWORD;
+import static io.leasehold.raft.Setting.TLS_TRUSTED_PASSWORD_FILE;
+
+import io.leasehold.harness.DurationNotation;
+import io.leasehold.harness.node.NodeOptions;
+import io.leasehold.raft.ConfigReader;
+import io.leasehold.raft.ElectionTimeouts;
+import io.leasehold.raft.Role;
+import io.leasehold.raft.Setting;
+import io.leasehold.raft.Setting.Scope;
+import io.leasehold.raft.SettingSource.Value;
+import io.leasehold.raft.SettingValues;
+import io.leasehold.raft.TextSource;
+import io.leasehold.text.Padding;
+import io.leasehold.text.Quoted;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Combines a node's settings. Flags override variables, which override the file. */
+final class NodeSources {
+
+  private final SettingFlags flags = new SettingFlags();
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "Read leasehold.* properties from this file. Variables and flags override them.")
+  private @Nullable Path file;
+
+  @Option(
+      names = "--from-environment",
+      description = "Read LEASEHOLD_* variables. Flags override them.")
+  private boolean fromEnvironment;
+
+  @Option(
+      names = "--election-timeout",
+      paramLabel = "DURATION",
+      description = "Like --election-timeout-min, but the default maximum may be below 1s.")
+  private @Nullable Duration electionTimeout;
+
+  private Map<String, String> environment = System.getenv();
+
+  @Spec
+  void addOptions(CommandSpec spec) {
+    flags.addTo(
+        spec,
+        Setting.where(it -> it.scope() != Scope.SPRING && !it.isSecret()),
+        setting -> {
+          String text = setting == CLUSTER ? NodeCommand.DEFAULT_CLUSTER : setting.defaultText();
+          return text.isEmpty() || SettingFlags.isSwitch(setting) ? "" : " Default: " + text + ".";
+        });
+  }
+
+  void setEnvironment(Map<String, String> variables) {
+    environment = variables;
+  }
+
+  boolean hasOnlyFlags() {
+    return file == null && !fromEnvironment;
+  }
+
+  /** Reads all sources. Input that has no effect causes a warning, or with strict an error. */
+  ConfigReader read(Consumer<String> warnings) {
+    List<String> ignored = new ArrayList<>();
+    TextSource all =
+        SettingFlags.defaults(
+            file != null ? Setting::property : fromEnvironment ? Setting::variable : Setting::flag);
+    if (file != null) {
+      all.override(ConfigFile.read(file, ignored::add));
+    }
+    if (fromEnvironment) {
+      all.override(SettingFlags.variables(environment, name -> true));
+    } else {
+      // The variables of the other commands may share a shell with a node.
+      unreadVariables(ClientOptions.VARIABLES.asMatchPredicate()).ifPresent(warnings);
+      unreadVariables(ClientOptions.VARIABLES.asMatchPredicate().negate()).ifPresent(ignored::add);
+    }
+    TextSource given = flags.given(NodeSources::normalize);
+    all.override(given);
+    if (electionTimeout != null) {
+      addElectionTimeout(electionTimeout, given, all);
+    }
+    all.find(DIR)
+        .ifPresent(
+            dir ->
+                all.put(
+                    new Value(
+                        DIR,
+                        dir.name(),
+                        dir.text(),
+                        dir.origin(),
+                        text ->
+                            NodeOptions.storeIn(Path.of(dir.normalizer().apply(text)))
+                                .toString())));
+
+    ConfigReader reader = new ConfigReader(all);
+    SettingValues values = reader.values();
+    if (!ignored.isEmpty() && values.isStrict()) {
+      throw new IllegalArgumentException(ignored.get(0));
+    }
+    ignored.forEach(warnings);
+    values.checkSyntax(it -> given.find(it).isPresent());
+    // With flags, the member's password still opens the trust store for a client key.
+    if (given.find(TLS_CLIENT_KEY).isPresent()
+        && !values.has(TLS_TRUSTED_PASSWORD)
+        && !values.has(TLS_TRUSTED_PASSWORD_FILE)
+        && reader.readRole().filter(it -> it.chosen() == Role.CLIENT).isPresent()) {
+      given
+          .find(TLS_PASSWORD_FILE)
+          .ifPresent(
+              it ->
+                  all.put(
+                      new Value(
+                          TLS_TRUSTED_PASSWORD_FILE,
+                          it.name(),
+                          it.text(),
+                          it.origin(),
+                          it.normalizer())));
+    }
+    return reader;
+  }
+
+  /** Paths are taken verbatim, and an empty --bootstrap means false. */
+  private static String normalize(Setting setting, String text) {
+    return setting == BOOTSTRAP && text.isEmpty()
+        ? "false"
+        : setting.syntax().isPath() ? text : Padding.strip(text);
+  }
+
+  private static void addElectionTimeout(Duration min, TextSource given, TextSource all) {
+    if (given.find(ELECTION_TIMEOUT_MIN).isPresent()) {
+      throw new IllegalArgumentException(
+          "both --election-timeout and --election-timeout-min are set; keep one");
+    }
+    all.put(timeout(ELECTION_TIMEOUT_MIN, min));
+    Duration twice = min.multipliedBy(2);
+    if (all.find(ELECTION_TIMEOUT_MAX).isEmpty()
+        && twice.compareTo(ElectionTimeouts.defaultMax(min)) < 0) {
+      all.put(timeout(ELECTION_TIMEOUT_MAX, twice));
+    }
+  }
+
+  private static Value timeout(Setting setting, Duration value) {
+    return new Value(
+        setting,
+        "--election-timeout",
+        DurationNotation.of(value),
+        SettingFlags.ORIGIN,
+        text -> text);
+  }
+
+  private Optional<String> unreadVariables(Predicate<String> group) {
+    List<String> names =
+        environment.entrySet().stream()
+            .filter(it -> !TextSource.ofVariables(Map.ofEntries(it)).all().isEmpty())
+            .map(Map.Entry::getKey)
+            .filter(group)
+            .sorted()
+            .toList();
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "node does not read %s from the environment; pass --from-environment, or unset them"
+                .formatted(Quoted.line(String.join(", ", names))));
+  }
+}

@@ -1,0 +1,139 @@
+package io.leasehold.harness.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The sources of a node's settings, as {@code node --check} reports them. */
+final class NodeCheckTest {
+
+  private static final String CLEAN =
+      "# n1\nleasehold.id=n1\nleasehold.members=n1=127.0.0.1:7101,\\\n  n2=127.0.0.1:7102\n";
+  private static final Path TLS = Path.of("../../raft-store/src/test/resources/tls");
+
+  @TempDir private Path directory;
+
+  @Test
+  void flagsOverrideVariablesWhichOverrideTheFile() throws IOException {
+    save(CLEAN + "leasehold.margin=0.3\nleasehold.bootstrap=true\nleasehold.calls-max=1");
+
+    Run run =
+        check(
+            Map.of("LEASEHOLD_BOOTSTRAP", "false", "LEASEHOLD_CALLS_MAX", "2"),
+            "--from-environment",
+            "--calls-max=3",
+            "--election-timeout=40s");
+
+    assertThat(run.err()).isEmpty();
+    assertThat(run.out().replaceAll(" +", " "))
+        .contains(
+            "margin=0.3 (" + file() + ", line 5)",
+            "bootstrap=false (the environment)",
+            "calls-max=3 (the command line)",
+            "election-timeout-max=1m (the default)",
+            "valid for the member n1");
+    assertThat(directory.resolve("data")).doesNotExist();
+  }
+
+  @Test
+  void unreadVariableCausesAWarningAndWithStrictAnError() throws IOException {
+    save(CLEAN);
+    Map<String, String> variables = Map.of("LEASEHOLD_BOOTSTRAP", "false");
+
+    assertThat(check(variables).code()).isZero();
+    assertThat(check(variables).err()).contains("LEASEHOLD_BOOTSTRAP", "--from-environment");
+    assertThat(check(variables, "--strict").code()).isEqualTo(2);
+    assertThat(check(Map.of("LEASEHOLD_CONNECT", "a:1"), "--strict").code()).isZero();
+    assertThat(check(Map.of("LEASEHOLD_BIND_PORT", "tcp://10.0.0.1:1"), "--strict").err())
+        .isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void byteOrderMarkAndLineEndsDoNotMatter(String charset) throws IOException {
+    save(CLEAN);
+    Run clean = check(Map.of());
+    Files.write(file(), ("\uFEFF" + CLEAN.replace("\n", " \t\r\n")).getBytes(charset));
+
+    assertThat(clean.code()).isZero();
+    assertThat(check(Map.of())).isEqualTo(clean);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "leasehold.id=n2 | another value",
+        "LEASEHOLD_ID=n2 | two spellings",
+        "bootstrap=false | lacks the prefix",
+        "leasehold: | not the properties format",
+        "leasehold.tls.password=hunter2 # old | comment",
+        "leasehold.tls.key=C:\\temp | single backslash",
+        "leasehold.tls.key=C:\\ | ends with a backslash",
+        "leasehold.strict | no value",
+        "leasehold.tls.pasword=hunter2 | did you mean leasehold.tls.password?",
+        "leasehold.tls.password=hunter2 | leasehold.tls.key",
+        "leasehold.margin=2 | (\"2\" from"
+      })
+  void mistakeIsReportedWithItsLineAndWithoutSecrets(String line, String cause) throws IOException {
+    save(CLEAN + line);
+
+    Run run = check(Map.of());
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).contains(cause, "line 5").doesNotContain("hunter2");
+  }
+
+  @Test
+  void unreadableFileIsReportedWithTheCause() throws IOException {
+    assertThat(check(Map.of()).err()).contains("does not exist");
+    save(CLEAN + "#".repeat(70_000));
+    assertThat(check(Map.of()).err()).contains("larger than 64 KiB");
+    Files.writeString(file(), CLEAN, StandardCharsets.UTF_16LE);
+    assertThat(check(Map.of()).err()).contains("UTF-8");
+  }
+
+  @Test
+  void certificateMustNameTheMember() throws IOException {
+    save(
+        CLEAN
+            + "leasehold.cluster=test\nleasehold.tls.password=changeit \nleasehold.tls.key=%s\nleasehold.tls.trusted=%s"
+                .formatted(TLS.resolve("ec.p12"), TLS.resolve("ca.crt")));
+
+    assertThat(check(Map.of(), "--id=n2").out())
+        .contains("are valid", "password=<hidden>")
+        .doesNotContain("changeit");
+    Run wrong = check(Map.of());
+    assertThat(wrong.code()).isOne();
+    assertThat(wrong.err()).contains("ec.p12", "line 7");
+    assertThat(wrong.out()).doesNotContain("are valid");
+  }
+
+  private Path file() {
+    return directory.resolve("node.properties");
+  }
+
+  private void save(String text) throws IOException {
+    Files.writeString(file(), text);
+  }
+
+  private Run check(Map<String, String> variables, String... flags) {
+    return Run.in(
+        variables,
+        Stream.concat(
+                Stream.of(
+                    "node", "--check", "--config=" + file(), "--dir=" + directory.resolve("data")),
+                Stream.of(flags))
+            .toArray(String[]::new));
+  }
+}

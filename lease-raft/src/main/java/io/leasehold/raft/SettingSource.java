@@ -1,0 +1,60 @@
+package io.leasehold.raft;
+
+import io.leasehold.Internal;
+import io.leasehold.text.Quoted;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Gives the text of settings and their origin. A source hides its own notation from the reader.
+ *
+ * @hidden
+ */
+@Internal
+public interface SettingSource {
+
+  /**
+   * The text of one setting.
+   *
+   * @param name the key as the user spelled it
+   * @param origin completes "from …" in messages
+   * @param normalizer rewrites the text for the setting's {@link Syntax}. It runs only if the value
+   *     is used, and may throw {@link IllegalArgumentException}
+   */
+  record Value(
+      Setting setting, String name, String text, String origin, UnaryOperator<String> normalizer) {
+
+    /** Returns the text, unless it is secret, and the origin, in parentheses. */
+    public String details() {
+      return "(%s from %s)"
+          .formatted(
+              setting.isSecret() ? "a secret" : '"' + Quoted.line(text) + '"', Quoted.line(origin));
+    }
+
+    @Override
+    public String toString() {
+      return name + " " + details();
+    }
+  }
+
+  Optional<Value> find(Setting setting);
+
+  /** Returns how to spell a missing setting. */
+  String name(Setting setting);
+
+  /** Describes the keys that have the prefix but name no setting. */
+  default List<String> unknown() {
+    return List.of();
+  }
+
+  /** Whether a setting that has no effect causes only a warning, unless strict is on. */
+  default boolean toleratesUnused() {
+    return false;
+  }
+
+  /** Whether an unusable value of this setting causes only a warning, unless strict is on. */
+  default boolean toleratesInvalid(Setting setting) {
+    return false;
+  }
+}

@@ -1,0 +1,47 @@
+package io.leasehold.raft.spring;
+
+import io.leasehold.raft.Setting;
+import io.leasehold.raft.Syntax;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.StringJoiner;
+
+/** Writes the metadata with which editors complete the properties. The build runs it. */
+final class MetadataWriter {
+
+  private MetadataWriter() {}
+
+  /** Takes the file to write. */
+  public static void main(String[] args) throws IOException {
+    StringJoiner json = new StringJoiner(",\n", "{\"properties\": [\n", "\n]}\n");
+    for (Setting setting : Setting.values()) {
+      json.add(
+          entry(
+              setting.property(), setting.syntax(), setting.description(), setting.defaultText()));
+    }
+    json.add(
+        entry(
+            "management.health.leasehold.enabled",
+            Syntax.BOOLEAN,
+            "Whether to enable the Leasehold health indicator.",
+            "true"));
+    Files.writeString(Path.of(args[0]), json.toString());
+  }
+
+  private static String entry(String name, Syntax<?> syntax, String description, String byDefault) {
+    return "{\"name\": %s, \"type\": %s, \"description\": %s%s}"
+        .formatted(
+            quoted(name),
+            quoted(syntax.type().getName() + (syntax.isList() ? "<java.lang.String>" : "")),
+            quoted(description),
+            byDefault.isEmpty()
+                ? ""
+                : ", \"defaultValue\": "
+                    + (byDefault.matches("true|false|[\\d.]+") ? byDefault : quoted(byDefault)));
+  }
+
+  private static String quoted(String text) {
+    return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+  }
+}

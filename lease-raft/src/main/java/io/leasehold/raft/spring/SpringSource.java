@@ -1,0 +1,252 @@
+package io.leasehold.raft.spring;
+
+import static io.leasehold.raft.Setting.AUTO_REPLACE_AFTER;
+import static io.leasehold.raft.Setting.BOOTSTRAP;
+import static io.leasehold.raft.Setting.CLIENT_ADMINS;
+import static io.leasehold.raft.Setting.CONNECT;
+import static io.leasehold.raft.Setting.DIR;
+import static io.leasehold.raft.Setting.FENCING_TOKEN_FLOOR;
+import static io.leasehold.raft.Setting.LOCKS_OWNER;
+import static io.leasehold.raft.Setting.LOCKS_PREFIX;
+import static io.leasehold.raft.Setting.MEMBERS;
+import static io.leasehold.raft.Setting.ROLE;
+import static io.leasehold.raft.Setting.SHEDLOCK_TTL;
+import static io.leasehold.raft.Setting.TLS_BUNDLE;
+import static io.leasehold.raft.Setting.TLS_CLIENT_BUNDLE;
+
+import io.leasehold.raft.ConfigReader;
+import io.leasehold.raft.Role;
+import io.leasehold.raft.RoleChoice;
+import io.leasehold.raft.Setting;
+import io.leasehold.raft.SettingNames;
+import io.leasehold.raft.SettingSource;
+import io.leasehold.raft.SettingSource.Value;
+import io.leasehold.text.Padding;
+import java.io.File;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.boot.origin.Origin;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.PropertySources;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+/** Settings from Spring's property sources, in Spring's precedence and notations. */
+final class SpringSource implements SettingSource {
+
+  static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("leasehold");
+
+  /**
+   * Earlier releases ignored these, and an application that sets them must still start. Never add a
+   * key.
+   */
+  private static final Set<Setting> LENIENT =
+      EnumSet.of(
+          BOOTSTRAP,
+          AUTO_REPLACE_AFTER,
+          CLIENT_ADMINS,
+          SHEDLOCK_TTL,
+          TLS_BUNDLE,
+          TLS_CLIENT_BUNDLE);
+
+  private final Environment environment;
+  private final List<ConfigurationPropertySource> sources;
+  private final Binder binder;
+
+  SpringSource(Environment environment) {
+    this.environment = environment;
+    sources = withoutServiceLinks(ConfigurationPropertySources.get(environment));
+    binder = new Binder(sources, new PropertySourcesPlaceholdersResolver(environment));
+  }
+
+  /** Includes the files of a placeholder configurer, as Spring Boot's own binding does. */
+  SpringSource(Environment environment, PropertySources applied) {
+    this.environment = environment;
+    sources = withoutServiceLinks(ConfigurationPropertySources.from(applied));
+    binder = new Binder(sources, new PropertySourcesPlaceholdersResolver(applied));
+  }
+
+  private static List<ConfigurationPropertySource> withoutServiceLinks(
+      Iterable<ConfigurationPropertySource> all) {
+    List<ConfigurationPropertySource> filtered = new ArrayList<>();
+    all.forEach(source -> filtered.add(source.filter(name -> !isServiceLink(name, source))));
+    return filtered;
+  }
+
+  private static boolean isServiceLink(
+      ConfigurationPropertyName name, ConfigurationPropertySource source) {
+    ConfigurationProperty property =
+        PREFIX.isAncestorOf(name) ? source.getConfigurationProperty(name) : null;
+    String value = property == null ? "" : property.getValue().toString();
+    return property != null
+        && (hasVariables(source) || value.contains("://"))
+        && SettingNames.isServiceLink(
+            name.toString().toUpperCase(Locale.ROOT).replaceAll("\\W+", "_"), value);
+  }
+
+  static boolean hasVariables(ConfigurationPropertySource source) {
+    return source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource;
+  }
+
+  List<ConfigurationPropertySource> sources() {
+    return sources;
+  }
+
+  @Override
+  public Optional<Value> find(Setting setting) {
+    return find(setting, setting.property())
+        .filter(value -> setting != ROLE || isUsableRole(value.text()));
+  }
+
+  /** Looks up one spelling of a setting. */
+  Optional<Value> find(Setting setting, String property) {
+    try {
+      // A blank prefix is an error, not a request for the default lease names.
+      return text(setting, property)
+          .filter(text -> !text.isBlank() || setting == LOCKS_PREFIX)
+          .map(
+              text ->
+                  new Value(
+                      setting, property, text, origin(property), raw -> normalize(setting, raw)));
+    } catch (BindException e) {
+      if (setting.isSecret()) {
+        throw new LeaseholdPropertyException(
+            "Invalid %s: it is not text".formatted(property), null);
+      }
+      String cause = NestedExceptionUtils.getMostSpecificCause(e).getMessage();
+      return Optional.of(
+          new Value(
+              setting,
+              property,
+              "",
+              origin(property),
+              raw -> {
+                throw new IllegalArgumentException(cause);
+              }));
+    }
+  }
+
+  /** Returns a property's text, even if it is blank. */
+  Optional<String> text(Setting setting, String property) {
+    if (setting == MEMBERS) {
+      return Optional.of(MembersProperty.read(sources, environment));
+    }
+    return Optional.ofNullable(
+        setting.syntax().isList()
+            ? String.join(
+                ",", binder.bind(property, Bindable.listOf(String.class)).orElseGet(List::of))
+            : binder.bind(property, String.class).orElse(null));
+  }
+
+  /** Lists the origins of a map's entries, and that of the first value or list. */
+  String origin(String property) {
+    ConfigurationPropertyName name = ConfigurationPropertyName.of(property);
+    StringJoiner origins = new StringJoiner(" and ");
+    for (ConfigurationPropertySource source : sources) {
+      for (ConfigurationPropertyName whole : List.of(name, name.append("[0]"))) {
+        if (source.getConfigurationProperty(whole) != null) {
+          return origins.add(origin(whole, source)).toString();
+        }
+      }
+      if (property.equals(MEMBERS.property())
+          && source instanceof IterableConfigurationPropertySource names) {
+        names.stream()
+            .filter(name::isAncestorOf)
+            .forEach(entry -> origins.add(origin(entry, source)));
+      }
+    }
+    return origins.setEmptyValue("the application's properties").toString();
+  }
+
+  static String origin(ConfigurationPropertyName name, ConfigurationPropertySource source) {
+    return Objects.toString(
+        Origin.from(source.getConfigurationProperty(name)), "the application's properties");
+  }
+
+  private String normalize(Setting setting, String raw) {
+    String text = Padding.strip(raw);
+    if (setting == LOCKS_PREFIX || setting == LOCKS_OWNER) {
+      return raw;
+    }
+    if (setting.syntax().isPath()) {
+      // Earlier releases did not trim paths, and an existing one must stay in use.
+      return new File(raw).exists()
+          ? raw
+          : setting == DIR ? text : TlsLocations.resolve(text).toString();
+    }
+    Class<?> type = setting.syntax().type();
+    try {
+      if (Number.class.isAssignableFrom(type) && setting != FENCING_TOKEN_FLOOR) {
+        return binder.bind(setting.property(), type).get().toString();
+      }
+      return type == Duration.class ? DurationStyle.detectAndParse(text).toString() : text;
+    } catch (BindException | IllegalArgumentException notSpringsNotation) {
+      return text;
+    }
+  }
+
+  /** Earlier releases ignored the role, so one without members must not stop a client. */
+  Role parseRole(String text) {
+    Role role = Role.parse(Padding.strip(text));
+    if (role != Role.CLIENT && find(CONNECT).isPresent() && find(MEMBERS).isEmpty()) {
+      throw new IllegalArgumentException(
+          "it needs leasehold.members, but only leasehold.connect is set");
+    }
+    return role;
+  }
+
+  private boolean isUsableRole(String text) {
+    try {
+      var unused = parseRole(text);
+      return true;
+    } catch (IllegalArgumentException invalid) {
+      return false;
+    } catch (LeaseholdPropertyException invalidMembers) {
+      return true;
+    }
+  }
+
+  /**
+   * Returns the role's choice. Only the beans report errors, since the application may replace
+   * them.
+   */
+  Optional<RoleChoice> choice() {
+    try {
+      return new ConfigReader(this).readRole();
+    } catch (IllegalArgumentException | LeaseholdPropertyException invalid) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public String name(Setting setting) {
+    return setting.property();
+  }
+
+  @Override
+  public boolean toleratesUnused() {
+    return true;
+  }
+
+  @Override
+  public boolean toleratesInvalid(Setting setting) {
+    return LENIENT.contains(setting);
+  }
+}
