@@ -23,6 +23,7 @@ import static io.leasehold.raft.Setting.TLS_TRUSTED_PASSWORD_FILE;
 
 import io.leasehold.Internal;
 import io.leasehold.raft.Setting.Scope;
+import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
 import io.leasehold.store.TlsFiles;
@@ -94,6 +95,7 @@ public record ConfigReader(SettingValues values) {
    * @param warning a problem for the member's health to report
    */
   public MemberConfig addOptions(RaftLeasesConfig base, Optional<String> warning) {
+    values.reportBlank(BOOTSTRAP::equals, true);
     // An unreadable value must not permit a bootstrap.
     MemberConfig config = MemberConfig.from(base).withBootstrap(!values.has(BOOTSTRAP));
     if (hasRole(Role.AUTO) && config.clientPort().isEmpty()) {
@@ -125,7 +127,12 @@ public record ConfigReader(SettingValues values) {
     }
     checkRole(Role.CLIENT, Role.MEMBER);
     boolean derived = values.has(MEMBERS) && !values.has(CONNECT);
-    values.require(CLUSTER, derived ? CLIENT_PORT : CONNECT);
+    values.requireFor(values.given(CONNECT::equals), CLUSTER, derived ? MEMBERS : CONNECT);
+    if (derived && !values.has(CLIENT_PORT)) {
+      throw new IllegalArgumentException(
+          "missing required settings: %s or %s"
+              .formatted(values.source().name(CLIENT_PORT), values.source().name(CONNECT)));
+    }
     String cluster = read(CLUSTER, text -> RemoteLeasesConfig.checkName("cluster", text));
     List<Member> members = derived ? read(MEMBERS, Member::parseAll) : List.of();
     RemoteLeasesConfig config =
@@ -153,15 +160,17 @@ public record ConfigReader(SettingValues values) {
     List<Setting> given =
         values.given(it -> it.scope() == Scope.TLS || (own && it.scope() == Scope.CLIENT_KEY));
     if (given.isEmpty()) {
-      reportMissing(TLS_KEY, it -> it.scope() == Scope.CLIENT_KEY);
+      reportMissing(
+          TLS_KEY,
+          it ->
+              it.scope() == Scope.CLIENT_KEY
+                  || (role == Role.MEMBER && it == Setting.TLS_CLIENT_BUNDLE));
+      if (values.isStrict()) {
+        values.reportBlank(it -> it.name().startsWith("TLS_"), false);
+      }
       return Optional.empty();
     }
-    try {
-      values.require(own ? TLS_CLIENT_KEY : TLS_KEY, TLS_TRUSTED);
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(
-          e.getMessage() + ", needed by " + values.describe(given), e);
-    }
+    values.requireFor(given, own ? TLS_CLIENT_KEY : TLS_KEY, TLS_TRUSTED);
     Path key = read(own ? TLS_CLIENT_KEY : TLS_KEY, Path::of);
     return Optional.of(
         new TlsFiles(
@@ -202,6 +211,7 @@ public record ConfigReader(SettingValues values) {
     }
     if (values.isStrict()) {
       values.checkSyntax(it -> true);
+      var unused = values.get(CONNECT, Address::parseAll);
     }
   }
 

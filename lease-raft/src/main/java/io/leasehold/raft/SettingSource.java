@@ -40,6 +40,9 @@ public interface SettingSource {
 
   Optional<Value> find(Setting setting);
 
+  /** Returns a value that {@link #find} omits because it is blank. */
+  Optional<Value> findBlank(Setting setting);
+
   /** Returns how to spell a missing setting. */
   String name(Setting setting);
 

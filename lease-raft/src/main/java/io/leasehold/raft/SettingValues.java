@@ -120,14 +120,28 @@ public final class SettingValues {
     }
   }
 
+  /** Reports blank values, which a template leaves if a variable is missing. */
+  public void reportBlank(Predicate<Setting> group, boolean tolerable) {
+    for (Setting setting : Setting.where(group)) {
+      source
+          .findBlank(setting)
+          .ifPresent(blank -> report(blank + " is blank; set or remove it", tolerable));
+    }
+  }
+
   /** Reports unknown and missing keys together, because one is often the other misspelled. */
   public void require(Setting... required) {
+    requireFor(List.of(), required);
+  }
+
+  void requireFor(List<Setting> dependents, Setting... required) {
     List<Setting> missing = Stream.of(required).filter(it -> !has(it)).toList();
     List<String> problems = new ArrayList<>();
     if (!missing.isEmpty()) {
       problems.add(
           "missing required settings: "
-              + String.join(", ", missing.stream().map(source::name).toList()));
+              + String.join(", ", missing.stream().map(source::name).toList())
+              + (dependents.isEmpty() ? "" : ", needed by " + describe(dependents)));
     }
     if (!source.unknown().isEmpty()) {
       problems.add(

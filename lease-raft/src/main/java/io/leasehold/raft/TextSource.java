@@ -41,6 +41,7 @@ public final class TextSource implements SettingSource {
 
   private final Function<Setting, String> spelling;
   private final Map<Setting, Value> values = new EnumMap<>(Setting.class);
+  private final Map<Setting, Value> blanks = new EnumMap<>(Setting.class);
   private final List<String> unknown = new ArrayList<>();
 
   /** Creates an empty source, with the spelling of missing settings. */
@@ -115,7 +116,11 @@ public final class TextSource implements SettingSource {
   }
 
   private void addOnce(Value value) {
-    Value other = value.text().isBlank() ? null : values.put(value.setting(), value);
+    if (value.text().isBlank()) {
+      blanks.put(value.setting(), value);
+      return;
+    }
+    Value other = values.put(value.setting(), value);
     if (other != null && !other.text().equals(value.text())) {
       throw new IllegalArgumentException(
           "%s is set in two spellings with different values: %s and %s; keep one"
@@ -150,6 +155,7 @@ public final class TextSource implements SettingSource {
       values.keySet().removeIf(it -> withoutFile(it).equals(withoutFile(setting)));
     }
     values.putAll(higher.values);
+    blanks.putAll(higher.blanks);
     unknown.addAll(higher.unknown);
   }
 
@@ -164,6 +170,11 @@ public final class TextSource implements SettingSource {
   @Override
   public Optional<Value> find(Setting setting) {
     return Optional.ofNullable(values.get(setting));
+  }
+
+  @Override
+  public Optional<Value> findBlank(Setting setting) {
+    return Optional.ofNullable(values.containsKey(setting) ? null : blanks.get(setting));
   }
 
   @Override

@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
@@ -54,13 +53,7 @@ final class LeaseholdProperties {
   private volatile Optional<String> warning = Optional.empty();
 
   LeaseholdProperties(Environment environment, ListableBeanFactory beans) {
-    var configurers =
-        beans.getBeansOfType(PropertySourcesPlaceholderConfigurer.class, false, false).values();
-    source =
-        configurers.size() == 1
-            ? new SpringSource(
-                environment, configurers.iterator().next().getAppliedPropertySources())
-            : new SpringSource(environment);
+    source = new SpringSource(environment, beans);
     values = new SettingValues(source);
     reader = new ConfigReader(values);
     bundles = beans.getBeanProvider(SslBundles.class);

@@ -3,6 +3,7 @@ package io.leasehold.raft.spring;
 import static io.leasehold.raft.Setting.AUTO_REPLACE_AFTER;
 import static io.leasehold.raft.Setting.BOOTSTRAP;
 import static io.leasehold.raft.Setting.CLIENT_ADMINS;
+import static io.leasehold.raft.Setting.CLIENT_PORT;
 import static io.leasehold.raft.Setting.CONNECT;
 import static io.leasehold.raft.Setting.DIR;
 import static io.leasehold.raft.Setting.FENCING_TOKEN_FLOOR;
@@ -18,6 +19,7 @@ import io.leasehold.raft.ConfigReader;
 import io.leasehold.raft.Role;
 import io.leasehold.raft.RoleChoice;
 import io.leasehold.raft.Setting;
+import io.leasehold.raft.Setting.Scope;
 import io.leasehold.raft.SettingNames;
 import io.leasehold.raft.SettingSource;
 import io.leasehold.raft.SettingSource.Value;
@@ -32,6 +34,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -45,7 +49,6 @@ import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.origin.Origin;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.Environment;
-import org.springframework.core.env.PropertySources;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** Settings from Spring's property sources, in Spring's precedence and notations. */
@@ -69,21 +72,32 @@ final class SpringSource implements SettingSource {
   private final Environment environment;
   private final List<ConfigurationPropertySource> sources;
   private final Binder binder;
+  private final Binder applicationBinder;
 
+  /** Reads the environment alone, as conditions must. */
   SpringSource(Environment environment) {
+    this(environment, null);
+  }
+
+  SpringSource(Environment environment, @Nullable ListableBeanFactory beans) {
     this.environment = environment;
     sources = withoutServiceLinks(ConfigurationPropertySources.get(environment));
     binder = new Binder(sources, new PropertySourcesPlaceholdersResolver(environment));
+    applicationBinder = beans == null ? binder : ApplicationBinder.of(environment, beans);
   }
 
-  /** Includes the files of a placeholder configurer, as Spring Boot's own binding does. */
-  SpringSource(Environment environment, PropertySources applied) {
-    this.environment = environment;
-    sources = withoutServiceLinks(ConfigurationPropertySources.from(applied));
-    binder = new Binder(sources, new PropertySourcesPlaceholdersResolver(applied));
+  /** Only the keys that were released as configuration properties see the application's hooks. */
+  private Binder binder(Setting setting, String property) {
+    boolean bound =
+        setting.scope() != Scope.READER
+            && setting.scope() != Scope.MEMBER
+            && setting != CONNECT
+            && setting != CLIENT_PORT
+            && !LENIENT.contains(setting);
+    return bound && property.equals(setting.property()) ? applicationBinder : binder;
   }
 
-  private static List<ConfigurationPropertySource> withoutServiceLinks(
+  static List<ConfigurationPropertySource> withoutServiceLinks(
       Iterable<ConfigurationPropertySource> all) {
     List<ConfigurationPropertySource> filtered = new ArrayList<>();
     all.forEach(source -> filtered.add(source.filter(name -> !isServiceLink(name, source))));
@@ -144,19 +158,22 @@ final class SpringSource implements SettingSource {
   }
 
   /** Returns a property's text, even if it is blank. */
-  Optional<String> text(Setting setting, String property) {
+  private Optional<String> text(Setting setting, String property) {
     if (setting == MEMBERS) {
       return Optional.of(MembersProperty.read(sources, environment));
     }
     return Optional.ofNullable(
         setting.syntax().isList()
             ? String.join(
-                ",", binder.bind(property, Bindable.listOf(String.class)).orElseGet(List::of))
-            : binder.bind(property, String.class).orElse(null));
+                ",",
+                binder(setting, property)
+                    .bind(property, Bindable.listOf(String.class))
+                    .orElseGet(List::of))
+            : binder(setting, property).bind(property, String.class).orElse(null));
   }
 
   /** Lists the origins of a map's entries, and that of the first value or list. */
-  String origin(String property) {
+  private String origin(String property) {
     ConfigurationPropertyName name = ConfigurationPropertyName.of(property);
     StringJoiner origins = new StringJoiner(" and ");
     for (ConfigurationPropertySource source : sources) {
@@ -194,7 +211,7 @@ final class SpringSource implements SettingSource {
     Class<?> type = setting.syntax().type();
     try {
       if (Number.class.isAssignableFrom(type) && setting != FENCING_TOKEN_FLOOR) {
-        return binder.bind(setting.property(), type).get().toString();
+        return binder(setting, setting.property()).bind(setting.property(), type).get().toString();
       }
       return type == Duration.class ? DurationStyle.detectAndParse(text).toString() : text;
     } catch (BindException | IllegalArgumentException notSpringsNotation) {
@@ -233,6 +250,15 @@ final class SpringSource implements SettingSource {
     } catch (IllegalArgumentException | LeaseholdPropertyException invalid) {
       return Optional.empty();
     }
+  }
+
+  @Override
+  public Optional<Value> findBlank(Setting setting) {
+    String name = setting.property();
+    return find(setting).isPresent()
+        ? Optional.empty()
+        : text(setting, name)
+            .map(blank -> new Value(setting, name, blank, origin(name), raw -> raw));
   }
 
   @Override

@@ -45,7 +45,13 @@ record SpringTls(
     Consumer<String> onPlaintext) {
 
   boolean isInsecure() {
-    return alias(INSECURE_NETWORK, Syntax.BOOLEAN::parse).orElse(false);
+    boolean insecure = alias(INSECURE_NETWORK, Syntax.BOOLEAN::parse).orElse(false);
+    if (insecure && !reader.values().get(INSECURE_NETWORK, Syntax.BOOLEAN::parse).orElse(true)) {
+      reader
+          .values()
+          .reportUnused(INSECURE_NETWORK::equals, "leasehold.insecure overrides %s; keep one");
+    }
+    return insecure;
   }
 
   /** Returns the files to use; empty for plaintext. Files take precedence over a bundle. */
@@ -81,7 +87,8 @@ record SpringTls(
     }
     Optional<TlsFiles> files = reader.readTls(role);
     if (files.isEmpty()) {
-      rejectBlankFiles();
+      values.reportBlank(it -> it.scope() == Scope.TLS, false);
+      values.reportBlank(bundle::equals, true);
       List<Setting> unused =
           values.given(it -> it == bundle || (it == TLS_CLIENT_BUNDLE && role == Role.CLIENT));
       if (!unused.isEmpty()) {
@@ -96,17 +103,6 @@ record SpringTls(
     return values.has(chain)
         ? files
         : alias(chain, file -> withChain(files, Path.of(file))).or(() -> files);
-  }
-
-  /** An empty placeholder must not turn TLS off. */
-  private void rejectBlankFiles() {
-    for (Setting setting : Setting.where(it -> it.scope() == Scope.TLS)) {
-      if (source.text(setting, setting.property()).isPresent()) {
-        throw new IllegalArgumentException(
-            "%s from %s is blank; set leasehold.tls.key and leasehold.tls.trusted, or remove it"
-                .formatted(setting.property(), source.origin(setting.property())));
-      }
-    }
   }
 
   private <T> Optional<T> alias(Setting setting, Function<String, T> parser) {

@@ -272,7 +272,7 @@ final class LeaseholdAutoConfigurationTest {
         .run(
             context ->
                 assertThat(analysisOf(requireNonNull(context.getStartupFailure())).getDescription())
-                    .isEqualTo("missing required settings: leasehold.id"));
+                    .isEqualTo("missing required settings: leasehold.id, leasehold.dir"));
   }
 
   @Test

@@ -32,6 +32,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.ssl.SslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -219,12 +224,30 @@ final class SpringTlsTest {
   void filesOfAPlaceholderConfigurerAreRead() {
     var configurer = new PropertySourcesPlaceholderConfigurer();
     configurer.setLocation(
-        new ByteArrayResource("leasehold.calls-max=7".getBytes(StandardCharsets.UTF_8)));
+        new ByteArrayResource(
+            "leasehold.calls-max=7\nleasehold.insecure=true".getBytes(StandardCharsets.UTF_8)));
     client
         .withBean(PropertySourcesPlaceholderConfigurer.class, () -> configurer)
         .run(
             context ->
-                assertThat(context.getBean(RemoteLeasesConfig.class).callsMax()).isEqualTo(7));
+                assertThat(context.getBean(RemoteLeasesConfig.class))
+                    .returns(7, RemoteLeasesConfig::callsMax)
+                    .returns(false, RemoteLeasesConfig::insecureNetwork));
+  }
+
+  @Test
+  void applicationsAdvisorDecryptsThePassword() {
+    with(client, "tls.key=classpath:tls/ec.p12 tls.trusted=classpath:tls/ca.crt tls.password=ENC")
+        .withBean(ConfigurationPropertiesBindHandlerAdvisor.class, () -> parent -> new Decryption())
+        .run(context -> assertThat(context).hasNotFailed());
+  }
+
+  private static final class Decryption implements BindHandler {
+    @Override
+    public Object onSuccess(
+        ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
+      return result.equals("ENC") ? "changeit" : result;
+    }
   }
 
   @Test

@@ -55,7 +55,7 @@ public final class PlaintextCheck {
   }
 
   /** An unresolvable name may later resolve to any address. */
-  private static boolean isLoopback(String host) {
+  public static boolean isLoopback(String host) {
     List<InetAddress> addresses = addresses(host);
     return !addresses.isEmpty() && addresses.stream().allMatch(InetAddress::isLoopbackAddress);
   }

@@ -28,7 +28,7 @@ final class CommandText {
     commandLine.registerConverter(Members.class, validating(t -> new Members(MemberList.parse(t))));
   }
 
-  private static <T> ITypeConverter<T> validating(ITypeConverter<T> converter) {
+  static <T> ITypeConverter<T> validating(ITypeConverter<T> converter) {
     return text -> {
       try {
         return converter.convert(text);

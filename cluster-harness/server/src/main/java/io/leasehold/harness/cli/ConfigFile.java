@@ -94,6 +94,9 @@ final class ConfigFile {
         SettingNames.find(key).isPresent(),
         Quoted.line(key) + " lacks the prefix; write leasehold. before it");
     if (PREFIXED.matcher(key).matches()) {
+      rejectIf(
+          line.matches("(?is).*\\sleasehold[._][\\w.-]+=.*"),
+          "it has two settings; write one per line");
       rejectIf(!line.matches("(?s).*[=:\\s].*"), "the key has no value; add = and a value");
       rejectIf(
           line.matches("(?s).*\\s#.*"),

@@ -15,6 +15,7 @@ import static io.leasehold.raft.Setting.TLS_PASSWORD;
 import static io.leasehold.raft.Setting.TLS_PASSWORD_FILE;
 
 import io.leasehold.harness.DurationNotation;
+import io.leasehold.harness.HostPort;
 import io.leasehold.raft.ConfigReader;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.raft.Role;
@@ -30,16 +31,24 @@ import io.leasehold.store.ratis.ConfigWarnings;
 import io.leasehold.text.Quoted;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The report of {@code node --check}. It reads the TLS files, and writes nothing. */
-record NodeCheck(ConfigReader reader, PrintWriter out, Consumer<String> warnings) {
+record NodeCheck(
+    ConfigReader reader, @Nullable HostPort http, PrintWriter out, Consumer<String> warnings) {
 
   /** Prints the effective settings, and throws if the node could not start with them. */
   void run(Role role) {
@@ -101,7 +110,28 @@ record NodeCheck(ConfigReader reader, PrintWriter out, Consumer<String> warnings
     return store
         .tls()
         .flatMap(files -> TlsCheck.ofMember(store, files, Instant::now))
-        .or(() -> PlaintextCheck.of(store));
+        .or(() -> PlaintextCheck.of(store))
+        .or(() -> sharedPort(store))
+        .or(() -> fileInPlaceOf(store.folder()));
+  }
+
+  private Optional<String> sharedPort(StoreConfig store) {
+    List<HostPort> all = new ArrayList<>(List.of(new HostPort(store.bindHost(), store.bindPort())));
+    store
+        .clientPort()
+        .ifPresent(it -> all.add(new HostPort(it.bindHost().orElse(store.bindHost()), it.port())));
+    Optional.ofNullable(http).ifPresent(all::add);
+    return all.stream()
+        .filter(it -> Collections.frequency(all, it) > 1)
+        .findFirst()
+        .map(it -> "two of the Raft, client and HTTP ports are " + it + "; give each its own");
+  }
+
+  private static Optional<String> fileInPlaceOf(Path directory) {
+    return Stream.iterate(directory, Objects::nonNull, Path::getParent)
+        .filter(Files::isRegularFile)
+        .findFirst()
+        .map(file -> "%s cannot be created, because %s is a file".formatted(directory, file));
   }
 
   private Optional<String> checkClient(Map<Setting, Object> derived) {
@@ -113,7 +143,14 @@ record NodeCheck(ConfigReader reader, PrintWriter out, Consumer<String> warnings
             .warning()
             .ifPresent(warnings);
       }
-      return Optional.empty();
+      return config.seeds().stream()
+          .filter(
+              seed ->
+                  config.tls().isEmpty()
+                      && !config.insecureNetwork()
+                      && !PlaintextCheck.isLoopback(HostPort.parse(seed).host()))
+          .findFirst()
+          .map(seed -> seed + " is not a loopback address; set the TLS files, or insecure-network");
     } catch (IOException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }

@@ -122,7 +122,7 @@ final class NodeCommand implements Callable<Integer> {
     Optional<String> token = Optional.ofNullable(httpTokenFile).map(TokenFile::read);
     PrintWriter out = spec.commandLine().getOut();
     if (check) {
-      new NodeCheck(reader, out, this::warn).run(choice.chosen());
+      new NodeCheck(reader, http, out, this::warn).run(choice.chosen());
       choice.warning(Optional.empty()).ifPresent(this::warn);
       if (http != null) {
         var unused = HttpAccess.of(http, token);

@@ -4,6 +4,7 @@ import static io.leasehold.raft.Setting.CLUSTER;
 
 import io.leasehold.raft.Setting;
 import io.leasehold.raft.SettingSource.Value;
+import io.leasehold.raft.Syntax;
 import io.leasehold.raft.TextSource;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -36,8 +37,13 @@ final class SettingFlags {
               .description(setting.description() + note.apply(setting));
       if (setting.syntax().isList()) {
         option.type(List.class).auxiliaryTypes(String.class);
+      } else if (isSwitch(setting)) {
+        option
+            .type(Boolean.class)
+            .converters(
+                CommandText.validating(text -> !text.isEmpty() && Syntax.BOOLEAN.parse(text)));
       } else {
-        option.type(isSwitch(setting) ? Boolean.class : String.class);
+        option.type(String.class);
       }
       OptionSpec built = option.build();
       options.put(setting, built);

@@ -81,6 +81,9 @@ final class NodeCheckTest {
         "leasehold.tls.key=C:\\temp | single backslash",
         "leasehold.tls.key=C:\\ | ends with a backslash",
         "leasehold.strict | no value",
+        "leasehold.tls.key=k leasehold.tls.password=hunter2 | two settings",
+        "leasehold.bootstrap= | is blank",
+        "leasehold.tls.key= | is blank",
         "leasehold.tls.pasword=hunter2 | did you mean leasehold.tls.password?",
         "leasehold.tls.password=hunter2 | leasehold.tls.key",
         "leasehold.margin=2 | (\"2\" from"
@@ -88,7 +91,7 @@ final class NodeCheckTest {
   void mistakeIsReportedWithItsLineAndWithoutSecrets(String line, String cause) throws IOException {
     save(CLEAN + line);
 
-    Run run = check(Map.of());
+    Run run = check(Map.of(), "--strict=yes");
 
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).contains(cause, "line 5").doesNotContain("hunter2");
@@ -117,6 +120,24 @@ final class NodeCheckTest {
     assertThat(wrong.code()).isOne();
     assertThat(wrong.err()).contains("ec.p12", "line 7");
     assertThat(wrong.out()).doesNotContain("are valid");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--client-port=7101, its own",
+    "--http=7101, its own",
+    "--role=client --connect=192.0.2.1:1, not a loopback",
+    "--bind-host=0.0.0.0, not a loopback",
+    "--strict, is a file"
+  })
+  void settingsThatCannotWorkFailTheCheck(String flags, String cause) throws IOException {
+    save(CLEAN);
+    Files.createFile(directory.resolve("data"));
+
+    Run run = check(Map.of(), flags.split(" "));
+
+    assertThat(run.code()).isOne();
+    assertThat(run.err()).contains(cause);
   }
 
   private Path file() {
