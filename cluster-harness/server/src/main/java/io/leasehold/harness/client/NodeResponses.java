@@ -13,6 +13,7 @@ import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import javax.net.ssl.SSLException;
 
 /** Turns an HTTP failure or an unexpected response into a {@link NodeCallException}. */
 final class NodeResponses {
@@ -37,6 +38,14 @@ final class NodeResponses {
     if (cause instanceof NodeCallException call) {
       return call;
     }
+    for (Throwable each = cause; each != null; each = each.getCause()) {
+      if (each instanceof SSLException) {
+        return NodeCallException.unreachable(
+            "TLS with %s failed: %s; check that the node serves HTTPS, that its certificate names this host, and that --http-tls-trusted has its CA"
+                .formatted(node, Quoted.line(String.valueOf(each.getMessage()))),
+            cause);
+      }
+    }
     String message =
         cause instanceof ConnectException
             ? "cannot connect to " + node + "; is the node running, and is this its --http address?"
@@ -44,7 +53,8 @@ final class NodeResponses {
                 ? node + " did not respond in time"
                 : "the connection to "
                     + node
-                    + " was closed: the node has stopped, or this is not its --http address";
+                    + " was closed: the node has stopped, or this is not its --http address"
+                    + " (an HTTPS node needs --http-tls-trusted)";
     return NodeCallException.unreachable(message, cause);
   }
 

@@ -1,0 +1,48 @@
+package io.leasehold.harness.client;
+
+import static io.leasehold.harness.client.NodeTransport.optional;
+
+import io.leasehold.harness.wire.LeaseRow;
+import io.leasehold.harness.wire.Wire;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Lists a node's leases page by page. Immutable. */
+record LeasePages(NodeTransport node) {
+
+  private static final int PAGE_SIZE = 1_000;
+
+  /** An older node rejects the paging parameters, and is asked for all leases at once. */
+  CompletableFuture<List<LeaseRow>> all() {
+    return withPrefix("")
+        .exceptionallyCompose(
+            failure ->
+                NodeResponses.failure(node.at(), failure).status() == 400
+                    ? rows("/leases")
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  CompletableFuture<List<LeaseRow>> withPrefix(String prefix) {
+    return page(prefix, "", PAGE_SIZE)
+        .thenCompose(first -> collect(prefix, first, new ArrayList<>()));
+  }
+
+  CompletableFuture<List<LeaseRow>> page(String prefix, String after, int limit) {
+    return rows(
+        "/leases?limit=" + limit + optional("&after=", after) + optional("&prefix=", prefix));
+  }
+
+  private CompletableFuture<List<LeaseRow>> collect(
+      String prefix, List<LeaseRow> page, List<LeaseRow> all) {
+    all.addAll(page);
+    return page.size() < PAGE_SIZE
+        ? CompletableFuture.completedFuture(List.copyOf(all))
+        : page(prefix, page.get(page.size() - 1).name(), PAGE_SIZE)
+            .thenCompose(next -> collect(prefix, next, all));
+  }
+
+  private CompletableFuture<List<LeaseRow>> rows(String path) {
+    return node.call(node.request(path), text -> List.of(Wire.read(text, LeaseRow[].class)));
+  }
+}
