@@ -35,6 +35,7 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
   private static final int FORMAT_RETRIES = 5;
 
   private static final Duration FORMAT_RETRY_DELAY = Duration.ofMillis(200);
+  private static final Duration DEFERRED_RELEASE_POLL = Duration.ofMillis(100);
 
   /** The owner's calls that wait for this operation to end. */
   final List<Runnable> deferred = new ArrayList<>();
@@ -88,6 +89,9 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     void accept(Grant granted);
 
     void undo(long token);
+
+    /** Whether the store must keep a lost grant for now; see {@link ExternalHolder}. */
+    boolean hasDeferredRelease();
 
     void operationEnded(AcquireOperation ended, Runnable releases);
   }
@@ -174,7 +178,27 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
         && applied.reply() instanceof Reply.Confirmed;
   }
 
+  /** A request would end this owner's previous grant (correctness.md, P6), so none is sent yet. */
+  private void awaitDeferredRelease() {
+    long nowNanos = client.nowNanos();
+    callers.refuseEach(caller -> !caller.waits() || caller.isOverAt(nowNanos));
+    if (callers.isEmpty() || !releases.isEmpty()) {
+      refuse();
+      return;
+    }
+    state = State.PAUSING;
+    requesters = callers.copy();
+    cancelDeadline();
+    cancelNextTry();
+    endQueued();
+    nextTry = client.runtime().after(DEFERRED_RELEASE_POLL, this::sendRequest);
+  }
+
   private void sendRequest() {
+    if (holder.hasDeferredRelease()) {
+      awaitDeferredRelease();
+      return;
+    }
     if (client.session().isOverloaded()) {
       fail(failures.overloaded());
       return;

@@ -167,7 +167,7 @@ public final class LeaseClient {
     registry.forEach(LeaseState::providerClosed);
     List<Grant> ended = new ArrayList<>();
     List<Grant> toRelease = new ArrayList<>();
-    boolean keepSession = false;
+    boolean keepSession = registry.anyMatch(LeaseState::hasDeferredRelease);
     for (Grant grant : grants.all()) {
       if (!grant.holder().endForClose(grant)) {
         toRelease.add(grant); // its release has not reached the strand yet

@@ -5,6 +5,7 @@ import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,12 @@ final class LeaseRegistry {
         action.accept(state);
       }
     }
+  }
+
+  boolean anyMatch(Predicate<LeaseState> test) {
+    return entries.values().stream()
+        .map(Entry::get)
+        .anyMatch(state -> state != null && test.test(state));
   }
 
   private void removeForgotten() {

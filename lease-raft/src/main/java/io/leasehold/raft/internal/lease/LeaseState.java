@@ -9,6 +9,7 @@ import io.leasehold.raft.internal.runtime.Completion;
 import io.leasehold.raft.internal.session.CommandResult;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -29,6 +30,8 @@ final class LeaseState implements AcquireOperation.Owner {
   private volatile @Nullable Grant grant;
   private volatile boolean expiresOnClose;
   private volatile boolean keepsLostGrants;
+  private volatile boolean heldExternally;
+  private volatile @Nullable DeferredRelease deferredRelease;
   private @Nullable AcquireOperation operation;
   private CompletableFuture<Void> lastRelease = RELEASED;
 
@@ -56,6 +59,18 @@ final class LeaseState implements AcquireOperation.Owner {
   /** See {@link ManualRelease}. Safe on any thread. */
   void keepLostGrants() {
     keepsLostGrants = true;
+  }
+
+  /** See {@link ExternalHolder}. Safe on any thread. */
+  void holdExternally(boolean expireOnClose) {
+    heldExternally = true;
+    expiresOnClose = expireOnClose;
+  }
+
+  /** Safe on any thread. */
+  @Override
+  public boolean hasDeferredRelease() {
+    return deferredRelease != null;
   }
 
   /** Leaves the lease to expire when the provider closes. Safe on any thread. */
@@ -131,6 +146,7 @@ final class LeaseState implements AcquireOperation.Owner {
       forget(current);
       lastRelease = sendRelease(current.token());
     }
+    sendDeferredRelease();
     if (operation != null && !operation.deferred.isEmpty()) {
       operation.deferred.add(() -> release(null, future)); // also undoes the deferred acquires
     } else if (operation != null) {
@@ -251,6 +267,7 @@ final class LeaseState implements AcquireOperation.Owner {
   }
 
   void sessionLost() {
+    sendDeferredRelease(); // has no effect in the next session
     if (operation != null) {
       operation.sessionLost();
     }
@@ -273,22 +290,58 @@ final class LeaseState implements AcquireOperation.Owner {
     lose(
         grant,
         LeaseLost.Reason.UNREACHABLE,
-        "The local deadline passed without a renewal acknowledged by the store; check the network, the disks and whether this process was paused");
+        "The local deadline passed without a renewal acknowledged by the store; check the network, the disks and whether this process was paused",
+        true);
   }
 
   @Override
   public void lose(Grant lost, LeaseLost.Reason reason, String message) {
+    lose(lost, reason, message, false);
+  }
+
+  private void lose(Grant lost, LeaseLost.Reason reason, String message, boolean overdue) {
     if (!lost.end()) {
       return;
     }
     forget(lost);
     if (keepsLostGrants) {
       client.releaser().leaveToExpire(lost.token());
+    } else if (heldExternally) {
+      deferRelease(lost, overdue);
     }
     LeaseLost loss = new LeaseLost(name, owner, lost.token(), reason, message);
     client.lossLog().lost(loss);
     client.meters().lost(name, reason);
     client.losses().deliver(this, loss);
+  }
+
+  private record DeferredRelease(long token, Timer.Cancellable timer) {}
+
+  /** Only the margin remains of an overdue grant. Any other may have been renewed just now. */
+  private void deferRelease(Grant lost, boolean overdue) {
+    sendDeferredRelease();
+    long ttlNanos = (long) (lost.validityNanos() / (1 - client.config().margin()));
+    Duration delay = Duration.ofNanos(overdue ? ttlNanos - lost.validityNanos() : ttlNanos);
+    client.releaser().leaveToExpire(lost.token());
+    deferredRelease =
+        new DeferredRelease(lost.token(), client.runtime().after(delay, this::sendDeferredRelease));
+  }
+
+  private void sendDeferredRelease() {
+    DeferredRelease deferred = deferredRelease;
+    if (deferred != null) {
+      deferredRelease = null;
+      deferred.timer().cancel();
+      lastRelease = sendRelease(deferred.token());
+    }
+  }
+
+  /** The store has ended this grant, so there is nothing left to protect. */
+  void freed(long token) {
+    DeferredRelease deferred = deferredRelease;
+    if (deferred != null && deferred.token() == token) {
+      sendDeferredRelease();
+    }
   }
 
   void storeStopped(String why) {
@@ -298,6 +351,9 @@ final class LeaseState implements AcquireOperation.Owner {
   }
 
   void providerClosed() {
+    if (!expiresOnClose) {
+      sendDeferredRelease();
+    }
     if (operation != null) {
       operation.providerClosed();
     }

@@ -15,6 +15,6 @@ public final class ManualRelease {
    * @param lease a handle from an embedded node or a remote client
    */
   public static void enable(Lease lease) {
-    ((RaftLease) lease).keepLostGrants();
+    ((RaftLease) lease).state().keepLostGrants();
   }
 }

@@ -78,8 +78,8 @@ final class RaftLease implements Lease {
     state.expireOnClose();
   }
 
-  void keepLostGrants() {
-    state.keepLostGrants();
+  LeaseState state() {
+    return state;
   }
 
   @Override

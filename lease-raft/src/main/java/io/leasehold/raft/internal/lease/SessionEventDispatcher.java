@@ -124,15 +124,7 @@ final class SessionEventDispatcher implements SessionListener {
           "The lease is now held by '%s' on node %s"
               .formatted(takenOver.by().owner(), takenOver.by().node()));
     } else if (event instanceof Event.Revoked revoked) {
-      lose(
-          revoked.name(),
-          revoked.holder().owner(),
-          revoked.token(),
-          LeaseLost.Reason.REVOKED,
-          "An operator revoked the lease: " + revoked.reason());
-      if (!revoked.freed()) {
-        client.releaser().releaseInBackground(revoked.name(), revoked.token());
-      }
+      revoked(revoked);
     } else if (event instanceof Event.Skipped skipped) {
       LeaseState state = registry.find(skipped.name(), skipped.holder().owner());
       if (state != null) {
@@ -149,11 +141,27 @@ final class SessionEventDispatcher implements SessionListener {
     }
   }
 
+  private void revoked(Event.Revoked event) {
+    String owner = event.holder().owner();
+    String message = "An operator revoked the lease: " + event.reason();
+    if (event.freed()) {
+      lose(event.name(), owner, event.token(), LeaseLost.Reason.REVOKED, message);
+      return;
+    }
+    LeaseState state = registry.find(event.name(), owner);
+    if (state != null) {
+      state.lose(event.token(), LeaseLost.Reason.REVOKED, message);
+    }
+    client.releaser().releaseInBackground(event.name(), event.token());
+  }
+
+  /** Reports a grant that the store no longer has. */
   private void lose(
       String name, String owner, long token, LeaseLost.Reason reason, String message) {
     LeaseState state = registry.find(name, owner);
     if (state != null) {
       state.lose(token, reason, message);
+      state.freed(token);
     }
   }
 }

@@ -1,0 +1,32 @@
+package io.leasehold.raft.internal.lease;
+
+import io.leasehold.Lease;
+
+/**
+ * For a lease that this process renews for another, which relies on the remaining time that it last
+ * read and may not learn of a loss before then (correctness.md, P25).
+ */
+public final class ExternalHolder {
+
+  private ExternalHolder() {}
+
+  /**
+   * Keeps a lost grant in the store until its TTL has elapsed or {@link Lease#release()} is called.
+   * Until then, this owner's acquires wait or are refused, like anyone else's. The handles of other
+   * providers support only {@code expireOnClose}.
+   *
+   * @param expireOnClose like {@link Lease#expireOnClose()}, but a later call can undo it
+   */
+  public static void protect(Lease lease, boolean expireOnClose) {
+    if (lease instanceof RaftLease raft) {
+      raft.state().holdExternally(expireOnClose);
+    } else if (expireOnClose) {
+      lease.expireOnClose();
+    }
+  }
+
+  /** Whether a lost grant is being kept. */
+  public static boolean awaitsRelease(Lease lease) {
+    return lease instanceof RaftLease raft && raft.state().hasDeferredRelease();
+  }
+}
