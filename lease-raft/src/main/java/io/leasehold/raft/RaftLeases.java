@@ -12,6 +12,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
+import io.leasehold.raft.internal.hold.Holds;
 import io.leasehold.raft.internal.lease.WarmUp;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.runtime.JvmExitBlocker;
@@ -60,6 +61,7 @@ public final class RaftLeases implements LeaseProvider {
   private final ClientRuntime runtime;
   private final ClientProvider provider;
   private final HealthCheck healthCheck;
+  private final Optional<Holds> holds;
 
   /**
    * @param closedLast the provider's resources, in closing order
@@ -74,10 +76,12 @@ public final class RaftLeases implements LeaseProvider {
     this(
         store,
         new ClientProvider(
-            new LocalTransport(store), runtime, newSessionIds, settings, meters, closedLast));
+            new LocalTransport(store), runtime, newSessionIds, settings, meters, closedLast),
+        Optional.empty());
   }
 
-  private RaftLeases(LeaseStore store, ClientProvider provider) {
+  private RaftLeases(LeaseStore store, ClientProvider provider, Optional<Holds> holds) {
+    this.holds = holds;
     this.store = store;
     this.runtime = provider.runtime();
     this.provider = provider;
@@ -353,6 +357,10 @@ public final class RaftLeases implements LeaseProvider {
     return store.watch(new LeaderWatcher(runtime.callbacks(), handler));
   }
 
+  Optional<Holds> holds() {
+    return holds;
+  }
+
   boolean isClosed() {
     return provider.isClosed();
   }
@@ -428,18 +436,21 @@ public final class RaftLeases implements LeaseProvider {
       assembly.closeLast(timer);
       ClientRuntime runtime = assembly.startRuntime(timer, callbacks, store::abort);
       assembly.closeLast(JvmExitBlocker.start(store.node()));
+      SecureRandom random = new SecureRandom();
+      Holds holds = new Holds(config.cluster(), store, runtime, config.clientSettings(), random);
+      assembly.closeFirst(holds);
       ClientProvider provider =
           assembly.startProvider(
               new LocalTransport(store),
               runtime,
-              RandomSessionIds.create(new SecureRandom()),
+              RandomSessionIds.create(random),
               config.clientSettings(),
               metrics,
               shutdownHook);
       SystemClocks.detectSuspends(timer, provider.client()::distrustClock)
           .ifPresent(assembly::closeFirst);
       WarmUp.run(); // while the replica looks for a leader
-      return new RaftLeases(store, provider);
+      return new RaftLeases(store, provider, Optional.of(holds));
     }
 
     private ClientMetrics measure(StoreNode store, ProviderAssembly assembly) {

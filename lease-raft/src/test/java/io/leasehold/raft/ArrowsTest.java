@@ -80,6 +80,8 @@ final class ArrowsTest {
           .definedBy("io.leasehold.raft.internal.remote")
           .layer("lease")
           .definedBy("io.leasehold.raft.internal.lease")
+          .layer("hold")
+          .definedBy("io.leasehold.raft.internal.hold")
           .layer("session")
           .definedBy("io.leasehold.raft.internal.session")
           .layer("transport")
@@ -100,12 +102,14 @@ final class ArrowsTest {
           .mayOnlyBeAccessedByLayers("raft", "network")
           .whereLayer("lease")
           .mayOnlyBeAccessedByLayers("raft")
+          .whereLayer("hold")
+          .mayOnlyBeAccessedByLayers("raft")
           .whereLayer("session")
-          .mayOnlyBeAccessedByLayers("raft", "remote", "lease")
+          .mayOnlyBeAccessedByLayers("raft", "hold", "remote", "lease")
           .whereLayer("transport")
           .mayOnlyBeAccessedByLayers("raft", "remote", "lease", "session")
           .whereLayer("runtime")
-          .mayOnlyBeAccessedByLayers("raft", "remote", "lease", "session", "transport");
+          .mayOnlyBeAccessedByLayers("raft", "remote", "lease", "hold", "session", "transport");
 
   @ArchTest
   static final ArchRule clientReachesTheStoreOnlyThroughTheTransport =

@@ -23,6 +23,7 @@ import io.leasehold.store.core.Session;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Ticker;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -238,7 +239,15 @@ public final class ManualStore implements LeaseStore {
 
   @Override
   public StoreFigures figures() {
-    return StoreFigures.NONE;
+    return new StoreFigures(
+        0,
+        table.state().leases(),
+        table.state().sessions(),
+        Duration.ZERO,
+        0,
+        Duration.ZERO,
+        Duration.ZERO,
+        StoreFigures.DiskUse.NOT_MEASURED);
   }
 
   @Override

@@ -1,7 +1,5 @@
 package io.leasehold.raft.internal.session;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
@@ -11,12 +9,10 @@ import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
-import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A store session for one timed lease. It sends no heartbeats, so the lease expires one TTL after
@@ -27,10 +23,6 @@ public final class TimedSession {
 
   /** The longest that the store keeps a session without a lease. One with a lease always stays. */
   private static final Duration TTL_MAX = Duration.ofMinutes(1);
-
-  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(500);
-  private static final long BACKOFF_MILLIS = 10;
-  private static final int BACKOFF_DOUBLINGS = 5;
 
   private final ClientRuntime runtime;
   private final Transport transport;
@@ -50,8 +42,7 @@ public final class TimedSession {
 
   /** Opens the session, retrying while it is still wanted. */
   public CompletableFuture<Void> open(BooleanSupplier wanted) {
-    return new Request(List.of(new Command.OpenSession(transport.node(), ttl.toNanos())), wanted)
-        .start()
+    return request(List.of(new Command.OpenSession(transport.node(), ttl.toNanos())), wanted)
         .thenAccept(
             reply -> {
               if (reply.status() != BatchReply.Status.APPLIED) {
@@ -68,7 +59,7 @@ public final class TimedSession {
    * @return one reply per command; none if the session has expired
    */
   public CompletableFuture<List<Reply>> send(List<Command> commands) {
-    return new Request(commands, () -> true).start().thenApply(BatchReply::replies);
+    return request(commands, () -> true).thenApply(BatchReply::replies);
   }
 
   /** Ends the session and releases its lease. */
@@ -76,50 +67,18 @@ public final class TimedSession {
     return send(List.of(new Command.CloseSession()));
   }
 
-  private final class Request {
-    private final Batch batch;
-    private final BooleanSupplier wanted;
-    private final CompletableFuture<BatchReply> response = new CompletableFuture<>();
-    private Timer.Cancellable retry = () -> {};
-    private int attempts;
+  private CompletableFuture<BatchReply> request(List<Command> commands, BooleanSupplier wanted) {
+    Batch batch = Batch.of(id, ++sequence, commands);
+    return RetriedBatch.send(
+            runtime,
+            attempt -> transport.propose(batch, attempt),
+            () -> !runtime.isClosing() && wanted.getAsBoolean())
+        .thenApply(reply -> reply.orElseThrow(TimedSession::unconfirmed));
+  }
 
-    Request(List<Command> commands, BooleanSupplier wanted) {
-      this.batch = Batch.of(id, ++sequence, commands);
-      this.wanted = wanted;
-    }
-
-    CompletableFuture<BatchReply> start() {
-      attempt();
-      return response;
-    }
-
-    private void attempt() {
-      if (runtime.isClosing() || !wanted.getAsBoolean()) {
-        // Only a closing provider still has a caller to report to.
-        response.completeExceptionally(
-            new LeaseIndeterminateException(
-                "Request for a timed lease was not confirmed: " + ClientRuntime.CLOSED));
-        return;
-      }
-      int attempt = attempts++;
-      retry = runtime.after(ATTEMPT_TIMEOUT, this::attempt);
-      var unused =
-          completedFuture(batch)
-              .thenCompose(sent -> transport.propose(sent, attempt))
-              .whenComplete((reply, failure) -> runtime.run(() -> onAttemptEnd(attempt, reply)));
-    }
-
-    private void onAttemptEnd(int attempt, @Nullable BatchReply reply) {
-      if (reply != null) {
-        retry.cancel();
-        response.complete(reply);
-      } else if (!response.isDone() && attempt == attempts - 1) {
-        retry.cancel();
-        retry =
-            runtime.after(
-                Duration.ofMillis(BACKOFF_MILLIS << Math.min(attempt, BACKOFF_DOUBLINGS)),
-                this::attempt);
-      }
-    }
+  /** Only a closing provider still has a caller to report to. */
+  private static LeaseIndeterminateException unconfirmed() {
+    return new LeaseIndeterminateException(
+        "Request for a timed lease was not confirmed: " + ClientRuntime.CLOSED);
   }
 }

@@ -1,0 +1,113 @@
+package io.leasehold.raft.internal.hold;
+
+import static java.util.Objects.requireNonNull;
+
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.session.RetriedBatch;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.core.Batch;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.SessionId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * Numbers and sends the batches of holds. Members share no counter, so a batch's number is one more
+ * than a log index that its sender has seen applied. A reply to number n, even a stored reply to
+ * another member's batch, thus proves a renewal that was sent after entry n - 1 (correctness.md,
+ * P24). Confined to the strand.
+ */
+final class HoldBatches {
+
+  /** Has no effect, because its session does not exist. Its reply has the index of its entry. */
+  private static final Batch BARRIER = Batch.of(new SessionId(0, 0), 1, List.of());
+
+  private final LeaseStore store;
+  private final ClientRuntime runtime;
+  private final Set<CompletableFuture<?>> closes = new HashSet<>();
+
+  /** Requests that arrived after the current barrier was sent, and so need the next one. */
+  private final List<Request> waiting = new ArrayList<>();
+
+  private boolean barrierInFlight;
+
+  HoldBatches(LeaseStore store, ClientRuntime runtime) {
+    this.store = store;
+    this.runtime = runtime;
+  }
+
+  private record Request(BooleanSupplier wanted, LongConsumer next) {}
+
+  /** Supplies the index of an entry that was proposed after this call. */
+  void afterBarrier(BooleanSupplier wanted, LongConsumer next) {
+    waiting.add(new Request(wanted, next));
+    sendBarrier();
+  }
+
+  private void sendBarrier() {
+    if (barrierInFlight || waiting.isEmpty()) {
+      return;
+    }
+    barrierInFlight = true;
+    List<Request> covered = List.copyOf(waiting);
+    waiting.clear();
+    runtime.continueWith(
+        send(BARRIER, () -> covered.stream().anyMatch(each -> each.wanted().getAsBoolean())),
+        (reply, never) -> {
+          barrierInFlight = false;
+          requireNonNull(reply)
+              .ifPresent(applied -> covered.forEach(each -> each.next().accept(applied.index())));
+          sendBarrier();
+        });
+  }
+
+  /**
+   * Sends commands, and retries while they are wanted.
+   *
+   * @param index the index of an applied entry, or 0 to open the session
+   */
+  void sendAfter(
+      long index,
+      SessionId session,
+      List<Command> commands,
+      BooleanSupplier wanted,
+      Consumer<BatchReply> next) {
+    runtime.continueWith(
+        send(Batch.of(session, index + 1, commands), wanted),
+        (reply, never) -> requireNonNull(reply).ifPresent(next));
+  }
+
+  /**
+   * Ends a session and its claim. The batch outranks all others in flight, and leaves no stored
+   * reply.
+   *
+   * @return completes with whether the store confirmed it in time
+   */
+  CompletableFuture<Boolean> close(SessionId session, Duration retryFor) {
+    long endNanos = runtime.nowNanos() + retryFor.toNanos();
+    Batch batch = Batch.of(session, Long.MAX_VALUE, List.of(new Command.CloseSession()));
+    CompletableFuture<Boolean> closed =
+        send(batch, () -> runtime.nowNanos() - endNanos < 0).thenApply(Optional::isPresent);
+    closes.add(closed);
+    return closed.whenComplete((confirmed, never) -> closes.remove(closed));
+  }
+
+  /** Completes once the closes in flight have ended. */
+  CompletableFuture<Void> closesEnded() {
+    return CompletableFuture.allOf(closes.toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<Optional<BatchReply>> send(Batch batch, BooleanSupplier wanted) {
+    return RetriedBatch.send(
+        runtime, attempt -> store.proposeCombined(batch, attempt, Duration.ZERO), wanted);
+  }
+}

@@ -1,0 +1,37 @@
+package io.leasehold.raft.internal.hold;
+
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.time.DurationText;
+import java.time.Duration;
+
+/** The components that all holds of a member share. */
+record HoldContext(
+    String cluster,
+    LeaseStore store,
+    ClientRuntime runtime,
+    ClientSettings settings,
+    HoldBatches batches) {
+
+  /** Describes a timeout, with its likely remedy. */
+  String unanswered(String action, String lease, Duration timeout) {
+    return "The request to %s lease '%s' got no response within %s: %s"
+        .formatted(
+            action,
+            lease,
+            DurationText.of(timeout),
+            store
+                .status()
+                .waitsFor()
+                .orElse("try another member, and check that a majority is running and reachable"));
+  }
+
+  /** The margin also applies to the wait, which the caller measures with another clock. */
+  Hold confirmed(HoldId id, long waitedNanos) {
+    return new Hold(
+        id.text(),
+        id.token(),
+        Duration.ofNanos(settings.validityNanos(id.ttl().plusNanos(waitedNanos))));
+  }
+}

@@ -1,0 +1,288 @@
+package io.leasehold.raft.internal.hold;
+
+import io.leasehold.LeaseException;
+import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseUnavailableException;
+import io.leasehold.Subscription;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.raft.internal.session.ClientSettings;
+import io.leasehold.store.LeaseStore;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Event;
+import io.leasehold.store.core.Reply;
+import io.leasehold.store.core.SessionId;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Acquires, renews and releases leases for callers outside this process. Each hold is a store
+ * session that derives from its secret id, so a member keeps nothing between requests. Thread-safe.
+ *
+ * <p>Futures complete on the strand, so their dependents must not block. They fail with a {@link
+ * LeaseException}.
+ */
+public final class Holds implements AutoCloseable {
+
+  /**
+   * The store's session count at which acquires are rejected. The rest is left to other clients.
+   */
+  public static final int SESSIONS_MAX = 20_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Holds.class);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+  private final HoldContext context;
+  private final ClientRuntime runtime;
+  private final HoldBatches batches;
+  private final Random secrets;
+
+  /** Also read by the apply thread. The other mutable state is confined to the strand. */
+  private final Map<SessionId, HoldAcquisition> acquisitions = new ConcurrentHashMap<>();
+
+  /** The pending renewals and releases. */
+  private final Set<CompletableFuture<?>> calls = new LinkedHashSet<>();
+
+  private @Nullable Subscription events;
+  private @Nullable String stopReason;
+
+  /**
+   * @param secrets must be cryptographically strong
+   */
+  public Holds(
+      String cluster,
+      LeaseStore store,
+      ClientRuntime runtime,
+      ClientSettings settings,
+      Random secrets) {
+    this.runtime = runtime;
+    this.secrets = secrets;
+    this.batches = new HoldBatches(store, runtime);
+    this.context = new HoldContext(cluster, store, runtime, settings, batches);
+  }
+
+  /**
+   * Requests a lease as a new holder. Cancelling the future withdraws the request.
+   *
+   * @return empty if another holder has the lease after {@code maxWait}
+   */
+  public CompletableFuture<Optional<Hold>> acquire(LeaseSettings lease, Duration maxWait) {
+    HoldId id = HoldId.generate(secrets, lease.ttl());
+    return admit(
+        result -> {
+          if (context.store().figures().sessions() >= SESSIONS_MAX) {
+            result.completeExceptionally(
+                new LeaseUnavailableException(
+                    "Caller renewal needs a session, and the store already has %s; release other holds, or let the node renew lease '%s'"
+                        .formatted(SESSIONS_MAX, lease.name())));
+            return;
+          }
+          HoldAcquisition acquisition = new HoldAcquisition(context, id, lease, maxWait, result);
+          acquisitions.put(acquisition.session(), acquisition);
+          runtime.continueWith(
+              result, (hold, failure) -> acquisitions.remove(acquisition.session()));
+          acquisition.start();
+        });
+  }
+
+  /**
+   * Renews a hold. Cancelling the future stops the retries.
+   *
+   * @return empty if the hold is unknown or has ended, which is final
+   */
+  public CompletableFuture<Optional<Hold>> renew(String name, String holdId) {
+    HoldId id = HoldId.parse(holdId).orElse(null);
+    if (id == null) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    return call(
+        "renew",
+        name,
+        id.session(context.cluster(), name),
+        List.of(),
+        reply -> id.isHeldIn(reply) ? Optional.of(context.confirmed(id, 0)) : Optional.empty());
+  }
+
+  /**
+   * Releases a hold, even a revoked one.
+   *
+   * @return false if the hold is unknown or had already ended
+   */
+  public CompletableFuture<Boolean> release(String name, String holdId) {
+    HoldId id = HoldId.parse(holdId).orElse(null);
+    if (id == null) {
+      return CompletableFuture.completedFuture(false);
+    }
+    SessionId session = id.session(context.cluster(), name);
+    // The session closes separately, so that a retry of the release still finds its reply.
+    return call(
+        "release",
+        name,
+        session,
+        List.of(new Command.Release(name, id.token())),
+        reply -> {
+          if (reply.status() == BatchReply.Status.APPLIED && reply.heldDigest() == 0) {
+            var unused = batches.close(session, context.settings().requestTimeout());
+          }
+          return reply.replies().contains(new Reply.Released(id.token()));
+        });
+  }
+
+  private <T> CompletableFuture<T> call(
+      String action,
+      String name,
+      SessionId session,
+      List<Command> commands,
+      Function<BatchReply, T> outcome) {
+    Duration limit = context.settings().requestTimeout();
+    return admit(
+        result -> {
+          calls.add(result);
+          Timer.Cancellable timeout =
+              runtime.after(
+                  limit,
+                  () ->
+                      result.completeExceptionally(
+                          new LeaseIndeterminateException(
+                              context.unanswered(action, name, limit))));
+          runtime.continueWith(
+              result,
+              (value, failure) -> {
+                timeout.cancel();
+                calls.remove(result);
+              });
+          BooleanSupplier wanted = () -> !result.isDone();
+          batches.afterBarrier(
+              wanted,
+              index ->
+                  apply(
+                      index,
+                      session,
+                      commands,
+                      wanted,
+                      reply -> result.complete(outcome.apply(reply))));
+        });
+  }
+
+  /** Sends commands again with a higher number if a concurrent batch has displaced them. */
+  private void apply(
+      long index,
+      SessionId session,
+      List<Command> commands,
+      BooleanSupplier wanted,
+      Consumer<BatchReply> next) {
+    batches.sendAfter(
+        index,
+        session,
+        commands,
+        wanted,
+        reply -> {
+          boolean executed =
+              reply.status() == BatchReply.Status.APPLIED
+                  && reply.replies().size() >= commands.size();
+          if (executed || reply.status() == BatchReply.Status.SESSION_UNKNOWN) {
+            next.accept(reply);
+          } else {
+            apply(reply.index(), session, commands, wanted, next);
+          }
+        });
+  }
+
+  private <T> CompletableFuture<T> admit(Consumer<CompletableFuture<T>> start) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    runtime.run(
+        () -> {
+          if (stopReason != null) {
+            result.completeExceptionally(new LeaseUnavailableException(stopReason));
+          } else if (calls.size() >= context.settings().callsMax()) {
+            result.completeExceptionally(
+                new LeaseUnavailableException(
+                    "This member has %s pending renewals and releases; try another member, or raise calls-max"
+                        .formatted(calls.size())));
+          } else if (!result.isDone()) {
+            if (events == null) { // most members never serve a hold
+              events = context.store().watch(new Events());
+            }
+            start.accept(result);
+          }
+        });
+    return result;
+  }
+
+  /**
+   * Fails all pending and later requests. Granted holds are not affected.
+   *
+   * @return completes once the waiters have left their queues
+   */
+  public CompletableFuture<Void> stop(String why) {
+    String message = "This member has stopped, so send the request to another: " + why;
+    CompletableFuture<Void> stopped = new CompletableFuture<>();
+    runtime.run(
+        () -> {
+          stopReason = message;
+          if (events != null) {
+            events.close();
+          }
+          acquisitions.values().forEach(each -> each.abort(message));
+          List.copyOf(calls)
+              .forEach(
+                  each -> each.completeExceptionally(new LeaseIndeterminateException(message)));
+          runtime.continueWith(batches.closesEnded(), (ended, never) -> stopped.complete(null));
+        });
+    return stopped;
+  }
+
+  /** Stops, and blocks for at most a second. Call this before the store closes. */
+  @Override
+  public void close() {
+    try {
+      stop(ClientRuntime.CLOSED).get(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.info(
+          "No quorum confirmed that this member's waiters have left; they expire after their TTL");
+    }
+  }
+
+  private final class Events implements LeaseStore.Watcher {
+
+    @Override
+    public void applied(long index, List<Event> applied) {
+      for (Event event : applied) {
+        HoldAcquisition acquisition = acquisitions.get(event.holder().session());
+        if (acquisition != null) {
+          runtime.run(() -> acquisition.changedAt(index));
+        }
+      }
+    }
+
+    @Override
+    public void replaced(long index) {
+      runtime.run(() -> acquisitions.values().forEach(each -> each.changedAt(index)));
+    }
+
+    @Override
+    public void stopped(String why) {
+      var unused = stop(why);
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.leasehold.raft.internal.session;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.store.core.BatchReply;
+import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Retries one batch under the same sequence number. Confined to the strand. */
+public final class RetriedBatch {
+
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(500);
+  private static final long BACKOFF_MILLIS = 10;
+  private static final int BACKOFF_DOUBLINGS = 5;
+
+  private final ClientRuntime runtime;
+  private final IntFunction<CompletionStage<BatchReply>> propose;
+  private final BooleanSupplier wanted;
+  private final CompletableFuture<Optional<BatchReply>> response = new CompletableFuture<>();
+  private Timer.Cancellable retry = () -> {};
+  private int attempts;
+
+  private RetriedBatch(
+      ClientRuntime runtime,
+      IntFunction<CompletionStage<BatchReply>> propose,
+      BooleanSupplier wanted) {
+    this.runtime = runtime;
+    this.propose = propose;
+    this.wanted = wanted;
+  }
+
+  /**
+   * Makes attempts until the store responds.
+   *
+   * @param propose makes the attempt with the given number
+   * @param wanted checked before each attempt
+   * @return completes on the strand; empty if the batch was no longer wanted
+   */
+  public static CompletableFuture<Optional<BatchReply>> send(
+      ClientRuntime runtime,
+      IntFunction<CompletionStage<BatchReply>> propose,
+      BooleanSupplier wanted) {
+    RetriedBatch batch = new RetriedBatch(runtime, propose, wanted);
+    batch.attempt();
+    return batch.response;
+  }
+
+  private void attempt() {
+    if (!wanted.getAsBoolean()) {
+      response.complete(Optional.empty());
+      return;
+    }
+    int attempt = attempts++;
+    retry = runtime.after(ATTEMPT_TIMEOUT, this::attempt);
+    var unused =
+        completedFuture(attempt)
+            .thenCompose(propose::apply)
+            .whenComplete((reply, failure) -> runtime.run(() -> onAttemptEnd(attempt, reply)));
+  }
+
+  private void onAttemptEnd(int attempt, @Nullable BatchReply reply) {
+    if (reply != null) {
+      retry.cancel();
+      response.complete(Optional.of(reply));
+    } else if (!response.isDone() && attempt == attempts - 1) {
+      retry.cancel();
+      retry =
+          runtime.after(
+              Duration.ofMillis(BACKOFF_MILLIS << Math.min(attempt, BACKOFF_DOUBLINGS)),
+              this::attempt);
+    }
+  }
+}

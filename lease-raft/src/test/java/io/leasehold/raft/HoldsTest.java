@@ -1,0 +1,213 @@
+package io.leasehold.raft;
+
+import static io.leasehold.raft.Stage.PRINTER;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.leasehold.LeaseIndeterminateException;
+import io.leasehold.LeaseSettings;
+import io.leasehold.LeaseUnavailableException;
+import io.leasehold.raft.internal.hold.Hold;
+import io.leasehold.raft.internal.hold.Holds;
+import io.leasehold.store.core.BatchReply;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+final class HoldsTest {
+
+  private static final LeaseSettings LEASE = Stage.settings("a");
+  private static final Duration WAIT = Duration.ofMinutes(1);
+
+  private final HoldMembers members = new HoldMembers();
+  private final ManualStore store = members.store;
+  private final Holds n1 = members.start("shop");
+  private final Holds n2 = members.start("shop");
+
+  @Test
+  void holdExpiresOneTtlAfterItsLastRenewalThroughAnyMember() {
+    Hold hold = acquire();
+    n1.close();
+    members.advance(2_000);
+    assertThat(hold.validity()).isEqualTo(Stage.LIFE);
+    assertThat(renew(hold)).contains(hold);
+
+    members.advance(2_999);
+    assertThat(members.lease()).isPresent();
+    members.advance(1);
+    assertThat(members.lease()).isEmpty();
+    assertThat(renew(hold)).isEmpty();
+  }
+
+  @Test
+  void acquiresOfOneOwnerExcludeEachOtherUnlessTheyReclaim() {
+    Hold first = acquire();
+    assertThat(done(n1.acquire(LEASE, Duration.ZERO))).isEmpty();
+    assertThat(members.sessions()).isOne();
+
+    Hold second = done(n1.acquire(LEASE.withReclaim(true), Duration.ZERO)).orElseThrow();
+    assertThat(renew(first)).isEmpty();
+    assertThat(done(n2.release(PRINTER, first.id()))).isFalse();
+    assertThat(done(n2.release(PRINTER, second.id()))).isTrue();
+    assertThat(members.sessions()).isZero();
+  }
+
+  @Test
+  void idWorksOnlyUnalteredAndForItsLeaseAndCluster() {
+    Hold hold = acquire();
+    String id = hold.id();
+    members.advance(2_000);
+    String longerTtl = id.substring(0, 32) + "%016x".formatted(WAIT.toNanos()) + id.substring(48);
+    for (String other :
+        List.of(
+            "",
+            "?",
+            "0".repeat(32) + id.substring(32),
+            longerTtl,
+            id.substring(0, 48) + "0".repeat(16))) {
+      assertThat(done(n2.renew(PRINTER, other))).isEmpty();
+      assertThat(done(n2.release(PRINTER, other))).isFalse();
+    }
+    assertThat(done(n2.renew("scanner", id))).isEmpty();
+    assertThat(done(n2.release("scanner", id))).isFalse();
+    assertThat(done(members.start("restored").renew(PRINTER, id))).isEmpty();
+
+    assertThat(members.sessions()).isOne();
+    assertThat(hold + " " + members.lease().orElseThrow()).doesNotContain(id.substring(0, 16));
+    members.advance(1_000);
+    assertThat(members.lease()).isEmpty();
+  }
+
+  @Test
+  void idAndSessionKeepTheirFormats() {
+    assertThat(acquire().id())
+        .isEqualTo("bb1ad57319b89cd868fb0e6f684df99200000000b2d05e000000000000000001");
+    assertThat(members.lease().orElseThrow().holder().session())
+        .hasToString("1176f2d8a042639428d3178900000000");
+  }
+
+  @Test
+  void safelyRevokedHoldStaysUntilItsCallerReleasesIt() {
+    Hold hold = acquire();
+    members.revoke(hold.fencingToken(), false);
+    assertThat(renew(hold)).isEmpty();
+    members.advance(2_900);
+
+    assertThat(done(n2.release(PRINTER, hold.id()))).isTrue();
+    assertThat(members.lease()).isEmpty();
+  }
+
+  @Test
+  void waiterKeepsItsPlaceBeyondItsTtlAndTheMarginCoversTheWait() {
+    Hold first = acquire();
+    var waiter = n2.acquire(LEASE, WAIT);
+    for (int i = 0; i < 5; i++) {
+      members.advance(1_500);
+      assertThat(renew(first)).isPresent();
+    }
+    assertThat(done(n1.release(PRINTER, first.id()))).isTrue();
+
+    assertThat(done(waiter).orElseThrow().validity()).hasMillis((7_500 + 3_000) * 8 / 10);
+    members.advance(2_999);
+    assertThat(members.lease()).isPresent();
+    members.advance(1);
+    assertThat(members.lease()).isEmpty();
+  }
+
+  @Test
+  void waitersLeaveOnTimeoutCancellationAndClose() {
+    acquire();
+    var timedOut = n1.acquire(LEASE, Duration.ofMillis(1_500));
+    var cancelled = n1.acquire(LEASE, WAIT);
+    var closed = n2.acquire(LEASE, WAIT);
+    members.advance(1_499);
+    assertThat(members.lease().orElseThrow().queue()).hasSize(3);
+
+    members.advance(1);
+    cancelled.cancel(false);
+    n2.close();
+
+    assertThat(done(timedOut)).isEmpty();
+    assertFails(closed, LeaseIndeterminateException.class);
+    assertFails(n2.acquire(LEASE, WAIT), LeaseUnavailableException.class);
+    assertThat(members.sessions()).isOne();
+  }
+
+  @Test
+  void unansweredAcquireIsUndone() {
+    store.holdBack();
+    var attempt = n1.acquire(LeaseSettings.of(PRINTER, "a", WAIT), Duration.ZERO);
+    store.next().applyAndAnswer();
+    store.next().apply();
+    members.advance(HoldMembers.REQUEST_TIMEOUT.toMillis());
+    assertFails(attempt, LeaseIndeterminateException.class);
+    assertThat(members.lease()).isPresent();
+
+    store.goOn();
+    assertThat(members.sessions()).isZero();
+  }
+
+  @Test
+  void renewalDoesNotShareABarrierThatPrecededIt() {
+    Hold hold = acquire();
+    store.holdBack();
+    var early = n2.renew(PRINTER, hold.id());
+    ManualStore.Proposal barrier = store.next();
+    BatchReply shared = barrier.apply();
+    var other = n1.renew(PRINTER, hold.id());
+    store.next().answer(shared); // as if both barriers had been in one entry
+    store.next().applyAndAnswer();
+    members.advance(400);
+
+    var late = n2.renew(PRINTER, hold.id());
+    barrier.answer(shared);
+    store.goOn();
+
+    assertThat(List.of(early, other, late)).allMatch(each -> done(each).isPresent());
+    members.advance(2_999);
+    assertThat(members.lease()).isPresent();
+  }
+
+  @Test
+  void releaseIsRepeatedIfARenewalTookItsNumber() {
+    Hold hold = acquire();
+    store.holdBack();
+    var unusedFirst = n1.renew(PRINTER, hold.id());
+    var renewal = n1.renew(PRINTER, hold.id());
+    var release = n1.release(PRINTER, hold.id());
+    store.goOn();
+
+    assertThat(done(renewal)).isPresent();
+    assertThat(done(release)).isTrue();
+  }
+
+  @Test
+  void sessionLimitRejectsAcquiresButNotRenewals() {
+    for (int i = 1; i < Holds.SESSIONS_MAX; i++) {
+      var unused = store.new OtherNode("client", i);
+    }
+    Hold last = acquire();
+
+    assertFails(n1.acquire(LEASE, WAIT), LeaseUnavailableException.class);
+    assertThat(renew(last)).isPresent();
+  }
+
+  private Hold acquire() {
+    return done(n1.acquire(LEASE, Duration.ZERO)).orElseThrow();
+  }
+
+  private Optional<Hold> renew(Hold hold) {
+    return done(n2.renew(PRINTER, hold.id()));
+  }
+
+  private static <T> T done(CompletableFuture<T> future) {
+    assertThat(future).isDone();
+    return future.join();
+  }
+
+  private static void assertFails(CompletableFuture<?> future, Class<? extends Throwable> type) {
+    assertThatThrownBy(() -> done(future)).hasCauseInstanceOf(type);
+  }
+}
