@@ -48,7 +48,8 @@ final class Load implements AutoCloseable {
     for (int at = number; !over; ) {
       NodeClient node = nodes.get(at % nodes.size());
       try {
-        if (NodeClient.await(node.acquire(lease, "load", TTL, Duration.ZERO)).acquired()) {
+        if (NodeClient.await(node.acquireUntilShutdown(lease, "load", TTL, Duration.ZERO))
+            .acquired()) {
           NodeClient.await(node.release(lease, "load"));
           served();
         }

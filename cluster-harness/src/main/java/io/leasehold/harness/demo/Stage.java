@@ -112,7 +112,7 @@ final class Stage {
 
   /** Has a node's owner ask for a lease. */
   CompletableFuture<AcquireAnswer> acquire(String node, String lease, Duration ttl, Duration wait) {
-    return node(node).acquire(lease, owner(node), ttl, wait);
+    return node(node).acquireUntilShutdown(lease, owner(node), ttl, wait);
   }
 
   /** Has a node's owner release a lease. */

@@ -58,7 +58,7 @@ final class Load {
       return;
     }
     NodeClient client = playground.client(id);
-    CompletableFuture<AcquireAnswer> answer = client.acquire(lease, "load", TTL, WAIT);
+    CompletableFuture<AcquireAnswer> answer = client.acquireUntilShutdown(lease, "load", TTL, WAIT);
     var unused =
         answer.whenComplete(
             (got, failure) ->

@@ -93,7 +93,9 @@ final class PageActions {
       throw Refusal.unavailable(Waits.MAX + " acquires are already waiting");
     }
     CompletableFuture<AcquireAnswer> answer =
-        playground.client(id).acquire(claim.name(), claim.owner(), fields.duration("ttl"), wait);
+        playground
+            .client(id)
+            .acquireUntilShutdown(claim.name(), claim.owner(), fields.duration("ttl"), wait);
     waits.add(claim);
     Once told = new Once();
     var unusedTimer = timer.schedule(ANSWER_MAX, () -> tellWaiting(exchange, claim, told, answer));
@@ -185,7 +187,7 @@ final class PageActions {
         answer ->
             Quoted.text(name)
                 + (answer.revoked()
-                    ? " was revoked; its holder is being notified."
+                    ? " was revoked; it becomes free when its holder releases it or its TTL ends."
                     : " is no longer held with that token."));
   }
 

@@ -9,8 +9,11 @@ import io.leasehold.harness.client.NodeCallException;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.wire.AcquireAnswer;
 import io.leasehold.harness.wire.EventView;
+import io.leasehold.harness.wire.HoldAnswer;
 import io.leasehold.harness.wire.HolderView;
 import io.leasehold.harness.wire.LeaseRow;
+import io.leasehold.harness.wire.RenewAnswer;
+import io.leasehold.harness.wire.Wire;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -83,10 +86,48 @@ final class NodeProcessesIT {
             NodeClient.await(cluster.client("n1").revoke("life", second, "test", false)).revoked())
         .isTrue();
 
+    await("the loss").until(() -> !isAlive("n2", "life", "b"));
+    assertThat(row("n2", "life").fencingToken()).as("kept until b confirms").isEqualTo(second);
+    assertThat(release("n2", "life", "b")).isFalse();
     assertThat(token(c)).isGreaterThan(second);
-    assertThat(isAlive("n2", "life", "b")).isFalse();
     assertThat(release("n3", "life", "c")).isTrue();
     assertThat(holder("life")).isNull();
+  }
+
+  @Test
+  void callerRenewedLeaseHasOneHolderAndIsServedByAnyMember() throws Exception {
+    HoldAnswer first = hold("n1", "shared", "2m", "0s");
+    assertThat(first.acquired()).isTrue();
+    assertThat(hold("n1", "shared", "2m", "0s").acquired()).as("the same owner").isFalse();
+    assertThat(renew("n2", "shared", first))
+        .isEqualTo(new RenewAnswer(true, first.fencingToken(), 96_000L));
+
+    assertThat(post("n3", "shared/release", Map.of("holdId", first.holdId())))
+        .isEqualTo("{\"released\":true}");
+    assertThat(renew("n1", "shared", first).alive()).isFalse();
+
+    HoldAnswer abandoned = hold("n1", "shared", "500ms", "0s");
+    assertThat(abandoned.acquired()).isTrue();
+    assertThat(hold("n2", "shared", "2m", "20s").fencingToken())
+        .isGreaterThan(abandoned.fencingToken());
+  }
+
+  @Test
+  void shutdownReleasesOnlyTheLeasesWhoseCallersAllAskedForIt() throws Exception {
+    String closing = follower();
+    String other = followerOtherThan(closing);
+    NodeClient client = cluster.client(closing);
+    HoldAnswer hold = hold(closing, "by-caller", "2m", "0s");
+    long kept = token(acquire(closing, "kept", "a", LONG, NO_WAIT));
+    assertThat(token(client.acquireUntilShutdown("kept", "a", LONG, NO_WAIT))).isEqualTo(kept);
+    long freed = token(client.acquireUntilShutdown("freed", "a", LONG, NO_WAIT));
+
+    cluster.process(closing).terminate();
+    assertThat(cluster.process(closing).awaitExit(WAIT)).isZero();
+
+    assertThat(NodeClient.await(acquire(other, "kept", "b", LONG, NO_WAIT)).acquired()).isFalse();
+    assertThat(token(acquire(other, "freed", "b", LONG, NO_WAIT))).isGreaterThan(freed);
+    assertThat(renew(other, "by-caller", hold).alive()).isTrue();
   }
 
   @Test
@@ -218,6 +259,29 @@ final class NodeProcessesIT {
   private CompletableFuture<AcquireAnswer> acquire(
       String node, String lease, String owner, Duration ttl, Duration wait) {
     return cluster.client(node).acquire(lease, owner, ttl, wait);
+  }
+
+  private HoldAnswer hold(String node, String lease, String ttl, String wait) throws Exception {
+    return Wire.read(
+        post(
+            node,
+            lease + "/acquire",
+            Map.of("owner", "a", "ttl", ttl, "wait", wait, "renewal", "caller")),
+        HoldAnswer.class);
+  }
+
+  private RenewAnswer renew(String node, String lease, HoldAnswer hold) throws Exception {
+    return Wire.read(
+        post(node, lease + "/renew", Map.of("holdId", hold.holdId())), RenewAnswer.class);
+  }
+
+  private String post(String node, String path, Map<String, String> body) throws Exception {
+    URI uri = cluster.process(node).http().uri().resolve("/leases/" + path);
+    var request =
+        HttpRequest.newBuilder(uri).POST(BodyPublishers.ofString(Wire.text(body))).build();
+    var response = NodeClient.newHttp().send(request, BodyHandlers.ofString());
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    return response.body();
   }
 
   private boolean release(String node, String lease, String owner) {

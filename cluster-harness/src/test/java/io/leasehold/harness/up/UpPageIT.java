@@ -233,6 +233,7 @@ final class UpPageIT {
     assertThat(browser.run("return document.title")).isEqualTo("Leasehold");
     activate("Revoke " + hostile);
     awaitText("#events", "revoked from <b>eve</b>");
+    NodeClient.await(NodeClient.of(node).release(hostile, "<b>eve</b>"));
     awaitText("#no-leases", "No other leases");
   }
 

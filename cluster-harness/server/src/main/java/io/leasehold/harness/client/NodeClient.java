@@ -100,11 +100,22 @@ public final class NodeClient {
   /** Acquires a lease, optionally reclaiming it from an earlier process of the same owner. */
   public CompletableFuture<AcquireAnswer> acquire(
       String name, String owner, Duration ttl, Duration wait, boolean reclaim) {
+    return acquire(name, owner, ttl, wait, Map.of("reclaim", reclaim));
+  }
+
+  /** Acquires a lease that the node releases when it shuts down. An older node rejects this. */
+  public CompletableFuture<AcquireAnswer> acquireUntilShutdown(
+      String name, String owner, Duration ttl, Duration wait) {
+    return acquire(name, owner, ttl, wait, Map.of("releaseOnShutdown", true));
+  }
+
+  private CompletableFuture<AcquireAnswer> acquire(
+      String name, String owner, Duration ttl, Duration wait, Map<String, Boolean> flags) {
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("owner", owner);
     body.put("ttl", DurationNotation.of(ttl));
     body.put("wait", DurationNotation.of(wait));
-    body.put("reclaim", reclaim);
+    body.putAll(flags);
     return node.call(
         node.post(lease(name) + "/acquire", body).timeout(node.timeout().plus(wait)),
         AcquireAnswer.class);

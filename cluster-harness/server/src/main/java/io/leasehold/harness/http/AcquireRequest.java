@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +35,10 @@ final class AcquireRequest {
     this.meters = meters;
   }
 
-  void start(LeaseSettings settings, Duration wait) {
+  /** Returns a stage that completes when the request no longer waits for the lease. */
+  CompletionStage<?> start(LeaseSettings settings, Duration wait, boolean releaseOnShutdown) {
     Handle handle = handles.retain(settings);
+    handle.protect(releaseOnShutdown);
     CompletableFuture<Boolean> attempt;
     try {
       attempt = handle.lease.acquire(wait).toCompletableFuture();
@@ -50,6 +53,7 @@ final class AcquireRequest {
           }
         });
     exchange.then(attempt, (granted, failure) -> completed(handle, settings, granted, failure));
+    return attempt;
   }
 
   /**
@@ -80,7 +84,8 @@ final class AcquireRequest {
           });
     } else {
       handles.release(handle);
-      denied(settings);
+      meters.acquireEnded("refused");
+      deny(exchange, inspector);
     }
   }
 
@@ -122,13 +127,12 @@ final class AcquireRequest {
   }
 
   /** The denial is final. Looking up the holder is best effort. */
-  private void denied(LeaseSettings settings) {
-    meters.acquireEnded("refused");
+  static void deny(Exchange exchange, LeaseInspector inspector) {
     if (exchange.isDisconnected()) {
       return;
     }
     exchange.then(
-        inspector.find(settings.name()),
+        inspector.find(exchange.name()),
         (found, failure) ->
             exchange.answer(
                 new AcquireAnswer(

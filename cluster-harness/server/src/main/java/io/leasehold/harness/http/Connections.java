@@ -1,6 +1,8 @@
 package io.leasehold.harness.http;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.leasehold.time.Timer;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -17,7 +19,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Connections<C> {
 
-  static final int OPEN_MAX = 200;
+  /** A quarter of the process' file descriptors, but at least 200 and at most 2,000. */
+  static final int OPEN_MAX = (int) Math.max(200, Math.min(2_000, descriptorLimit() / 4));
 
   /** The time that a new connection has to send the headers of its first request. */
   static final Duration HEADER_TIMEOUT = Duration.ofSeconds(10);
@@ -43,6 +46,14 @@ final class Connections<C> {
   Connections(Timer timer, Consumer<C> abort) {
     this.timer = timer;
     this.abort = abort;
+  }
+
+  private static long descriptorLimit() {
+    return ModuleLayer.boot().findModule("jdk.management").isPresent()
+            && ManagementFactory.getOperatingSystemMXBean()
+                instanceof UnixOperatingSystemMXBean unix
+        ? unix.getMaxFileDescriptorCount()
+        : Long.MAX_VALUE;
   }
 
   private static final class State {

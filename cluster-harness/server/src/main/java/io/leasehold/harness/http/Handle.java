@@ -2,6 +2,7 @@ package io.leasehold.harness.http;
 
 import io.leasehold.Lease;
 import io.leasehold.Subscription;
+import io.leasehold.raft.internal.lease.ExternalHolder;
 
 /** This node's state for one lease name and owner. Confined to the event loop. */
 final class Handle {
@@ -24,12 +25,21 @@ final class Handle {
   /** Whether the previous sweep found the lease not held. */
   boolean wasUnheld;
 
+  private boolean expiresOnShutdown;
+
   Handle(Lease lease, Subscription losses) {
     this.lease = lease;
     this.losses = losses;
   }
 
+  /** Prepares an acquire. Callers share the grant, so a shutdown releases it only if all agree. */
+  void protect(boolean releaseOnShutdown) {
+    expiresOnShutdown |= !releaseOnShutdown;
+    ExternalHolder.protect(lease, expiresOnShutdown);
+  }
+
+  /** A lost grant that the store still has keeps its handle, so that the caller can release it. */
   boolean isIdle() {
-    return requests == 0 && reportedToken == 0;
+    return requests == 0 && reportedToken == 0 && !ExternalHolder.awaitsRelease(lease);
   }
 }

@@ -18,14 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Handles {
 
-  /** Well below the connection limit, so that waiting acquires cannot block short requests. */
-  static final int REQUESTS_MAX = 120;
-
   private final LeaseProvider leases;
   private final Executor loop;
   private final Consumer<LeaseLost> onLost;
   private final Map<Key, Handle> handles = new HashMap<>();
-  private int requests;
 
   /**
    * Creates an empty set of handles.
@@ -40,10 +36,6 @@ final class Handles {
 
   /** Returns the handle for an acquire, creating it if needed. Pair with {@link #release}. */
   Handle retain(LeaseSettings settings) {
-    if (requests >= REQUESTS_MAX) {
-      throw Refusal.unavailable(
-          "this node serves at most " + REQUESTS_MAX + " acquires at a time over HTTP");
-    }
     Key key = new Key(settings.name(), settings.owner());
     Handle handle = handles.get(key);
     if (handle == null) {
@@ -60,13 +52,11 @@ final class Handles {
 
   /** Keeps a handle for one more request. Pair with {@link #release}. */
   void retain(Handle handle) {
-    requests++;
     handle.requests++;
   }
 
   /** Ends a request's use of the handle. Does not release the lease. */
   void release(Handle handle) {
-    requests--;
     handle.requests--;
     dropIfIdle(handle);
   }

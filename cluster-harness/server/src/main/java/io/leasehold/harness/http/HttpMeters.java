@@ -17,6 +17,9 @@ final class HttpMeters {
     for (String outcome : new String[] {"granted", "refused", "failed", "cancelled"}) {
       acquires(outcome);
     }
+    for (String outcome : new String[] {"alive", "lost", "failed"}) {
+      renewals(outcome);
+    }
     for (LeaseLost.Reason reason : LeaseLost.Reason.values()) {
       losses(reason);
     }
@@ -24,6 +27,10 @@ final class HttpMeters {
 
   void acquireEnded(String outcome) {
     acquires(outcome).increment();
+  }
+
+  void renewalEnded(String outcome) {
+    renewals(outcome).increment();
   }
 
   void lost(LeaseLost.Reason reason) {
@@ -49,6 +56,13 @@ final class HttpMeters {
   private Counter acquires(String outcome) {
     return Counter.builder("leasehold.http.acquires")
         .description("Completed HTTP acquires")
+        .tag("outcome", outcome)
+        .register(registry);
+  }
+
+  private Counter renewals(String outcome) {
+    return Counter.builder("leasehold.http.renewals")
+        .description("Completed renewals by HTTP callers")
         .tag("outcome", outcome)
         .register(registry);
   }

@@ -21,6 +21,9 @@ import java.util.concurrent.TimeoutException;
 /** The routes under {@code /leases}. Confined to the event loop. */
 final class LeaseRoutes {
 
+  /** Below the connection limit, so that waiting acquires cannot block renewals and probes. */
+  static final int ACQUIRES_MAX = Math.max(120, Connections.OPEN_MAX / 2);
+
   private static final Duration WAIT_MAX = Duration.ofHours(24);
   private static final int HOLDER_TIMEOUT_MILLIS = 1_500;
   private static final String DEFAULT_PAGE_SIZE = "1000";
@@ -29,8 +32,16 @@ final class LeaseRoutes {
   private final Handles handles;
   private final LeaseInspector inspector;
   private final HttpMeters meters;
+  private final Optional<HoldRequests> holds;
+  private int acquires;
 
-  LeaseRoutes(String node, Handles handles, LeaseInspector inspector, HttpMeters meters) {
+  LeaseRoutes(
+      String node,
+      Handles handles,
+      Optional<HoldRequests> holds,
+      LeaseInspector inspector,
+      HttpMeters meters) {
+    this.holds = holds;
     this.node = node;
     this.handles = handles;
     this.inspector = inspector;
@@ -38,7 +49,8 @@ final class LeaseRoutes {
   }
 
   void acquire(Exchange exchange) {
-    RequestFields fields = exchange.fields("owner", "ttl", "wait", "reclaim", "value");
+    RequestFields fields =
+        exchange.fields("owner", "ttl", "wait", "reclaim", "value", "renewal", "releaseOnShutdown");
     LeaseSettings settings =
         LeaseSettings.of(exchange.name(), fields.text("owner"), fields.duration("ttl"))
             .withAcquireRetries(1) // Only the request's "wait" extends an acquire.
@@ -54,12 +66,62 @@ final class LeaseRoutes {
               + DurationNotation.of(wait));
     }
 
-    new AcquireRequest(exchange, handles, inspector, meters).start(settings, wait);
+    boolean callerRenews = callerRenews(fields.text("renewal", "node"));
+    boolean releaseOnShutdown = fields.flag("releaseOnShutdown", false);
+    if (callerRenews && releaseOnShutdown) {
+      throw Refusal.invalid(
+          "releaseOnShutdown",
+          "a lease that the caller renews belongs to no node; omit releaseOnShutdown");
+    }
+    if (acquires >= ACQUIRES_MAX) {
+      throw Refusal.unavailable(
+          "this node serves at most " + ACQUIRES_MAX + " acquires at a time over HTTP");
+    }
+    CompletionStage<?> attempt =
+        callerRenews
+            ? holds("renewal").acquire(exchange, settings, wait)
+            : new AcquireRequest(exchange, handles, inspector, meters)
+                .start(settings, wait, releaseOnShutdown);
+    acquires++;
+    exchange.then(attempt, (result, failure) -> acquires--);
+  }
+
+  private static boolean callerRenews(String renewal) {
+    if (!renewal.equals("caller") && !renewal.equals("node")) {
+      throw Refusal.invalid("renewal", "renewal must be caller or node: " + Quoted.text(renewal));
+    }
+    return renewal.equals("caller");
+  }
+
+  private HoldRequests holds(String field) {
+    return holds.orElseThrow(
+        () ->
+            Refusal.invalid(
+                409,
+                field,
+                "caller renewal needs a replica, and this node has none; send the request to a member"));
+  }
+
+  void renew(Exchange exchange) {
+    String name = checkedName(exchange);
+    String holdId = exchange.fields("holdId").text("holdId");
+    holds("holdId").renew(exchange, name, holdId);
   }
 
   void release(Exchange exchange) {
     String name = checkedName(exchange);
-    String owner = checkedOwner(exchange.fields("owner").text("owner"));
+    RequestFields fields = exchange.fields("owner", "holdId");
+    if (!fields.has("holdId")) {
+      releaseForOwner(exchange, name, checkedOwner(fields.text("owner")));
+    } else if (fields.has("owner")) {
+      throw Refusal.invalid("owner", "holdId already identifies the holder; omit owner");
+    } else {
+      String holdId = fields.text("holdId");
+      holds("holdId").release(exchange, name, holdId);
+    }
+  }
+
+  private void releaseForOwner(Exchange exchange, String name, String owner) {
     Handle handle = handles.find(name, owner);
     if (handle == null) {
       exchange.answer(new ReleaseAnswer(false));
@@ -136,6 +198,7 @@ final class LeaseRoutes {
       var token = handle.lease.fencingToken();
       long remaining = handle.lease.remaining().toMillis();
       if (token.isPresent() && handle.lease.checkAlive()) {
+        handle.reportedToken = token.getAsLong(); // A disconnected acquire must not release it now.
         HolderView self = new HolderView(owner, node);
         exchange.answer(new HandleView(name, true, token.getAsLong(), remaining, self, null));
         return;

@@ -4,6 +4,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.wire.HealthView;
 import io.leasehold.raft.ClientHealth;
+import io.leasehold.raft.MemberHolds;
 import io.leasehold.raft.NodeHealth;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.http.HttpServerRequest;
@@ -40,9 +41,11 @@ public final class NodeHttp implements AutoCloseable {
               events.lost(lost, node);
             });
     meters.bind(handles, events, port.malformed());
+    Optional<HoldRequests> holds =
+        MemberHolds.of(leases).map(each -> new HoldRequests(each, leases.inspector(), meters));
     this.routes =
         new Routes(
-            new LeaseRoutes(node, handles, leases.inspector(), meters),
+            new LeaseRoutes(node, handles, holds, leases.inspector(), meters),
             new MonitoringRoutes(healthCheck, registry),
             member.map(MemberRoutes::new),
             events);

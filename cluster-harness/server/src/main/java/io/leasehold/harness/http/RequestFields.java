@@ -42,6 +42,10 @@ public final class RequestFields {
     return new RequestFields(tree);
   }
 
+  boolean has(String field) {
+    return object.hasNonNull(field);
+  }
+
   /** Returns a required string. Rejects unpaired surrogates, which URL encoding would replace. */
   public String text(String field) {
     JsonNode value = object.get(field);

@@ -87,6 +87,7 @@ final class Routes {
     }
     return switch (path.get(2)) {
       case "acquire" -> Map.of(POST, leases::acquire);
+      case "renew" -> Map.of(POST, leases::renew);
       case "release" -> Map.of(POST, leases::release);
       default -> Map.of();
     };

@@ -74,7 +74,7 @@ final class ConnectionLimitTest {
     assumeThat(ManagementFactory.getOperatingSystemMXBean())
         .isInstanceOf(UnixOperatingSystemMXBean.class);
     HostPort at = nodes.address("n1");
-    int crowd = 2_000;
+    int crowd = Connections.OPEN_MAX + 1_800;
     long before = openFiles();
     long most = 0;
 
@@ -93,15 +93,13 @@ final class ConnectionLimitTest {
     NodeClient n1 = nodes.client("n1");
     NodeClient.await(nodes.client("n2").acquire("printer", "b", TTL, Duration.ZERO));
     List<CompletableFuture<AcquireAnswer>> waits = new ArrayList<>();
-    for (int i = 0; i < Connections.OPEN_MAX; i++) {
+    for (int i = 0; i < LeaseRoutes.ACQUIRES_MAX + 20; i++) {
       waits.add(n1.acquire("printer", "a" + i, TTL, Duration.ofMinutes(1)));
     }
 
     await("those beyond the limit are refused")
         .until(
-            () ->
-                waits.stream().filter(CompletableFuture::isCompletedExceptionally).count()
-                    == Connections.OPEN_MAX - Handles.REQUESTS_MAX);
+            () -> waits.stream().filter(CompletableFuture::isCompletedExceptionally).count() == 20);
 
     assertThat(n1.isHealthy()).isTrue();
     NodeClient.await(nodes.client("n2").release("printer", "b"));

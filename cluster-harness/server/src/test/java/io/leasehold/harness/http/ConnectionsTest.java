@@ -21,7 +21,7 @@ final class ConnectionsTest {
     connections.requestEnded(0);
     assertThat(aborted).isEmpty();
 
-    open(1_000, 2);
+    open(10_000, 2);
 
     assertThat(aborted).containsExactly(1, 2);
     assertThat(connections.size()).isEqualTo(Connections.OPEN_MAX);
@@ -34,13 +34,13 @@ final class ConnectionsTest {
       sendRequest(each);
     }
 
-    open(1_000, 1);
+    open(10_000, 1);
     connections.requestEnded(7);
-    open(1_001, 1);
+    open(10_001, 1);
     connections.closed(8);
-    open(1_002, 1);
+    open(10_002, 1);
 
-    assertThat(aborted).containsExactly(1_000, 7);
+    assertThat(aborted).containsExactly(10_000, 7);
     assertThat(connections.size()).isEqualTo(Connections.OPEN_MAX);
   }
 

@@ -107,7 +107,7 @@ final class InvalidRequestsTest {
         row("no such path", "GET", "//", "", 404, "path"),
         row("no such resource", "GET", "/lease", "", 404, "path"),
         row("a raw slash in a name", "POST", "/leases/a/b/acquire", GOOD, 404, "path"),
-        row("no such verb", "POST", "/leases/printer/renew", GOOD, 404, "path"),
+        row("no such verb", "POST", "/leases/printer/extend", GOOD, 404, "path"),
         row("get an acquire", "GET", ACQUIRE, "", 405, "method"),
         row("put a lease", "PUT", "/leases/printer", GOOD, 405, "method"),
         row("post to the list", "POST", "/leases", GOOD, 405, "method"),
@@ -212,5 +212,27 @@ final class InvalidRequestsTest {
       case "ttl" -> "{\"owner\":\"a\",\"ttl\":" + value + "}";
       default -> "{\"owner\":\"a\",\"ttl\":\"3s\",\"" + field + "\":" + value + "}";
     };
+  }
+
+  @Test
+  void conflictingRenewalFieldsAreRejected() {
+    String acquire = "{\"owner\":\"a\",\"ttl\":\"3s\",\"renewal\":";
+    assertThat(NODES.send("n1", "POST", "/leases/a/acquire", acquire + "\"client\"}").body())
+        .contains("renewal must be caller or node");
+    assertThat(
+            NODES
+                .send(
+                    "n1",
+                    "POST",
+                    "/leases/a/acquire",
+                    acquire + "\"caller\",\"releaseOnShutdown\":true}")
+                .body())
+        .contains("omit releaseOnShutdown");
+    assertThat(
+            NODES
+                .send("n1", "POST", "/leases/a/release", "{\"owner\":\"a\",\"holdId\":\"secret\"}")
+                .body())
+        .contains("omit owner")
+        .doesNotContain("secret");
   }
 }

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,31 @@ final class ServerNodeIT {
   }
 
   @Test
+  void remoteClientRejectsCallerRenewalAndLeavesItsLeasesToExpire() throws Exception {
+    String seed = HostPort.LOOPBACK + ":" + config.clientPort().orElseThrow();
+    RemoteLeasesConfig remote = RemoteLeasesConfig.of("test", seed);
+    String hold = "{\"owner\":\"you\",\"ttl\":\"1m\",\"wait\":\"1m\",\"renewal\":\"caller\"}";
+    try (ServerNode member = startMember()) {
+      try (ServerNode client =
+          ServerNode.start(NodeSettings.client(remote, ANY_PORT, Optional.empty()))) {
+        NodeClient api = NodeClient.of(client.http());
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(api::isHealthy);
+        await(api.acquire("a", "me", Duration.ofMinutes(1), Duration.ZERO));
+        assertThat(post(client, "acquire", hold).join().statusCode()).isEqualTo(409);
+        assertThat(post(client, "renew", "{\"holdId\":\"x\"}").join().statusCode()).isEqualTo(409);
+      }
+      assertThat(get(member, "/leases/a").body()).contains("\"owner\":\"me\"");
+
+      // The member accepts the same request, and withdraws it when the caller disconnects.
+      NodeClient api = NodeClient.of(member.http());
+      var waiter = post(member, "acquire", hold);
+      Awaitility.await().until(() -> await(api.find("a")).waiters() == 1);
+      waiter.cancel(true);
+      Awaitility.await().until(() -> await(api.find("a")).waiters() == 0);
+    }
+  }
+
+  @Test
   void remoteClientWithoutAMemberIsLiveButNotReady() throws Exception {
     String seed = HostPort.LOOPBACK + ":" + config.clientPort().orElseThrow();
     RemoteLeasesConfig remote = RemoteLeasesConfig.of("test", seed);
@@ -98,5 +124,14 @@ final class ServerNodeIT {
   private static HttpResponse<String> get(ServerNode node, String path) throws Exception {
     HttpRequest request = HttpRequest.newBuilder(node.http().uri().resolve(path)).build();
     return HTTP.send(request, BodyHandlers.ofString());
+  }
+
+  private static CompletableFuture<HttpResponse<String>> post(
+      ServerNode node, String action, String body) {
+    HttpRequest request =
+        HttpRequest.newBuilder(node.http().uri().resolve("/leases/a/" + action))
+            .POST(HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    return HTTP.sendAsync(request, BodyHandlers.ofString());
   }
 }
