@@ -11,7 +11,8 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.SessionId;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -33,7 +34,8 @@ final class HoldBatches {
 
   private final LeaseStore store;
   private final ClientRuntime runtime;
-  private final Set<CompletableFuture<?>> closes = new HashSet<>();
+  private final Set<CompletableFuture<?>> closes =
+      Collections.newSetFromMap(new IdentityHashMap<>());
 
   /** Requests that arrived after the current barrier was sent, and so need the next one. */
   private final List<Request> waiting = new ArrayList<>();

@@ -15,7 +15,8 @@ import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Timer;
 import java.time.Duration;
-import java.util.LinkedHashSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,7 +60,8 @@ public final class Holds implements AutoCloseable {
   private final Map<SessionId, HoldAcquisition> acquisitions = new ConcurrentHashMap<>();
 
   /** The pending renewals and releases. */
-  private final Set<CompletableFuture<?>> calls = new LinkedHashSet<>();
+  private final Set<CompletableFuture<?>> calls =
+      Collections.newSetFromMap(new IdentityHashMap<>());
 
   private @Nullable Subscription events;
   private @Nullable String stopReason;
