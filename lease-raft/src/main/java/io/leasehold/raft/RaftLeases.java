@@ -209,7 +209,7 @@ public final class RaftLeases implements LeaseProvider {
    * Raft ports. It needs no client port and no right.
    */
   public ClusterAdmin admin() {
-    return new EndpointAdmin(((StoreNode) store).adminEndpoint(), runtime);
+    return new EndpointAdmin(storeNode().adminEndpoint(), runtime);
   }
 
   /** Returns the local replica's view of itself and the cluster. Never blocks. */
@@ -359,6 +359,15 @@ public final class RaftLeases implements LeaseProvider {
 
   Optional<Holds> holds() {
     return holds;
+  }
+
+  StoreNode storeNode() {
+    return (StoreNode) store;
+  }
+
+  /** Returns a view of this provider that administers through another view of its store. */
+  RaftLeases through(StoreNode view) {
+    return new RaftLeases(view, provider, holds);
   }
 
   boolean isClosed() {

@@ -36,8 +36,12 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
   private final Administration.Session admin;
 
   private StoreNode(Replica replica) {
+    this(replica, AuditLog.ofProcess(replica.node()));
+  }
+
+  private StoreNode(Replica replica, AuditLog audit) {
     this.replica = replica;
-    this.audit = AuditLog.ofProcess(replica.node());
+    this.audit = audit;
     this.admin = replica.administration().as(audit);
   }
 
@@ -177,6 +181,18 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
    */
   public AdminEndpoint adminEndpoint() {
     return admin;
+  }
+
+  Replica replica() {
+    return replica;
+  }
+
+  AuditLog auditLog() {
+    return audit;
+  }
+
+  StoreNode onBehalfOf(AuditLog caller) {
+    return new StoreNode(replica, caller);
   }
 
   @Override

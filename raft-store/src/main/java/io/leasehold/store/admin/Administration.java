@@ -1,7 +1,6 @@
 package io.leasehold.store.admin;
 
 import io.leasehold.InvalidLeaseArgumentException;
-import io.leasehold.store.BackupReport;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
@@ -317,8 +316,7 @@ public final class Administration {
                       index -> {
                         long bytes = file.toFile().length();
                         progress.accept(bytes, bytes);
-                        BackupReport report = BackupReport.read(file).orElseThrow();
-                        return response().setBackup(AdminCodec.toProto(report, bytes)).build();
+                        return BackupSender.header(file);
                       }));
     }
   }

@@ -4,7 +4,10 @@ import io.leasehold.concurrent.Futures;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.text.Quoted;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +28,15 @@ public final class AuditLog {
   /** The last batch with a revocation, so that its retries are not logged again. */
   private final AtomicReference<@Nullable Batch> logged = new AtomicReference<>();
 
+  /** Pending revocations that are logged under an HTTP client's name. Shared with its log. */
+  private final Queue<Command.Revoke> attributed;
+
   private AuditLog(String node, String caller) {
+    this(node, caller, new ConcurrentLinkedQueue<>());
+  }
+
+  private AuditLog(String node, String caller, Queue<Command.Revoke> attributed) {
+    this.attributed = attributed;
     this.node = node;
     this.caller = caller;
   }
@@ -40,23 +51,41 @@ public final class AuditLog {
     return new AuditLog(node, "client " + Quoted.line(client));
   }
 
+  /** Returns the log for an HTTP client on whose behalf this process acts. */
+  public AuditLog forHttpClient(String address) {
+    return new AuditLog(node, "HTTP client " + Quoted.line(address), attributed);
+  }
+
+  /** Logs a revocation and runs it. Its batch is not logged again as a request of this process. */
+  public <T> CompletionStage<T> revocation(
+      Command.Revoke revoke, Supplier<CompletionStage<T>> request) {
+    requested(describe(revoke));
+    attributed.add(revoke);
+    return CompletableFuture.completedFuture(request)
+        .thenCompose(Supplier::get)
+        .whenComplete((value, failure) -> attributed.remove(revoke));
+  }
+
   /** Logs the revocations in a batch that is about to be proposed. */
   public void revocations(Batch batch) {
     boolean isNew = false;
     for (Command command : batch.commands()) {
-      if (command instanceof Command.Revoke revoke) {
+      if (command instanceof Command.Revoke revoke && !attributed.contains(revoke)) {
         isNew = isNew || !batch.equals(logged.getAndSet(batch));
         if (isNew) {
-          requested(
-              "the %s of lease '%s' with token %s, reason: '%s'"
-                  .formatted(
-                      revoke.unsafe() ? "unsafe revocation" : "revocation",
-                      Quoted.line(revoke.name()),
-                      revoke.token(),
-                      Quoted.line(revoke.reason())));
+          requested(describe(revoke));
         }
       }
     }
+  }
+
+  private static String describe(Command.Revoke revoke) {
+    return "the %s of lease '%s' with token %s, reason: '%s'"
+        .formatted(
+            revoke.unsafe() ? "unsafe revocation" : "revocation",
+            Quoted.line(revoke.name()),
+            revoke.token(),
+            Quoted.line(revoke.reason()));
   }
 
   /** Logs a request, runs it, and logs its outcome. */

@@ -1,6 +1,7 @@
 package io.leasehold.store.admin;
 
 import io.leasehold.concurrent.Threads;
+import io.leasehold.store.BackupReport;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.time.DurationText;
@@ -10,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
@@ -24,6 +27,7 @@ public final class BackupSender {
 
   private final String node;
   private final Scratch scratch;
+  private final Duration stallTimeout;
   private final AtomicBoolean busy = new AtomicBoolean();
 
   /** Supplies paths in the data directory, whose files the next start deletes. */
@@ -32,19 +36,48 @@ public final class BackupSender {
   }
 
   /** A client's call. */
-  interface Receiver {
+  public interface Receiver {
 
     /** Waits until the client can take a response; returns false if it has left or is stalled. */
     boolean send(AdminResponse response, Duration timeout) throws InterruptedException;
   }
 
   public BackupSender(String node, Scratch scratch) {
+    this(node, scratch, STALL_TIMEOUT);
+  }
+
+  public BackupSender(String node, Scratch scratch, Duration stallTimeout) {
+    this.stallTimeout = stallTimeout;
     this.node = node;
     this.scratch = scratch;
   }
 
   /** Completes with a failure to send last, or with a response without a body. */
   CompletableFuture<AdminResponse> send(AdminEndpoint source, Receiver client) {
+    return start(file -> source.backup(file, (written, total) -> {}).join(), client);
+  }
+
+  /** Like {@link #send}, for a function that writes the backup to a file. Fails if that fails. */
+  public CompletableFuture<AdminResponse> sendFile(
+      Function<Path, CompletionStage<?>> write, Receiver client) {
+    return start(
+        file -> {
+          write.apply(file).toCompletableFuture().join();
+          return header(file);
+        },
+        client);
+  }
+
+  /** Describes a backup file. */
+  static AdminResponse header(Path file) {
+    BackupReport report = BackupReport.read(file).orElseThrow();
+    return AdminResponse.newBuilder()
+        .setBackup(AdminCodec.toProto(report, file.toFile().length()))
+        .build();
+  }
+
+  private CompletableFuture<AdminResponse> start(
+      Function<Path, AdminResponse> source, Receiver client) {
     if (!busy.compareAndSet(false, true)) {
       return CompletableFuture.completedFuture(
           AdminCodec.rejection(
@@ -58,11 +91,11 @@ public final class BackupSender {
         .whenComplete((last, failure) -> busy.set(false));
   }
 
-  private AdminResponse sendNow(AdminEndpoint source, Receiver client) {
+  private AdminResponse sendNow(Function<Path, AdminResponse> source, Receiver client) {
     try {
       Path file = scratch.newPath();
       try {
-        AdminResponse header = source.backup(file, (written, total) -> {}).join();
+        AdminResponse header = source.apply(file);
         return header.hasFailure() ? header : stream(header, file, client);
       } finally {
         Files.deleteIfExists(file);
@@ -75,11 +108,11 @@ public final class BackupSender {
     }
   }
 
-  private static AdminResponse stream(AdminResponse header, Path file, Receiver client)
+  private AdminResponse stream(AdminResponse header, Path file, Receiver client)
       throws IOException, InterruptedException {
     try (InputStream in = Files.newInputStream(file)) {
       AdminResponse next = header;
-      while (client.send(next, STALL_TIMEOUT)) {
+      while (client.send(next, stallTimeout)) {
         byte[] chunk = in.readNBytes(AdminProtocol.CHUNK_BYTES);
         if (chunk.length == 0) {
           return AdminResponse.getDefaultInstance();
@@ -89,6 +122,6 @@ public final class BackupSender {
     }
     return AdminCodec.rejection(
         Failure.Code.UNAVAILABLE,
-        "the client read nothing of the backup for " + DurationText.of(STALL_TIMEOUT));
+        "the client read nothing of the backup for " + DurationText.of(stallTimeout));
   }
 }

@@ -11,6 +11,9 @@ import java.util.List;
  */
 sealed interface Credentials permits PemCredentials, KeyStoreCredentials {
 
+  String PASSWORD_REMEDY =
+      "set leasehold.tls.password-file (--tls-password-file, TlsFiles.withPassword), or trusted-password-file for a trust store";
+
   /** Detects the format from the content; a password of length zero means none. */
   static Credentials parse(byte[] bytes, char[] password)
       throws IOException, GeneralSecurityException {
@@ -33,7 +36,8 @@ sealed interface Credentials permits PemCredentials, KeyStoreCredentials {
         (password.length == 0
                 ? "it is encrypted and no password is set"
                 : "the password is wrong, or the file is corrupt")
-            + "; set leasehold.tls.password-file (--tls-password-file, TlsFiles.withPassword), or trusted-password-file for a trust store",
+            + "; "
+            + PASSWORD_REMEDY,
         cause);
   }
 }

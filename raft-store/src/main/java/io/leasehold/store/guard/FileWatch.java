@@ -54,24 +54,34 @@ final class FileWatch implements AutoCloseable {
    * @param changed called once per change on the polling thread; may read the files
    */
   void start(Runnable changed) {
-    Threads.daemon(name, () -> run(changed)).start();
+    start(changed, () -> {});
   }
 
-  private void run(Runnable changed) {
+  /** Like {@link #start(Runnable)}, with a task that follows every poll. */
+  void start(Runnable changed, Runnable polled) {
+    Runnable poll =
+        () -> {
+          lookOnce(changed);
+          polled.run();
+        };
+    Threads.daemon(name, () -> run(poll)).start();
+  }
+
+  private void run(Runnable poll) {
     while (closed.getCount() > 0) {
       try {
-        watch(changed);
+        watch(poll);
       } catch (InterruptedException | OutOfMemoryError ignored) {
         // Only close() ends this thread, and logging would need memory.
       }
     }
   }
 
-  private void watch(Runnable changed) throws InterruptedException {
+  private void watch(Runnable poll) throws InterruptedException {
     while (!closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
       look = new Look(true, ticker.nanos());
       try {
-        lookOnce(changed);
+        poll.run();
       } catch (RuntimeException | Error e) {
         LOG.error("Thread {} continues after a failure", name, e);
       } finally {

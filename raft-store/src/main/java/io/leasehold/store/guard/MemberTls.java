@@ -34,7 +34,7 @@ public final class MemberTls implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
 
   /** Unchanged files become usable when their permissions are fixed or their validity begins. */
-  private static final long RELOAD_RETRY_NANOS = Duration.ofSeconds(5).toNanos();
+  static final long RELOAD_RETRY_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final StoreConfig config;
   private final TlsFiles files;

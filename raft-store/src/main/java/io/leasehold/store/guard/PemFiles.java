@@ -42,16 +42,25 @@ record PemFiles(PrivateKey key, List<X509Certificate> chain, X509TrustManager au
    * @throws IOException naming the file and the problem
    */
   static PemFiles read(TlsFiles files) throws IOException {
-    char[] password = password(files.password());
     char[] trustedPassword = password(files.trustedPassword().or(files::password));
+    PemFiles own = readOwn(files);
+    return new PemFiles(own.key, own.chain, readTrusted(files.trusted(), trustedPassword));
+  }
+
+  static X509TrustManager readTrusted(Path file, char[] password) throws IOException {
+    return authorities(extract(file, password, Credentials::trusted));
+  }
+
+  /** Reads only the key and its chain. The result trusts nothing but its own certificate. */
+  static PemFiles readOwn(TlsFiles files) throws IOException {
+    char[] password = password(files.password());
     List<X509Certificate> chain =
         new ArrayList<>(extract(files.certificates(), password, Credentials::chain));
     PrivateKey key = extract(files.key(), password, Credentials::key);
-    List<X509Certificate> trusted = extract(files.trusted(), trustedPassword, Credentials::trusted);
     for (int i = 0; i < chain.size(); i++) {
       if (fits(key, chain.get(i))) {
         Collections.swap(chain, 0, i); // a bundle may list its CA first
-        return new PemFiles(key, List.copyOf(chain), authorities(trusted));
+        return new PemFiles(key, List.copyOf(chain), authorities(chain.subList(0, 1)));
       }
     }
     throw new IOException(

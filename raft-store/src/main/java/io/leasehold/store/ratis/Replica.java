@@ -63,6 +63,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private final RaftServer server;
   private final ReplicaShutdown shutdown;
   private final ReplicaBackup backups;
+  private final BackupSender backupSender;
   private final Combiner combiner;
   private final Administration administration;
   private final AtomicBoolean closing = new AtomicBoolean();
@@ -92,6 +93,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
             closed::get,
             opened);
     this.backups = parts.newBackups(wallClock);
+    this.backupSender = new BackupSender(config.nodeId(), directory::unfinishedBackup);
     this.combiner =
         new Combiner(new CombinedLog(), new BatchCodec(Limits.DEFAULT), ticker, parts.timer);
     var unused = parts.watchers.add(combiner);
@@ -102,6 +104,11 @@ public final class Replica implements LeaseStore, AutoCloseable {
     this.server =
         parts.newServer(ticker, new AdminService(config.nodeId(), administration).forMembers());
     this.shutdown = parts.newShutdown(server, ratisGlobals);
+  }
+
+  /** Returns the sender that all ports share. */
+  public BackupSender backupSender() {
+    return backupSender;
   }
 
   private void checkThreads() {
@@ -179,9 +186,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
   private ClientPort openClientPort(Ticker ticker) {
     Set<String> admins = parts.options.clientAdmins();
     ServerServiceDefinition admin =
-        new AdminService(node(), administration)
-            .forClients(
-                parts.config, admins, new BackupSender(node(), parts.directory::unfinishedBackup));
+        new AdminService(node(), administration).forClients(parts.config, admins, backupSender);
     ClientPortConfig port = parts.config.clientPort().orElseThrow();
     Set<String> revokers = new HashSet<>(port.revokers());
     revokers.addAll(admins);

@@ -25,6 +25,7 @@ final class CommandText {
     commandLine.registerConverter(Path.class, validating(LocaleInput::checkedPath));
 
     commandLine.registerConverter(HostPort.class, validating(HostPort::parse));
+    commandLine.registerConverter(HttpAddress.class, validating(HttpAddress::parse));
     commandLine.registerConverter(Members.class, validating(t -> new Members(MemberList.parse(t))));
   }
 

@@ -1,10 +1,13 @@
 package io.leasehold.harness.cli;
 
-import io.leasehold.harness.HostPort;
+import io.leasehold.harness.client.NodeClient;
+import io.leasehold.store.guard.HttpsCertificate;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -23,7 +26,13 @@ final class ConnectionOptions {
       hideParamSyntax = true,
       paramLabel = "HOST:PORT",
       description = "HTTP address of a standalone node, instead of --connect.")
-  private List<HostPort> http = new ArrayList<>();
+  private List<HttpAddress> http = new ArrayList<>();
+
+  @Option(
+      names = "--http-tls-trusted",
+      paramLabel = "FILE",
+      description = "With --http, use HTTPS and trust the CA certificates in this file.")
+  private @Nullable Path trusted;
 
   @Option(
       names = "--token-file",
@@ -52,13 +61,17 @@ final class ConnectionOptions {
       if (!client.given().isEmpty()) {
         throw usage(
             command,
-            "--http cannot be combined with %s; remove one or the other"
-                .formatted(String.join(", ", client.given())));
+            "--http cannot be combined with %s; remove one or the other%s"
+                .formatted(
+                    String.join(", ", client.given()),
+                    client.given().contains("--tls-trusted")
+                        ? ". For HTTPS, pass the CA as --http-tls-trusted"
+                        : ""));
       }
       Optional<Path> file =
           Optional.ofNullable(tokenFile)
               .or(() -> client.variable("LEASEHOLD_TOKEN_FILE").map(Path::of));
-      return new HttpConnection(http, file.map(TokenFile::read));
+      return new HttpConnection(httpClients(command), file.map(TokenFile::read));
     }
     if (!client.hasAddress()) {
       throw usage(
@@ -67,7 +80,30 @@ final class ConnectionOptions {
     if (tokenFile != null) {
       throw usage(command, "--token-file applies only to --http; the client port uses --tls-key");
     }
+    if (trusted != null) {
+      throw usage(
+          command, "--http-tls-trusted applies only to --http; the client port uses --tls-trusted");
+    }
     return new ClientPortConnection(client.config(command));
+  }
+
+  private List<NodeClient> httpClients(CommandSpec command) {
+    List<String> schemes = http.stream().map(HttpAddress::scheme).toList();
+    if (trusted == null) {
+      if (schemes.contains("https")) {
+        throw usage(command, "an https:// address needs the node's CA; pass --http-tls-trusted");
+      }
+      return http.stream().map(address -> NodeClient.of(address.at())).toList();
+    }
+    if (schemes.contains("http")) {
+      throw usage(command, "--http-tls-trusted does not apply to http://; write https://");
+    }
+    try {
+      SSLContext trust = HttpsCertificate.trusting(trusted);
+      return http.stream().map(address -> NodeClient.ofHttps(address.at(), trust)).toList();
+    } catch (IOException e) {
+      throw new CommandFailedException("--http-tls-trusted: " + e.getMessage());
+    }
   }
 
   /**

@@ -4,7 +4,6 @@ import static io.leasehold.harness.client.Responses.await;
 
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
-import io.leasehold.harness.HostPort;
 import io.leasehold.harness.client.Digests;
 import io.leasehold.harness.client.NodeCallException;
 import io.leasehold.harness.client.NodeClient;
@@ -34,12 +33,8 @@ final class HttpConnection implements Connection {
   private final List<NodeClient> nodes;
   private final NodeClient node;
 
-  HttpConnection(List<HostPort> addresses, Optional<String> token) {
-    nodes =
-        addresses.stream()
-            .map(NodeClient::of)
-            .map(client -> token.map(client::withToken).orElse(client))
-            .toList();
+  HttpConnection(List<NodeClient> clients, Optional<String> token) {
+    nodes = clients.stream().map(client -> token.map(client::withToken).orElse(client)).toList();
     node = nodes.get(0);
   }
 

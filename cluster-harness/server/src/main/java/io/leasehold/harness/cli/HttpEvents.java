@@ -1,5 +1,6 @@
 package io.leasehold.harness.cli;
 
+import io.leasehold.harness.client.NodeCallException;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.client.Responses;
 import io.leasehold.harness.wire.EventView;
@@ -9,6 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a node's event stream, and opens a new one whenever it ends or falls silent. */
 final class HttpEvents implements EventSource {
@@ -24,6 +27,7 @@ final class HttpEvents implements EventSource {
   private Attempt attempt;
   private boolean hasConnected;
   private boolean reconnecting;
+  private String reportedProblem = "";
 
   HttpEvents(NodeClient node, String prefix, Consumer<String> warnings, Duration silenceMax) {
     this.node = node;
@@ -61,6 +65,7 @@ final class HttpEvents implements EventSource {
       if (event.isPresent()) {
         hasConnected = true;
         reconnecting = false;
+        reportedProblem = "";
         return event.get();
       }
       boolean alive = attempt.heard().getAndSet(false) && !attempt.ended().isDone();
@@ -82,8 +87,19 @@ final class HttpEvents implements EventSource {
       reconnecting = true;
       warnings.accept("lost the connection to " + node.at() + "; reconnecting");
     }
+    reportAccessProblem(attempt.ended().handle((done, failure) -> failure).join());
     LockSupport.parkNanos(RETRY_DELAY.toNanos());
     attempt = connect(true);
+  }
+
+  /** A node that returns with another token or CA must not look like a long outage. */
+  private void reportAccessProblem(@Nullable Throwable failure) {
+    if (failure instanceof NodeCallException call
+        && (call.status() == 401 || call.getCause() instanceof SSLException)
+        && !reportedProblem.equals(call.getMessage())) {
+      reportedProblem = String.valueOf(call.getMessage());
+      warnings.accept(reportedProblem);
+    }
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.leasehold.harness.cli;
 
 import io.leasehold.harness.HostPort;
-import io.leasehold.harness.http.HttpAccess;
+import io.leasehold.harness.node.HttpProtection;
 import io.leasehold.harness.node.NodeMain;
 import io.leasehold.harness.node.NodeSettings;
 import io.leasehold.harness.node.ProcessSettings;
@@ -12,6 +12,7 @@ import io.leasehold.raft.Role;
 import io.leasehold.raft.RoleChoice;
 import io.leasehold.raft.Setting;
 import io.leasehold.raft.SettingValues;
+import io.leasehold.store.guard.HttpsCertificate;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -64,13 +65,7 @@ final class NodeCommand implements Callable<Integer> {
       })
   private @Nullable HostPort http;
 
-  @Option(
-      names = "--http-token-file",
-      paramLabel = "FILE",
-      description =
-          "File with the bearer token required for changes over HTTP. Pass it to other"
-              + " commands as --token-file.")
-  private @Nullable Path httpTokenFile;
+  @Mixin private HttpSecurityOptions security = new HttpSecurityOptions();
 
   @Option(
       names = "--log-to",
@@ -119,13 +114,15 @@ final class NodeCommand implements Callable<Integer> {
     String id = values.get(Setting.ID, text -> text).orElseThrow();
     Path dir = values.get(Setting.DIR, store -> Path.of(store).resolveSibling("")).orElseThrow();
     DirOption.requireNotOfUp(spec, dir);
-    Optional<String> token = Optional.ofNullable(httpTokenFile).map(TokenFile::read);
+    Optional<String> token = security.readToken();
+    HttpProtection protection = security.readProtection();
     PrintWriter out = spec.commandLine().getOut();
     if (check) {
       new NodeCheck(reader, http, out, this::warn).run(choice.chosen());
       choice.warning(Optional.empty()).ifPresent(this::warn);
+      protection.certificate().flatMap(HttpsCertificate::warning).ifPresent(this::warn);
       if (http != null) {
-        var unused = HttpAccess.of(http, token);
+        protection.access(http, token).warning().ifPresent(this::warn);
       }
       out.printf(
           "The settings are valid for the %s %s.%s%n",
@@ -136,7 +133,10 @@ final class NodeCommand implements Callable<Integer> {
     if (http == null) {
       throw new IllegalArgumentException("missing required option: --http");
     }
-    NodeSettings node = settings.apply(http, token);
+    NodeSettings node = settings.apply(http, token).protectedBy(protection);
+    if (token.isPresent() && logTo == LogTarget.FILE) { // The node also logs the warning.
+      protection.access(http, token).warning().ifPresent(this::warn);
+    }
     return NodeMain.run(
         new ProcessSettings(id, dir, logLevel.name(), logTo == LogTarget.STDERR, endWithStdin),
         () -> {

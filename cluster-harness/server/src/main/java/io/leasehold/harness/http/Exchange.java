@@ -83,6 +83,11 @@ public final class Exchange {
     return String.valueOf(request.remoteAddress());
   }
 
+  /** Closes the connection, and discards unsent data. */
+  void abort() {
+    HttpPort.abort(HttpPort.channelOf(request.connection()));
+  }
+
   boolean isDisconnected() {
     return disconnected;
   }

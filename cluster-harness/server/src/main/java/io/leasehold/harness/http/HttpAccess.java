@@ -1,6 +1,7 @@
 package io.leasehold.harness.http;
 
 import io.leasehold.harness.HostPort;
+import io.leasehold.store.guard.HttpsCertificate;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.HostAndPort;
@@ -9,25 +10,39 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Access control for the HTTP API. Rejects cross-origin browser requests. If a bearer token is
- * configured, which a non-loopback address requires, changes need it and reads do not. Immutable.
+ * configured, which a non-loopback address requires, changes need it, and reads do if they are
+ * protected. Immutable.
  */
 public final class HttpAccess {
 
   private static final String BEARER = "Bearer ";
   private static final String CROSS_ORIGIN = "cross-origin requests are not allowed";
 
-  private final String ownHost;
+  /** Probes and scrapers send no token. */
+  private static final Set<String> MONITORING_PATHS = Set.of("/health", "/live", "/metrics");
+
+  private final HostPort at;
   private final boolean loopback;
   private final Optional<String> token;
+  private final boolean protectsReads;
+  private final Optional<HttpsCertificate> certificate;
 
-  private HttpAccess(String ownHost, boolean loopback, Optional<String> token) {
-    this.ownHost = ownHost;
+  private HttpAccess(
+      HostPort at,
+      boolean loopback,
+      Optional<String> token,
+      boolean protectsReads,
+      Optional<HttpsCertificate> certificate) {
+    this.at = at;
     this.loopback = loopback;
     this.token = token;
+    this.protectsReads = protectsReads;
+    this.certificate = certificate;
   }
 
   /**
@@ -45,7 +60,47 @@ public final class HttpAccess {
               + " --http, or set --http-token-file",
           null);
     }
-    return new HttpAccess(at.host(), loopback, token);
+    return new HttpAccess(at, loopback, token, false, Optional.empty());
+  }
+
+  /**
+   * Returns rules that require the token for everything but probes and metrics.
+   *
+   * @throws IllegalStateException if there is no token
+   */
+  public HttpAccess withProtectedReads() {
+    if (token.isEmpty()) {
+      throw new IllegalStateException("reads cannot be protected without a token; configure one");
+    }
+    return new HttpAccess(at, loopback, token, true, certificate);
+  }
+
+  /**
+   * Returns rules for a port that serves only HTTPS.
+   *
+   * @param served started and closed by the caller
+   * @hidden
+   */
+  public HttpAccess withHttps(HttpsCertificate served) {
+    return new HttpAccess(at, loopback, token, protectsReads, Optional.of(served));
+  }
+
+  /** Returns {@code http} or {@code https}. */
+  public String scheme() {
+    return certificate.isPresent() ? "https" : "http";
+  }
+
+  /** Returns a warning if other hosts can read without the token. */
+  public Optional<String> warning() {
+    return loopback || protectsReads
+        ? Optional.empty()
+        : Optional.of(
+            "anyone who can reach %s can read all leases and download backups without the token; set --http-protect-reads"
+                .formatted(at));
+  }
+
+  Optional<HttpsCertificate> certificate() {
+    return certificate;
   }
 
   private static boolean isLoopback(String host) {
@@ -64,15 +119,15 @@ public final class HttpAccess {
       throw Refusal.invalid(403, "Host", "the Host header must name a loopback address");
     }
     String origin = request.getHeader("Origin");
-    if (origin != null && (authority == null || !origin.equalsIgnoreCase("http://" + authority))) {
+    if (origin != null
+        && (authority == null || !origin.equalsIgnoreCase(scheme() + "://" + authority))) {
       throw Refusal.invalid(403, "Origin", CROSS_ORIGIN);
     }
     if (isCrossSite(request.getHeader("Sec-Fetch-Site"), request.getHeader("Sec-Fetch-Mode"))) {
       throw Refusal.invalid(403, "Sec-Fetch-Site", CROSS_ORIGIN);
     }
     if (token.isPresent()
-        && !request.method().equals(HttpMethod.GET)
-        && !request.method().equals(HttpMethod.HEAD)
+        && needsToken(request)
         && !isToken(token.get(), request.getHeader("Authorization"))) {
       request.response().putHeader("WWW-Authenticate", "Bearer");
       throw Refusal.invalid(
@@ -80,6 +135,12 @@ public final class HttpAccess {
           "Authorization",
           "missing or wrong bearer token; send an Authorization header, or pass --token-file");
     }
+  }
+
+  private boolean needsToken(HttpServerRequest request) {
+    boolean isRead =
+        request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
+    return !isRead || (protectsReads && !MONITORING_PATHS.contains(String.valueOf(request.path())));
   }
 
   /**
@@ -96,8 +157,8 @@ public final class HttpAccess {
   /** Includes the configured host, because the node prints its URL with it. */
   private boolean isLocalName(String host) {
     return host.equalsIgnoreCase("localhost")
-        || host.equalsIgnoreCase(ownHost)
-        || host.equalsIgnoreCase("[" + ownHost + "]")
+        || host.equalsIgnoreCase(at.host())
+        || host.equalsIgnoreCase("[" + at.host() + "]")
         || host.equals("[0:0:0:0:0:0:0:1]")
         || host.equals("[::1]")
         || host.matches("127(\\.[0-9]{1,3}){3}");

@@ -4,6 +4,8 @@ import io.leasehold.harness.HostPort;
 import io.leasehold.harness.wire.ErrorView;
 import io.leasehold.harness.wire.Wire;
 import io.leasehold.time.Timer;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -22,6 +24,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -30,6 +33,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,13 +70,13 @@ public final class HttpPort implements Executor, AutoCloseable {
           .setReuseAddress(true);
 
   private final Vertx vertx =
-      Vertx.builder().with(ONE_LOOP).withTransport(new OneLoopTransport()).build();
+      Vertx.builder().with(ONE_LOOP).withTransport(new OneLoopTransport(this::opened)).build();
   private final Context context = vertx.getOrCreateContext();
   private final HttpServer server = vertx.createHttpServer(OPTIONS);
-  private final Connections<HttpConnection> connections =
-      new Connections<>(this::later, HttpPort::abort);
+  private final Connections<Channel> connections = new Connections<>(this::later, HttpPort::abort);
   private final MalformedRequests malformed = new MalformedRequests(this::later);
   private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile Optional<TlsLayer> tls = Optional.empty();
 
   /** Handles requests on the event loop. A thrown {@link Refusal} becomes the response. */
   public interface Service {
@@ -81,6 +86,11 @@ public final class HttpPort implements Executor, AutoCloseable {
 
     /** Responds now or later. */
     void serve(Exchange exchange);
+  }
+
+  /** Serves HTTPS instead of HTTP. Call it before {@link #listen}. */
+  void useTls(Supplier<SSLContext> contexts) {
+    tls = Optional.of(new TlsLayer(contexts, malformed));
   }
 
   /**
@@ -96,7 +106,6 @@ public final class HttpPort implements Executor, AutoCloseable {
           SocketAddress.inetSocketAddress(at.port(), address(at).getHostAddress());
       execute(
           () -> {
-            server.connectionHandler(this::opened);
             server.requestHandler(request -> receive(request, service));
             server.invalidRequestHandler(
                 request -> {
@@ -180,25 +189,27 @@ public final class HttpPort implements Executor, AutoCloseable {
     vertx.setPeriodic(period.toMillis(), timer -> execute(task));
   }
 
-  private void opened(HttpConnection connection) {
-    connection.closeHandler(end -> connections.closed(connection));
+  private void opened(Channel connection) {
+    tls.ifPresent(layer -> layer.secure(connection));
     connections.opened(connection);
+    connection.closeFuture().addListener(end -> connections.closed(connection));
+  }
+
+  static Channel channelOf(HttpConnection connection) {
+    return ((HttpServerConnection) connection).channelHandlerContext().channel();
   }
 
   /**
    * Closes a connection immediately. {@link HttpConnection#close} flushes first, which never
    * completes if the client stops reading.
    */
-  static void abort(HttpConnection connection) {
-    if (connection instanceof HttpServerConnection internal) {
-      var unused = internal.channelHandlerContext().close();
-    } else {
-      var unused = connection.close();
-    }
+  static void abort(Channel connection) {
+    ChannelHandlerContext first = connection.pipeline().firstContext();
+    var unused = first == null ? connection.close() : first.close();
   }
 
   private void receive(HttpServerRequest request, Service service) {
-    connections.headersReceived(request.connection());
+    connections.headersReceived(channelOf(request.connection()));
     Exchange.Body body = new Exchange.Body(BODY_BYTES_MAX);
     request.handler(
         part -> {
@@ -215,8 +226,8 @@ public final class HttpPort implements Executor, AutoCloseable {
     if (request.response().ended() || request.response().closed()) {
       return;
     }
-    connections.requestStarted(request.connection());
-    request.response().endHandler(end -> connections.requestEnded(request.connection()));
+    connections.requestStarted(channelOf(request.connection()));
+    request.response().endHandler(end -> connections.requestEnded(channelOf(request.connection())));
     Exchange current = new Exchange(request, this, List.of(), Map.of(), new byte[0]);
     try {
       service.admit(request);
@@ -257,6 +268,7 @@ public final class HttpPort implements Executor, AutoCloseable {
     }
     await(server.shutdown(1, TimeUnit.SECONDS).toCompletionStage().toCompletableFuture());
     await(vertx.close().toCompletionStage().toCompletableFuture());
+    tls.ifPresent(TlsLayer::close);
   }
 
   private static void await(CompletableFuture<Void> step) {

@@ -10,6 +10,8 @@ import io.leasehold.harness.wire.HolderView;
 import io.leasehold.harness.wire.LeaseRow;
 import io.leasehold.harness.wire.ReleaseAnswer;
 import io.leasehold.harness.wire.RevokeAnswer;
+import io.leasehold.store.admin.AuditLog;
+import io.leasehold.store.core.Command;
 import io.leasehold.text.Quoted;
 import java.time.Duration;
 import java.util.Map;
@@ -32,6 +34,7 @@ final class LeaseRoutes {
   private final Handles handles;
   private final LeaseInspector inspector;
   private final HttpMeters meters;
+  private final AuditLog audit;
   private final Optional<HoldRequests> holds;
   private int acquires;
 
@@ -40,12 +43,14 @@ final class LeaseRoutes {
       Handles handles,
       Optional<HoldRequests> holds,
       LeaseInspector inspector,
-      HttpMeters meters) {
+      HttpMeters meters,
+      AuditLog audit) {
     this.holds = holds;
     this.node = node;
     this.handles = handles;
     this.inspector = inspector;
     this.meters = meters;
+    this.audit = audit;
   }
 
   void acquire(Exchange exchange) {
@@ -219,9 +224,14 @@ final class LeaseRoutes {
 
   private void revoke(Exchange exchange, String name, long token, String reason, boolean unsafe) {
     CompletionStage<Boolean> revoked =
-        unsafe
-            ? inspector.revokeUnsafely(name, token, reason)
-            : inspector.revoke(name, token, reason);
+        audit
+            .forHttpClient(exchange.remoteAddress())
+            .revocation(
+                new Command.Revoke(name, token, reason, unsafe),
+                () ->
+                    unsafe
+                        ? inspector.revokeUnsafely(name, token, reason)
+                        : inspector.revoke(name, token, reason));
     exchange.onSuccess(revoked, done -> exchange.answer(new RevokeAnswer(done, token)));
   }
 

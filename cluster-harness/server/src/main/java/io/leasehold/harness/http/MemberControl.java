@@ -4,9 +4,12 @@ import io.leasehold.raft.NodeHealth;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
+import io.leasehold.store.admin.AuditLog;
+import io.leasehold.store.admin.BackupSender;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.OptionalInt;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -50,4 +53,32 @@ public interface MemberControl {
 
   /** Computes the table's digest at a log index, or at the applied index if that is later. */
   CompletionStage<TableDigest> digestAt(long index);
+
+  /**
+   * Returns the audit log of this process.
+   *
+   * @hidden
+   */
+  default AuditLog auditLog() {
+    return AuditLog.ofProcess(status().node());
+  }
+
+  /**
+   * Returns a view of this member whose operations are logged for a caller.
+   *
+   * @hidden
+   */
+  default MemberControl onBehalfOf(AuditLog caller) {
+    return this;
+  }
+
+  /**
+   * Returns the sender that limits this member's backups. Called once, at the start.
+   *
+   * @hidden
+   */
+  default BackupSender backupSender() {
+    return new BackupSender(
+        status().node(), () -> spoolDirectory().resolve("leasehold-backup-" + UUID.randomUUID()));
+  }
 }

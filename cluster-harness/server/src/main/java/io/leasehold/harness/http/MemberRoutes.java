@@ -5,26 +5,22 @@ import io.leasehold.harness.wire.SnapshotAnswer;
 import io.leasehold.harness.wire.StatusView;
 import io.leasehold.harness.wire.ToleranceView;
 import io.leasehold.harness.wire.TransferAnswer;
-import io.leasehold.store.BackupReport;
 import io.leasehold.store.Member;
-import io.vertx.core.http.HttpServerResponse;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.leasehold.store.admin.BackupSender;
 
 /** The routes that need a replica. Confined to the event loop. */
 final class MemberRoutes {
 
-  private static final Logger LOG = LoggerFactory.getLogger(MemberRoutes.class);
-
-  private static final String ZIP = "application/zip";
-
   private final MemberControl member;
+  private final BackupSender backups;
 
   MemberRoutes(MemberControl member) {
     this.member = member;
+    this.backups = member.backupSender();
+  }
+
+  private MemberControl forCaller(Exchange exchange) {
+    return member.onBehalfOf(member.auditLog().forHttpClient(exchange.remoteAddress()));
   }
 
   void status(Exchange exchange) {
@@ -42,7 +38,7 @@ final class MemberRoutes {
   void transfer(Exchange exchange) {
     exchange.query();
     exchange.onSuccess(
-        member.transferLeadership(exchange.fields("to").text("to")),
+        forCaller(exchange).transferLeadership(exchange.fields("to").text("to")),
         transferred ->
             exchange.answer(
                 new TransferAnswer(transferred, member.status().leader().orElse(null))));
@@ -58,7 +54,7 @@ final class MemberRoutes {
       throw Refusal.invalid("address", e.getMessage() == null ? "is invalid" : e.getMessage());
     }
     exchange.onSuccess(
-        member.addMember(added).thenApply(done -> member.status()),
+        forCaller(exchange).addMember(added).thenApply(done -> member.status()),
         status -> exchange.answer(StatusView.of(status)));
   }
 
@@ -67,59 +63,21 @@ final class MemberRoutes {
     exchange.query();
     String removed = exchange.name();
     exchange.onSuccess(
-        member.removeMember(removed).thenApply(done -> member.status()),
+        forCaller(exchange).removeMember(removed).thenApply(done -> member.status()),
         status -> exchange.answer(StatusView.of(status).without(removed)));
   }
 
   void snapshot(Exchange exchange) {
     exchange.query();
     exchange.onSuccess(
-        member.snapshot(),
+        forCaller(exchange).snapshot(),
         index -> exchange.answer(new SnapshotAnswer(member.status().node(), index)));
   }
 
-  /** Spools the backup to a file, so that a failure can still become an error response. */
   void backup(Exchange exchange) {
     exchange.query();
-    Path directory;
-    try {
-      directory = Files.createTempDirectory(member.spoolDirectory(), "leasehold-backup-");
-    } catch (IOException e) {
-      throw Refusal.unavailable(
-          "cannot create a directory for the backup: %s; check the disk, or use another member"
-              .formatted(e));
-    }
-    Path file = directory.resolve("backup.zip");
-    exchange.then(
-        member.backup(file).thenApply(index -> BackupReport.read(file).orElseThrow()),
-        (report, failure) -> {
-          if (failure != null || report == null) {
-            delete(directory, file);
-            exchange.refuse(Refusal.missing(failure));
-          } else {
-            describe(report, exchange.response());
-            exchange.answer(file, ZIP, () -> delete(directory, file));
-          }
-        });
-  }
-
-  private static void describe(BackupReport report, HttpServerResponse response) {
-    if (!response.ended()) {
-      response
-          .putHeader("Leasehold-Backup-Leases", Long.toString(report.leases()))
-          .putHeader("Leasehold-Backup-Index", Long.toString(report.index()))
-          .putHeader(
-              "Leasehold-Backup-Majority-Confirmed", Boolean.toString(report.majorityConfirmed()));
-    }
-  }
-
-  private static void delete(Path directory, Path file) {
-    try {
-      Files.deleteIfExists(file);
-      Files.deleteIfExists(directory);
-    } catch (IOException e) {
-      LOG.warn("cannot delete temporary backup {}", file, e);
-    }
+    BackupResponse response = new BackupResponse(exchange);
+    exchange.then(backups.sendFile(forCaller(exchange)::backup, response), response::finish);
   }
 
   void digest(Exchange exchange) {

@@ -6,6 +6,8 @@ import io.leasehold.harness.wire.HealthView;
 import io.leasehold.raft.ClientHealth;
 import io.leasehold.raft.MemberHolds;
 import io.leasehold.raft.NodeHealth;
+import io.leasehold.store.admin.AuditLog;
+import io.leasehold.store.guard.HttpsCertificate;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
@@ -41,11 +43,12 @@ public final class NodeHttp implements AutoCloseable {
               events.lost(lost, node);
             });
     meters.bind(handles, events, port.malformed());
+    AuditLog audit = member.map(MemberControl::auditLog).orElseGet(() -> AuditLog.ofProcess(node));
     Optional<HoldRequests> holds =
         MemberHolds.of(leases).map(each -> new HoldRequests(each, leases.inspector(), meters));
     this.routes =
         new Routes(
-            new LeaseRoutes(node, handles, holds, leases.inspector(), meters),
+            new LeaseRoutes(node, handles, holds, leases.inspector(), meters, audit),
             new MonitoringRoutes(healthCheck, registry),
             member.map(MemberRoutes::new),
             events);
@@ -67,7 +70,8 @@ public final class NodeHttp implements AutoCloseable {
       LeaseProvider leases,
       MemberControl member,
       PrometheusMeterRegistry registry) {
-    Supplier<CompletionStage<HealthView>> check = () -> member.health().thenApply(HealthView::of);
+    Supplier<CompletionStage<HealthView>> check =
+        () -> member.health().thenApply(result -> withHttps(HealthView.of(result), access));
     return new NodeHttp(node, leases, Optional.of(member), check, registry).listen(at, access);
   }
 
@@ -80,7 +84,7 @@ public final class NodeHttp implements AutoCloseable {
       Supplier<CompletionStage<ClientHealth>> health,
       PrometheusMeterRegistry registry) {
     Supplier<CompletionStage<HealthView>> check =
-        () -> health.get().thenApply(result -> view(node, result));
+        () -> health.get().thenApply(result -> withHttps(view(node, result), access));
     return new NodeHttp(node, leases, Optional.empty(), check, registry).listen(at, access);
   }
 
@@ -99,7 +103,26 @@ public final class NodeHttp implements AutoCloseable {
         null);
   }
 
+  /** Probes do not verify certificates, so they would not reveal one that expires. */
+  private static HealthView withHttps(HealthView health, HttpAccess access) {
+    Optional<String> warning = access.certificate().flatMap(HttpsCertificate::warning);
+    if (warning.isEmpty() || !health.healthy()) {
+      return health;
+    }
+    String all = health.warning() == null ? warning.get() : health.warning() + "; " + warning.get();
+    return new HealthView(
+        null,
+        null,
+        health.node(),
+        true,
+        NodeHealth.State.DEGRADED.name(),
+        false,
+        health.leader(),
+        all);
+  }
+
   private NodeHttp listen(HostPort at, HttpAccess access) {
+    access.certificate().ifPresent(certificate -> port.useTls(certificate::context));
     port.listen(at, new Guarded(access, routes));
     port.every(HEARTBEAT_PERIOD, events::sendHeartbeats);
     port.every(SWEEP_PERIOD, handles::sweep);

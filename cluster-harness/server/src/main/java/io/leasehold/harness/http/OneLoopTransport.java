@@ -1,9 +1,15 @@
 package io.leasehold.harness.http;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.vertx.core.impl.transports.NioTransport;
 import io.vertx.core.transport.Transport;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +18,17 @@ import org.jspecify.annotations.Nullable;
  * Vertx} with one event loop.
  */
 final class OneLoopTransport implements Transport {
+
+  private final Consumer<Channel> accepted;
+
+  /**
+   * Creates the transport of one port.
+   *
+   * @param accepted receives each connection on the event loop, before anything is read from it
+   */
+  OneLoopTransport(Consumer<Channel> accepted) {
+    this.accepted = accepted;
+  }
 
   @Override
   public String name() {
@@ -33,9 +50,26 @@ final class OneLoopTransport implements Transport {
     return new OneGroup();
   }
 
-  private static final class OneGroup extends NioTransport {
+  private final class Acceptor extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object connection) {
+      context.fireChannelRead(connection); // registers it with this loop
+      accepted.accept((Channel) connection);
+    }
+  }
+
+  private final class OneGroup extends NioTransport {
 
     private @Nullable EventLoopGroup group;
+
+    @Override
+    public ChannelFactory<? extends ServerChannel> serverChannelFactory(boolean domainSocket) {
+      return () -> {
+        ServerChannel server = super.serverChannelFactory(domainSocket).newChannel();
+        server.pipeline().addLast(new Acceptor());
+        return server;
+      };
+    }
 
     @Override
     public synchronized EventLoopGroup eventLoopGroup(

@@ -5,7 +5,6 @@ import static io.vertx.core.http.HttpMethod.GET;
 import static io.vertx.core.http.HttpMethod.HEAD;
 import static io.vertx.core.http.HttpMethod.POST;
 
-import io.leasehold.text.Quoted;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;
 import java.util.Map;
@@ -13,13 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Maps paths and methods to endpoints. Immutable. */
 final class Routes {
-
-  private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
 
   private final LeaseRoutes leases;
   private final MonitoringRoutes monitoring;
@@ -69,21 +64,21 @@ final class Routes {
         case "digest" -> getOrHead(onMember(MemberRoutes::digest));
         // Without HEAD, which would open a stream or write a backup that nobody reads.
         case "events" -> Map.of(GET, events::open);
-        case "backup" -> Map.of(GET, logged(onMember(MemberRoutes::backup)));
-        case "transfer" -> Map.of(POST, logged(onMember(MemberRoutes::transfer)));
-        case "members" -> Map.of(POST, logged(onMember(MemberRoutes::addMember)));
-        case "snapshot" -> Map.of(POST, logged(onMember(MemberRoutes::snapshot)));
+        case "backup" -> Map.of(GET, onMember(MemberRoutes::backup));
+        case "transfer" -> Map.of(POST, onMember(MemberRoutes::transfer));
+        case "members" -> Map.of(POST, onMember(MemberRoutes::addMember));
+        case "snapshot" -> Map.of(POST, onMember(MemberRoutes::snapshot));
         default -> Map.of();
       };
     }
     if (path.get(0).equals("members") && path.size() == 2) {
-      return Map.of(DELETE, logged(onMember(MemberRoutes::removeMember)));
+      return Map.of(DELETE, onMember(MemberRoutes::removeMember));
     }
     if (!path.get(0).equals("leases") || path.size() > 3) {
       return Map.of();
     }
     if (path.size() == 2) {
-      return Map.of(GET, leases::find, HEAD, leases::find, DELETE, logged(leases::revoke));
+      return Map.of(GET, leases::find, HEAD, leases::find, DELETE, leases::revoke);
     }
     return switch (path.get(2)) {
       case "acquire" -> Map.of(POST, leases::acquire);
@@ -106,17 +101,5 @@ final class Routes {
         409,
         "path",
         "this node is a remote client and has no replica; send the request to a member");
-  }
-
-  /** The library logs the change itself, but only knows this process as its caller. */
-  private static Endpoint logged(Endpoint endpoint) {
-    return exchange -> {
-      LOG.info(
-          "Administrative HTTP request from {}: {} /{}",
-          exchange.remoteAddress(),
-          exchange.method(),
-          Quoted.line(String.join("/", exchange.path())));
-      endpoint.serve(exchange);
-    };
   }
 }

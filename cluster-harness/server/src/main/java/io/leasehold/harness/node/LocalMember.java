@@ -5,16 +5,16 @@ import io.leasehold.harness.http.HttpAccess;
 import io.leasehold.harness.http.MemberControl;
 import io.leasehold.harness.http.NodeHttp;
 import io.leasehold.raft.MemberConfig;
+import io.leasehold.raft.MemberInternals;
 import io.leasehold.raft.NodeHealth;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
-import io.leasehold.store.folder.StoreLocation;
+import io.leasehold.store.admin.AuditLog;
+import io.leasehold.store.admin.BackupSender;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -24,9 +24,6 @@ import java.util.concurrent.CompletionStage;
 /** A node with a replica. */
 final class LocalMember implements Backend, MemberControl {
 
-  /** The store's directory for backups in progress, which it deletes at every start. */
-  private static final String UNFINISHED_BACKUPS = "backup.new";
-
   private final MemberConfig config;
   private final RaftLeases leases;
 
@@ -34,6 +31,11 @@ final class LocalMember implements Backend, MemberControl {
     this.config = config;
     this.leases = RaftLeases.builder(config).meters(meters).start();
     ServiceLoader.load(NodeExtension.class).forEach(each -> each.start(config.id(), leases));
+  }
+
+  private LocalMember(MemberConfig config, RaftLeases view) {
+    this.config = config;
+    this.leases = view;
   }
 
   @Override
@@ -104,9 +106,18 @@ final class LocalMember implements Backend, MemberControl {
   }
 
   @Override
-  public Path spoolDirectory() throws IOException {
-    Path store = StoreLocation.find(config.dir(), config.cluster());
-    return Files.createDirectories(store.resolve(UNFINISHED_BACKUPS));
+  public AuditLog auditLog() {
+    return new MemberInternals(leases).store().auditLog();
+  }
+
+  @Override
+  public MemberControl onBehalfOf(AuditLog caller) {
+    return new LocalMember(config, new MemberInternals(leases).onBehalfOf(caller));
+  }
+
+  @Override
+  public BackupSender backupSender() {
+    return new MemberInternals(leases).store().backupSender();
   }
 
   @Override

@@ -79,7 +79,7 @@ public final class NodeMain {
       return e instanceof IllegalArgumentException ? 2 : 1;
     }
     started.complete(node);
-    out.println(id + " ready: " + node.http().uri() + ", " + node.backend().cluster());
+    out.println(id + " ready: " + node.url() + ", " + node.backend().cluster());
     Optional<String> waitsFor = node.backend().waitsFor();
     waitsFor.ifPresent(reason -> out.println(id + " waits: " + reason));
     out.flush();

@@ -6,18 +6,23 @@ import io.leasehold.harness.http.HttpPort;
 import io.leasehold.harness.http.HttpStartException;
 import io.leasehold.harness.http.NodeHttp;
 import io.leasehold.store.StoreStartException;
+import io.leasehold.store.guard.HttpsCertificate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A member or remote client with its metrics and HTTP API. Thread-safe. */
 final class ServerNode implements AutoCloseable {
 
+  private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
+
   private final Backend backend;
-  private final String httpHost;
+  private final NodeSettings settings;
   private final NodeHttp http;
   private final NodeRegistry meters;
 
-  private ServerNode(Backend backend, String httpHost, NodeHttp http, NodeRegistry meters) {
+  private ServerNode(Backend backend, NodeSettings settings, NodeHttp http, NodeRegistry meters) {
     this.backend = backend;
-    this.httpHost = httpHost;
+    this.settings = settings;
     this.http = http;
     this.meters = meters;
   }
@@ -29,14 +34,16 @@ final class ServerNode implements AutoCloseable {
    * @throws HttpStartException if the HTTP API cannot start
    */
   static ServerNode start(NodeSettings settings) {
-    HttpAccess access = HttpAccess.of(settings.http(), settings.httpToken());
+    HttpAccess access = settings.access();
+    access.warning().ifPresent(LOG::warn);
     HttpPort.requireFree(settings.http());
     NodeRegistry meters = new NodeRegistry();
     Backend backend = null;
     try {
       backend = settings.startBackend(meters.registry());
       NodeHttp http = backend.startHttp(settings.http(), access, meters.registry());
-      return new ServerNode(backend, settings.http().host(), http, meters);
+      settings.certificate().ifPresent(HttpsCertificate::start);
+      return new ServerNode(backend, settings, http, meters);
     } catch (RuntimeException e) {
       if (backend != null) {
         backend.close();
@@ -52,7 +59,11 @@ final class ServerNode implements AutoCloseable {
 
   /** Returns the bound address of the HTTP API. */
   HostPort http() {
-    return new HostPort(httpHost, http.port());
+    return new HostPort(settings.http().host(), http.port());
+  }
+
+  String url() {
+    return settings.access().scheme() + "://" + http().uri().getRawAuthority();
   }
 
   /** Closes the backend before the HTTP server, so that pending requests get a response. */
@@ -61,6 +72,7 @@ final class ServerNode implements AutoCloseable {
     http.endStreams();
     backend.close();
     http.close();
+    settings.certificate().ifPresent(HttpsCertificate::close);
     meters.close();
   }
 }

@@ -140,6 +140,55 @@ final class NodeCheckTest {
     assertThat(run.err()).contains(cause);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "--http-protect-reads, 2, set --http-token-file",
+    "--http-tls-certificate=%s/ec.crt, 2, set --http-tls-key",
+    "--http-tls-key=missing, 1, there is no file",
+    "--http-tls-key=%s/ec.p12, 1, set --http-tls-password-file",
+    "--http-tls-key=%s/ed25519.key --http-tls-certificate=%<s/rsa.crt, 1, does not match",
+    "--http-tls-key=src/test/resources/https/expired.pem, 1, expired at",
+    "--http-tls-key=src/test/resources/https/client.pem, 1, serverAuth"
+  })
+  void unusableHttpProtectionFailsTheCheck(String flags, int code, String cause)
+      throws IOException {
+    save(CLEAN);
+
+    Run run = check(Map.of(), flags.formatted(TLS).split(" "));
+
+    assertThat(run.err()).contains(cause);
+    assertThat(run.code()).isEqualTo(code);
+  }
+
+  @Test
+  void httpsAcceptsAnEncryptedKeyStore() throws IOException {
+    save(CLEAN);
+    Path password = Files.writeString(directory.resolve("password"), "changeit");
+
+    Run run =
+        check(
+            Map.of(),
+            "--http-tls-key=" + TLS.resolve("ec.p12"),
+            "--http-tls-password-file=" + password);
+
+    assertThat(run.code()).as(run.err()).isZero();
+  }
+
+  @Test
+  void unprotectedReadsBeyondLoopbackCauseOnlyAWarning() throws IOException {
+    save(CLEAN);
+    String token =
+        "--http-token-file=" + Files.writeString(directory.resolve("token"), "x".repeat(16));
+
+    Run open = check(Map.of(), "--strict", token, "--http=0.0.0.0:8080");
+
+    assertThat(open.code()).isZero();
+    assertThat(open.err()).contains("warning:", "backups", "--http-protect-reads");
+    assertThat(check(Map.of(), token, "--http=8080").err()).isEmpty();
+    assertThat(check(Map.of(), token, "--http=0.0.0.0:8080", "--http-protect-reads").err())
+        .isEmpty();
+  }
+
   private Path file() {
     return directory.resolve("node.properties");
   }

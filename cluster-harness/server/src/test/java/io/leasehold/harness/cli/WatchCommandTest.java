@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.http.HttpNodes;
+import io.leasehold.harness.wire.ErrorView;
 import io.leasehold.harness.wire.EventView;
 import io.leasehold.harness.wire.Wire;
 import io.leasehold.holder.TimedOwner;
@@ -109,6 +110,29 @@ final class WatchCommandTest {
       assertThat(watch.err())
           .isEqualTo(
               "leasehold watch: lost the connection to " + server.address() + "; reconnecting\n");
+    }
+  }
+
+  @Test
+  void reportsOnceThatTheNodeNowRejectsTheToken() throws IOException {
+    AtomicLong requests = new AtomicLong();
+    HttpHandler restarting =
+        exchange -> {
+          long request = requests.incrementAndGet();
+          if (request == 2 || request == 3) {
+            exchange.sendResponseHeaders(401, 0);
+            String error = Wire.text(new ErrorView("invalid", "Authorization", "wrong token"));
+            exchange.getResponseBody().write(error.getBytes(StandardCharsets.UTF_8));
+          } else {
+            sendLeader(exchange, request);
+          }
+          exchange.close();
+        };
+    try (FakeServer server = new FakeServer(restarting);
+        Watching watch = new Watching("--http=" + server.address())) {
+      watch.awaitOutput("term 4");
+
+      assertThat(watch.err()).containsOnlyOnce("wrong token");
     }
   }
 

@@ -10,6 +10,7 @@ import io.leasehold.raft.NodeHealth;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.TableDigest;
+import io.leasehold.store.admin.BackupSender;
 import io.leasehold.time.VirtualTime;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -41,6 +42,8 @@ import java.util.zip.ZipOutputStream;
 /** The HTTP APIs of two nodes, over in-memory leases on virtual time. */
 public final class HttpNodes implements AutoCloseable {
 
+  public static final HostPort ANY_PORT = new HostPort(HostPort.LOOPBACK, 0);
+
   private static final List<Member> MEMBERS =
       List.of(new Member("n1", "127.0.0.1", 9001), new Member("n2", "::1", 9002));
 
@@ -58,6 +61,12 @@ public final class HttpNodes implements AutoCloseable {
 
   /** The failure tolerance that the nodes report. */
   public volatile OptionalInt tolerance = OptionalInt.empty();
+
+  /** The number of bytes by which to enlarge a backup. */
+  volatile int backupPadding;
+
+  /** Replaces the default sender in the APIs that start later. */
+  volatile Optional<BackupSender> backupSender = Optional.empty();
 
   public final VirtualTime time = new VirtualTime();
   public final InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
@@ -95,6 +104,12 @@ public final class HttpNodes implements AutoCloseable {
     } catch (IOException | InterruptedException e) {
       throw new AssertionError(method + " " + path + " was not answered", e);
     }
+  }
+
+  /** Starts another API of n1 with other access rules. It is closed with this object. */
+  public HostPort startApi(String name, HttpAccess access) {
+    start(name, "n1", cluster.node(name), access);
+    return address(name);
   }
 
   MemberControl control(String node) {
@@ -147,12 +162,15 @@ public final class HttpNodes implements AutoCloseable {
 
   private void start(String node) {
     setStatus(node, Optional.of("n1"), Optional.empty());
-    LeaseProvider leases = cluster.node(node);
+    start(node, node, cluster.node(node), HttpAccess.of(ANY_PORT, Optional.empty()));
+  }
+
+  private void start(String name, String node, LeaseProvider leases, HttpAccess access) {
     nodes.put(
-        node,
+        name,
         NodeHttp.start(
-            new HostPort(HostPort.LOOPBACK, 0),
-            HttpAccess.of(new HostPort(HostPort.LOOPBACK, 0), Optional.empty()),
+            ANY_PORT,
+            access,
             node,
             leases,
             control(node),
@@ -256,10 +274,21 @@ public final class HttpNodes implements AutoCloseable {
                 "longestTtlMillis=10000",
                 "majorityConfirmed=" + node.equals("n1"));
         zip.write(manifest.getBytes(StandardCharsets.UTF_8));
+        if (backupPadding > 0) {
+          zip.closeEntry();
+          zip.setLevel(0);
+          zip.putNextEntry(new ZipEntry("table/padding"));
+          zip.write(new byte[backupPadding]);
+        }
         return CompletableFuture.completedFuture(41L);
       } catch (IOException e) {
         return CompletableFuture.failedFuture(e);
       }
+    }
+
+    @Override
+    public BackupSender backupSender() {
+      return backupSender.orElseGet(MemberControl.super::backupSender);
     }
 
     @Override

@@ -2,13 +2,18 @@ package io.leasehold.harness.node;
 
 import static io.leasehold.harness.client.NodeClient.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.client.NodeClient;
+import io.leasehold.harness.http.HttpsFiles;
 import io.leasehold.raft.MemberConfig;
+import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.store.Member;
+import io.leasehold.store.guard.HttpsCertificate;
 import io.leasehold.testing.FreePorts;
+import io.leasehold.testing.RecordedLog;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -18,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,7 +113,7 @@ final class ServerNodeIT {
   void restartDeletesABackupThatACrashLeftBehind() throws Exception {
     Path leftover;
     try (ServerNode member = startMember()) {
-      Path spool = ((LocalMember) member.backend()).spoolDirectory();
+      Path spool = Files.createDirectories(config.dir().resolve("backup.new"));
       leftover = Files.createFile(Files.createTempDirectory(spool, "").resolve("backup.zip"));
     }
     assertThat(leftover).startsWith(directory).exists();
@@ -115,6 +121,66 @@ final class ServerNodeIT {
     startMember().close();
 
     assertThat(leftover.getParent()).doesNotExist();
+  }
+
+  @Test
+  void everyAuditedRequestNamesItsHttpCallerOnce() throws Exception {
+    HttpProtection https = new HttpProtection(false, Optional.of(HttpsFiles.certificate()));
+    try (RecordedLog log = RecordedLog.of("io.leasehold.audit");
+        ServerNode member =
+            ServerNode.start(
+                NodeSettings.member(config, ANY_PORT, Optional.empty()).protectedBy(https))) {
+      assertThat(member.url()).isEqualTo("https://" + member.http());
+      NodeClient api = NodeClient.ofHttps(member.http(), HttpsCertificate.trusting(HttpsFiles.CA));
+      Awaitility.await().atMost(Duration.ofMinutes(1)).until(api::isHealthy);
+
+      await(api.revoke("a", 1L, "why", false));
+      await(api.revoke("a", 1L, "why", true));
+      await(api.transfer("n1"));
+      await(api.addMember("n1", config.members().get(0).address()));
+      assertThatThrownBy(() -> await(api.removeMember("n9"))).hasMessageContaining("n9");
+      await(api.snapshot());
+      await(api.backup(directory.resolve("backup.zip")));
+
+      assertThat(log.messages()).allMatch(line -> line.contains("HTTP client 127.0.0.1:"));
+      assertThat(log.linesWith(" requests "))
+          .map(line -> line.replaceAll(".* requests | (of|to|on) .*", ""))
+          .containsExactly(
+              "the revocation",
+              "the unsafe revocation",
+              "a leadership transfer",
+              "the addition",
+              "the removal",
+              "a snapshot",
+              "a backup");
+      ((LocalMember) member.backend()).snapshot().toCompletableFuture().join();
+      assertThat(log.linesWith("this process requests")).hasSize(1);
+    }
+  }
+
+  @Test
+  void bothPortsShareOneBackupLimit() throws Exception {
+    config = config.withClientAdmins(Set.of("*"));
+    String seed = HostPort.LOOPBACK + ":" + config.clientPort().orElseThrow();
+    CompletableFuture<Void> writing = new CompletableFuture<>();
+    try (ServerNode member = startMember();
+        RemoteLeases client = RemoteLeases.connect(RemoteLeasesConfig.of("test", seed))) {
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(NodeClient.of(member.http())::isHealthy);
+      var unused =
+          ((LocalMember) member.backend())
+              .backupSender()
+              .sendFile(file -> writing, (part, timeout) -> false);
+
+      assertThat(get(member, "/backup").body()).contains("already sending a backup");
+      assertThat(client.admin().backup(directory.resolve("backup.zip")))
+          .failsWithin(Duration.ofMinutes(1))
+          .withThrowableThat()
+          .withMessageContaining("already sending a backup");
+    } finally {
+      writing.cancel(false);
+    }
   }
 
   private ServerNode startMember() {

@@ -1,0 +1,76 @@
+package io.leasehold.harness.cli;
+
+import io.leasehold.harness.node.HttpProtection;
+import io.leasehold.store.TlsFiles;
+import io.leasehold.store.TlsPassword;
+import io.leasehold.store.guard.HttpsCertificate;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that protect a node's HTTP port. */
+final class HttpSecurityOptions {
+
+  @Option(
+      names = "--http-token-file",
+      paramLabel = "FILE",
+      description =
+          "File with the bearer token required for changes over HTTP. Pass it to other"
+              + " commands as --token-file.")
+  private @Nullable Path tokenFile;
+
+  @Option(
+      names = "--http-protect-reads",
+      description = "Require the token for everything but /health, /live and /metrics.")
+  private boolean protectReads;
+
+  @Option(
+      names = "--http-tls-key",
+      paramLabel = "FILE",
+      description = "Serve HTTPS with this private key or key store. Reloaded when it changes.")
+  private @Nullable Path key;
+
+  @Option(
+      names = {"--http-tls-certificate", "--http-tls-certificates"},
+      paramLabel = "FILE",
+      description = "Certificate chain for HTTPS (default: the file of --http-tls-key).")
+  private @Nullable Path certificates;
+
+  @Option(
+      names = "--http-tls-password-file",
+      paramLabel = "FILE",
+      description = "File with the password of an encrypted --http-tls-key.")
+  private @Nullable Path passwordFile;
+
+  Optional<String> readToken() {
+    return Optional.ofNullable(tokenFile).map(TokenFile::read);
+  }
+
+  /** Checks the combination of options, and reads the HTTPS files. */
+  HttpProtection readProtection() {
+    if (protectReads && tokenFile == null) {
+      throw new IllegalArgumentException(
+          "--http-protect-reads needs a token; set --http-token-file");
+    }
+    if (key == null && (certificates != null || passwordFile != null)) {
+      throw new IllegalArgumentException("HTTPS needs a private key; set --http-tls-key");
+    }
+    return new HttpProtection(protectReads, Optional.ofNullable(key).map(this::readCertificate));
+  }
+
+  private HttpsCertificate readCertificate(Path keyFile) {
+    Path chain = certificates == null ? keyFile : certificates;
+    TlsFiles files = new TlsFiles(keyFile, chain, chain);
+    try {
+      return new HttpsCertificate(
+          passwordFile == null ? files : files.withPassword(TlsPassword.fromFile(passwordFile)),
+          System::nanoTime,
+          Instant::now);
+    } catch (IOException e) {
+      throw new CommandFailedException("cannot set up HTTPS: " + e.getMessage());
+    }
+  }
+}

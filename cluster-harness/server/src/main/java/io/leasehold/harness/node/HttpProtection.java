@@ -1,0 +1,26 @@
+package io.leasehold.harness.node;
+
+import io.leasehold.Internal;
+import io.leasehold.harness.HostPort;
+import io.leasehold.harness.http.HttpAccess;
+import io.leasehold.store.guard.HttpsCertificate;
+import java.util.Optional;
+
+/**
+ * What protects a node's HTTP port, besides its token.
+ *
+ * @param protectsReads whether reads also need the token
+ * @param certificate empty for plaintext; the node starts and closes it
+ */
+@Internal
+public record HttpProtection(boolean protectsReads, Optional<HttpsCertificate> certificate) {
+
+  static final HttpProtection NONE = new HttpProtection(false, Optional.empty());
+
+  /** Returns the rules for a port; see {@link HttpAccess#of}. */
+  public HttpAccess access(HostPort at, Optional<String> token) {
+    HttpAccess open = HttpAccess.of(at, token);
+    HttpAccess access = protectsReads ? open.withProtectedReads() : open;
+    return certificate.map(access::withHttps).orElse(access);
+  }
+}

@@ -1,0 +1,112 @@
+package io.leasehold.harness.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leasehold.harness.HostPort;
+import io.leasehold.harness.client.NodeClient;
+import io.leasehold.store.BackupReport;
+import io.leasehold.store.admin.BackupSender;
+import io.leasehold.store.guard.HttpsCertificate;
+import io.leasehold.testing.RecordedLog;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class BackupOverHttpTest {
+
+  /** More than the socket buffers hold. */
+  private static final int SIZE = 24 << 20;
+
+  @TempDir private Path spool;
+  @TempDir private Path downloads;
+  @AutoClose private final HttpNodes nodes = new HttpNodes();
+  private HttpAccess access = HttpAccess.of(HttpNodes.ANY_PORT, Optional.empty());
+
+  @Test
+  void pausedReaderKeepsOneCopyAndBlocksOthersUntilItLeaves() throws IOException {
+    HostPort at = start(Duration.ofHours(1));
+    try (Socket paused = new Socket(at.host(), at.port())) {
+      requestAndPause(paused);
+      for (int i = 0; i < 7; i++) {
+        HttpResponse<String> response = nodes.send("api", "GET", "/backup", "");
+        assertThat(response.statusCode()).isEqualTo(503);
+        assertThat(response.body()).contains("already sending a backup");
+      }
+      assertThat(spool.toFile().list()).hasSize(1);
+    }
+
+    Path file = downloads.resolve("backup.zip");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .until(() -> NodeClient.of(at).backup(file).join().equals(file));
+    assertThat(Files.size(file)).isGreaterThan(SIZE);
+    assertThat(BackupReport.read(file)).isPresent();
+    assertThat(spool).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void stalledReaderIsDisconnected(boolean https) throws IOException {
+    access = https ? access.withHttps(HttpsFiles.certificate()) : access;
+    HostPort at = start(Duration.ofSeconds(1));
+    SocketFactory sockets =
+        https
+            ? HttpsCertificate.trusting(HttpsFiles.CA).getSocketFactory()
+            : SocketFactory.getDefault();
+    try (RecordedLog log = RecordedLog.of(BackupResponse.class);
+        Socket paused = sockets.createSocket(at.host(), at.port())) {
+      requestAndPause(paused);
+
+      await().until(() -> !log.warningsWith("read nothing").isEmpty());
+
+      assertThat(spool).isEmptyDirectory();
+      try {
+        assertThat(paused.getInputStream().transferTo(OutputStream.nullOutputStream()))
+            .isLessThan(SIZE);
+      } catch (SSLException truncatedRecord) {
+        assertThat(truncatedRecord).hasRootCauseInstanceOf(EOFException.class);
+      }
+    }
+  }
+
+  @Test
+  void backupsInARowAreNotRejected() {
+    for (int i = 0; i < 50; i++) {
+      assertThat(nodes.send("n1", "GET", "/backup", "").statusCode()).isEqualTo(200);
+    }
+  }
+
+  private HostPort start(Duration stallTimeout) {
+    nodes.backupPadding = SIZE;
+    nodes.backupSender =
+        Optional.of(
+            new BackupSender(
+                "n1", () -> spool.resolve(UUID.randomUUID().toString()), stallTimeout));
+    return nodes.startApi("api", access);
+  }
+
+  private static void requestAndPause(Socket socket) throws IOException {
+    socket.setSoTimeout(30_000);
+    socket
+        .getOutputStream()
+        .write("GET /backup HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(UTF_8));
+    assertThat(socket.getInputStream().readNBytes(12)).asString(UTF_8).isEqualTo("HTTP/1.1 200");
+  }
+}
