@@ -11,6 +11,24 @@ spec:
     - {name: raft, port: 7101}
     - {name: client, port: 7201}
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: app
+spec:
+  podSelector:
+    matchLabels: {app: app}
+  policyTypes: [Ingress]
+  ingress:
+    - ports: [{port: 7101}]
+      from:
+        - podSelector:
+            matchLabels: {app: app}
+    - ports: [{port: 7201}] # clients need a certificate
+      from:
+        - namespaceSelector: {}
+    - ports: [{port: 8080}] # your application's; list all ports that it serves
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

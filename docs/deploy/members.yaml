@@ -11,6 +11,29 @@ spec:
     - {name: raft, port: 7101}
     - {name: client, port: 7201}
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: leasehold
+spec:
+  podSelector:
+    matchLabels: {member-of: leasehold}
+  policyTypes: [Ingress]
+  ingress:
+    - ports: [{port: 7101}]
+      from:
+        - podSelector:
+            matchLabels: {member-of: leasehold}
+    - ports: [{port: 7201}] # clients need a certificate
+      from:
+        - namespaceSelector: {}
+    - ports: [{port: 8080}] # the kubelet's probes need no rule
+      from:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: monitoring} # where Prometheus runs
+        - podSelector:
+            matchLabels: {leasehold-http-client: "true"}
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -68,6 +91,7 @@ spec:
             - --client-advertised-address=$(POD).leasehold.$(NAMESPACE).svc:7201
             - --http=0.0.0.0:8080
             - --http-token-file=/etc/leasehold/http-token
+            - --http-protect-reads
             - --tls-key=/etc/leasehold/$(POD).key
             - --tls-certificate=/etc/leasehold/$(POD).crt
             - --tls-trusted=/etc/leasehold/ca.crt

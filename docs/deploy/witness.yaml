@@ -11,6 +11,40 @@ spec:
     - {name: raft, port: 7101}
     - {name: client, port: 7201}
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: shop-raft
+spec:
+  podSelector:
+    matchLabels: {member-of: shop-raft}
+  policyTypes: [Ingress]
+  ingress:
+    - ports: [{port: 7101}]
+      from:
+        - podSelector:
+            matchLabels: {member-of: shop-raft}
+    - ports: [{port: 7201}] # clients need a certificate
+      from:
+        - namespaceSelector: {}
+    - ports: [{port: 8080}] # the kubelet's probes need no rule
+      from:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: monitoring} # where Prometheus runs
+        - podSelector:
+            matchLabels: {leasehold-http-client: "true"}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: shop
+spec:
+  podSelector:
+    matchLabels: {app: shop}
+  policyTypes: [Ingress]
+  ingress:
+    - ports: [{port: 8080}] # your application's; list all ports that it serves
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -166,6 +200,7 @@ spec:
             - --client-advertised-address=$(POD).shop-raft.$(NAMESPACE).svc:7201
             - --http=0.0.0.0:8080
             - --http-token-file=/etc/leasehold/http-token
+            - --http-protect-reads
             - --tls-key=/etc/leasehold/$(POD).key
             - --tls-certificate=/etc/leasehold/$(POD).crt
             - --tls-trusted=/etc/leasehold/ca.crt

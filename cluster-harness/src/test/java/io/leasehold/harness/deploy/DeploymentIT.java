@@ -186,7 +186,7 @@ final class DeploymentIT {
     return pods;
   }
 
-  private static boolean selects(LabelSelector selector, Map<String, String> labels) {
+  static boolean selects(LabelSelector selector, Map<String, String> labels) {
     return labels.entrySet().containsAll(selector.getMatchLabels().entrySet())
         && selector.getMatchExpressions().stream()
             .allMatch(

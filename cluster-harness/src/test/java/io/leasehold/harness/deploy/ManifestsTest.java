@@ -61,6 +61,7 @@ final class ManifestsTest {
 
     assertThat(settings)
         .contains("bootstrap", "auto-replace-after", "client-admins", "client-advertised-address");
+    assertThat(settings.contains("http-protect-reads")).isEqualTo(settings.contains("http"));
   }
 
   @ParameterizedTest
