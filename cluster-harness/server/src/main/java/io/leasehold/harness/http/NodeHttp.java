@@ -143,6 +143,10 @@ public final class NodeHttp implements AutoCloseable {
     }
   }
 
+  Routes routes() {
+    return routes;
+  }
+
   /** Returns the bound port. */
   public int port() {
     return port.port();

@@ -6,6 +6,8 @@ import static io.vertx.core.http.HttpMethod.HEAD;
 import static io.vertx.core.http.HttpMethod.POST;
 
 import io.vertx.core.http.HttpMethod;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,10 +18,11 @@ import java.util.function.BiConsumer;
 /** Maps paths and methods to endpoints. Immutable. */
 final class Routes {
 
-  private final LeaseRoutes leases;
-  private final MonitoringRoutes monitoring;
+  /** Stands for the second segment of a path, which is a lease name or a member id. */
+  private static final String VARIABLE = "{}";
+
+  private final Map<List<String>, Map<HttpMethod, Endpoint>> table = new HashMap<>();
   private final Optional<MemberRoutes> member;
-  private final EventFeed events;
 
   /**
    * Creates the routes of one node.
@@ -31,10 +34,40 @@ final class Routes {
       MonitoringRoutes monitoring,
       Optional<MemberRoutes> member,
       EventFeed events) {
-    this.leases = leases;
-    this.monitoring = monitoring;
     this.member = member;
-    this.events = events;
+    add("/leases", getOrHead(leases::list));
+    add("/leases/{}", Map.of(GET, leases::find, HEAD, leases::find, DELETE, leases::revoke));
+    add("/leases/{}/acquire", Map.of(POST, leases::acquire));
+    add("/leases/{}/renew", Map.of(POST, leases::renew));
+    add("/leases/{}/release", Map.of(POST, leases::release));
+    add("/metrics", getOrHead(monitoring::metrics));
+    add("/health", getOrHead(monitoring::health));
+    add("/live", getOrHead(monitoring::live));
+    add("/", getOrHead(onMember(MemberRoutes::status)));
+    add("/status", getOrHead(onMember(MemberRoutes::status)));
+    add("/digest", getOrHead(onMember(MemberRoutes::digest)));
+    add("/transfer", Map.of(POST, onMember(MemberRoutes::transfer)));
+    add("/members", Map.of(POST, onMember(MemberRoutes::addMember)));
+    add("/members/{}", Map.of(DELETE, onMember(MemberRoutes::removeMember)));
+    add("/snapshot", Map.of(POST, onMember(MemberRoutes::snapshot)));
+    // Without HEAD, which would open a stream or write a backup that nobody reads.
+    add("/events", Map.of(GET, events::open));
+    add("/backup", Map.of(GET, onMember(MemberRoutes::backup)));
+  }
+
+  private void add(String path, Map<HttpMethod, Endpoint> endpoints) {
+    table.put(UrlText.path(path), endpoints);
+  }
+
+  /** Returns each route's method and path. */
+  Set<String> names() {
+    Set<String> names = new TreeSet<>();
+    table.forEach(
+        (path, endpoints) ->
+            endpoints
+                .keySet()
+                .forEach(method -> names.add(method + " /" + String.join("/", path))));
+    return names;
   }
 
   void serve(Exchange exchange) {
@@ -54,38 +87,11 @@ final class Routes {
   }
 
   private Map<HttpMethod, Endpoint> endpoints(List<String> path) {
-    if (path.size() == 1) {
-      return switch (path.get(0)) {
-        case "leases" -> getOrHead(leases::list);
-        case "metrics" -> getOrHead(monitoring::metrics);
-        case "health" -> getOrHead(monitoring::health);
-        case "live" -> getOrHead(monitoring::live);
-        case "", "status" -> getOrHead(onMember(MemberRoutes::status));
-        case "digest" -> getOrHead(onMember(MemberRoutes::digest));
-        // Without HEAD, which would open a stream or write a backup that nobody reads.
-        case "events" -> Map.of(GET, events::open);
-        case "backup" -> Map.of(GET, onMember(MemberRoutes::backup));
-        case "transfer" -> Map.of(POST, onMember(MemberRoutes::transfer));
-        case "members" -> Map.of(POST, onMember(MemberRoutes::addMember));
-        case "snapshot" -> Map.of(POST, onMember(MemberRoutes::snapshot));
-        default -> Map.of();
-      };
+    List<String> pattern = new ArrayList<>(path);
+    if (pattern.size() > 1) {
+      pattern.set(1, VARIABLE);
     }
-    if (path.get(0).equals("members") && path.size() == 2) {
-      return Map.of(DELETE, onMember(MemberRoutes::removeMember));
-    }
-    if (!path.get(0).equals("leases") || path.size() > 3) {
-      return Map.of();
-    }
-    if (path.size() == 2) {
-      return Map.of(GET, leases::find, HEAD, leases::find, DELETE, leases::revoke);
-    }
-    return switch (path.get(2)) {
-      case "acquire" -> Map.of(POST, leases::acquire);
-      case "renew" -> Map.of(POST, leases::renew);
-      case "release" -> Map.of(POST, leases::release);
-      default -> Map.of();
-    };
+    return table.getOrDefault(pattern, Map.of());
   }
 
   private static Map<HttpMethod, Endpoint> getOrHead(Endpoint endpoint) {

@@ -112,6 +112,10 @@ public final class HttpNodes implements AutoCloseable {
     return address(name);
   }
 
+  Set<String> routes() {
+    return nodes.get("n1").routes().names();
+  }
+
   MemberControl control(String node) {
     return new Control(node);
   }

@@ -1,0 +1,703 @@
+openapi: 3.1.0
+info:
+  title: Leasehold HTTP API
+  version: "1"
+  description: >-
+    The API of `leasehold node`; http.md explains how to use it. Requests with unknown fields are rejected.
+    Later versions may add fields to responses, so ignore those that you do not know.
+servers:
+  - url: "{scheme}://{address}"
+    variables:
+      scheme: {enum: [http, https], default: http}
+      address: {default: "127.0.0.1:8081"}
+security: [{token: []}]
+
+paths:
+  /leases/{name}/acquire:
+    parameters:
+      - {$ref: "#/components/parameters/name"}
+    post:
+      operationId: acquire
+      summary: Acquire a lease
+      description: >-
+        With `"renewal": "caller"`, each request is a separate holder, and the lease expires unless the caller renews it.
+        Otherwise this node renews the lease until it is released, even after the caller has gone.
+        A caller that disconnects leaves the queue.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/AcquireRequest"}
+      responses:
+        "200":
+          description: The lease was granted, or another holder has it.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AcquireResult"}
+        "409": {$ref: "#/components/responses/NoReplica"}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+
+  /leases/{name}/renew:
+    parameters:
+      - {$ref: "#/components/parameters/name"}
+    post:
+      operationId: renew
+      summary: Renew a hold, on any member
+      description: >-
+        After a 503 or a timeout, keep the previous deadline and retry on any member.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/RenewRequest"}
+      responses:
+        "200":
+          description: Whether the hold is still valid.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RenewResult"}
+        "409": {$ref: "#/components/responses/NoReplica"}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+
+  /leases/{name}/release:
+    parameters:
+      - {$ref: "#/components/parameters/name"}
+    post:
+      operationId: release
+      summary: Release a lease
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/ReleaseRequest"}
+      responses:
+        "200":
+          description: Whether the lease was released.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ReleaseResult"}
+        "409": {$ref: "#/components/responses/NoReplica"}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+
+  /leases/{name}:
+    parameters:
+      - {$ref: "#/components/parameters/name"}
+    get:
+      operationId: getLease
+      summary: Read a lease
+      security: [{}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/owner"}
+      responses:
+        "200":
+          description: The store's view or, with `owner`, that owner's view on this node.
+          content:
+            application/json:
+              schema:
+                oneOf:
+                  - {$ref: "#/components/schemas/Lease"}
+                  - {$ref: "#/components/schemas/OwnerView"}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+    head:
+      operationId: headLease
+      summary: Like GET, without the body
+      security: [{}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/owner"}
+      responses:
+        default: {$ref: "#/components/responses/Head"}
+    delete:
+      operationId: revoke
+      summary: Revoke a lease
+      description: >-
+        The lease stays held until its holder gives it up or it expires, unless `unsafe` is true.
+      parameters:
+        - {$ref: "#/components/parameters/reason"}
+        - {$ref: "#/components/parameters/token"}
+        - {$ref: "#/components/parameters/unsafe"}
+      responses:
+        "200":
+          description: Whether there was such a hold.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RevokeResult"}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+
+  /leases:
+    get:
+      operationId: getLeases
+      summary: List held leases
+      description: >-
+        Without parameters, returns all leases. Otherwise returns one page in UTF-8 byte order; a short page is the last.
+      security: [{}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/prefix"}
+        - {$ref: "#/components/parameters/after"}
+        - {$ref: "#/components/parameters/limit"}
+      responses:
+        "200":
+          description: The leases.
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: "#/components/schemas/Lease"}}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+    head:
+      operationId: headLeases
+      summary: Like GET, without the body
+      security: [{}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/prefix"}
+        - {$ref: "#/components/parameters/after"}
+        - {$ref: "#/components/parameters/limit"}
+      responses:
+        default: {$ref: "#/components/responses/Head"}
+
+  /events:
+    get:
+      operationId: watch
+      summary: Stream lease events and leader changes
+      security: [{}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/prefix"}
+      responses:
+        "200":
+          description: Server-sent events. Each `data` line is an `Event`; comment lines are heartbeats.
+          content:
+            text/event-stream:
+              schema: {type: string}
+              x-data-schema: {$ref: "#/components/schemas/Event"}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+
+  /status:
+    get:
+      operationId: getStatus
+      summary: Read this node's status
+      security: [{}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/tolerance"}
+      responses:
+        "200":
+          description: This node's view of itself and the cluster.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Status"}
+        "409": {$ref: "#/components/responses/NoReplica"}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+    head:
+      operationId: headStatus
+      summary: Like GET, without the body
+      security: [{}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/tolerance"}
+      responses:
+        default: {$ref: "#/components/responses/Head"}
+
+  /:
+    get:
+      operationId: getRoot
+      summary: The same as /status
+      security: [{}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/tolerance"}
+      responses:
+        "200":
+          description: This node's view of itself and the cluster.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Status"}
+        "409": {$ref: "#/components/responses/NoReplica"}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+    head:
+      operationId: headRoot
+      summary: Like GET, without the body
+      security: [{}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/tolerance"}
+      responses:
+        default: {$ref: "#/components/responses/Head"}
+
+  /health:
+    get:
+      operationId: getHealth
+      summary: Readiness probe
+      security: []
+      responses:
+        "200":
+          description: The node is serving.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Health"}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "503":
+          description: The node is not serving.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Health"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+    head:
+      operationId: headHealth
+      summary: Like GET, without the body
+      security: []
+      responses:
+        default: {$ref: "#/components/responses/Head"}
+
+  /live:
+    get:
+      operationId: getLiveness
+      summary: Liveness probe
+      security: []
+      responses:
+        "200":
+          description: The node needs no restart, though it may not be serving.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Health"}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "503":
+          description: The node needs a restart.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Health"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+    head:
+      operationId: headLiveness
+      summary: Like GET, without the body
+      security: []
+      responses:
+        default: {$ref: "#/components/responses/Head"}
+
+  /metrics:
+    get:
+      operationId: getMetrics
+      summary: Read all meters
+      security: []
+      responses:
+        "200":
+          description: The Prometheus text format.
+          content:
+            text/plain:
+              schema: {type: string}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+    head:
+      operationId: headMetrics
+      summary: Like GET, without the body
+      security: []
+      responses:
+        default: {$ref: "#/components/responses/Head"}
+
+  /transfer:
+    post:
+      operationId: transferLeadership
+      summary: Transfer leadership
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/TransferRequest"}
+      responses:
+        "200":
+          description: Whether that member is now the leader.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/TransferResult"}
+        "409": {$ref: "#/components/responses/NoReplica"}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+
+  /members:
+    post:
+      operationId: addMember
+      summary: Add a member, or replace one that lost its data directory
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/AddMemberRequest"}
+      responses:
+        "200":
+          description: This node's view of itself and the cluster.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Status"}
+        "409": {$ref: "#/components/responses/NoReplica"}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+
+  /members/{id}:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string}}
+    delete:
+      operationId: removeMember
+      summary: Remove a member
+      responses:
+        "200":
+          description: This node's view of itself and the cluster.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Status"}
+        "409": {$ref: "#/components/responses/NoReplica"}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+
+  /digest:
+    get:
+      operationId: getDigest
+      summary: Compute this replica's digest
+      security: [{}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/at"}
+      responses:
+        "200":
+          description: Digests at one index are equal on all members.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Digest"}
+        "409": {$ref: "#/components/responses/NoReplica"}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+    head:
+      operationId: headDigest
+      summary: Like GET, without the body
+      security: [{}, {token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/at"}
+      responses:
+        default: {$ref: "#/components/responses/Head"}
+
+  /snapshot:
+    post:
+      operationId: takeSnapshot
+      summary: Take a snapshot on this member
+      responses:
+        "200":
+          description: The newest snapshot.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Snapshot"}
+        "409": {$ref: "#/components/responses/NoReplica"}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+
+  /backup:
+    get:
+      operationId: downloadBackup
+      summary: Download a backup
+      description: >-
+        A member sends one backup at a time, and answers 503 meanwhile. It disconnects a reader that stalls for a minute.
+      security: [{}, {token: []}]
+      responses:
+        "200":
+          description: The backup. It is incomplete if it is shorter than Content-Length.
+          headers:
+            Leasehold-Backup-Leases: {required: true, schema: {type: integer, format: int64}}
+            Leasehold-Backup-Index: {required: true, schema: {type: integer, format: int64}}
+            Leasehold-Backup-Majority-Confirmed: {required: true, schema: {type: boolean}}
+          content:
+            application/zip:
+              schema: {type: string, format: binary}
+        "409": {$ref: "#/components/responses/NoReplica"}
+        "4XX": {$ref: "#/components/responses/Rejected"}
+        "5XX": {$ref: "#/components/responses/Failed"}
+
+components:
+  securitySchemes:
+    token:
+      type: http
+      scheme: bearer
+      description: >-
+        The content of `--http-token-file`; a node on loopback may have none. Where the token is optional,
+        `--http-protect-reads` makes it required.
+
+  parameters:
+    name:
+      name: name
+      in: path
+      required: true
+      description: The lease's name, of at most 512 bytes of UTF-8. Write `/` as `%2F`.
+      schema: {type: string}
+    owner:
+      name: owner
+      in: query
+      description: Returns this owner's view of a lease that this node renews.
+      schema: {type: string}
+    reason:
+      name: reason
+      in: query
+      description: Appears in the audit log.
+      schema: {type: string, maxLength: 1000, default: revoked by an operator}
+    token:
+      name: token
+      in: query
+      description: Revokes only the hold with this fencing token.
+      schema: {type: integer, format: int64, minimum: 1}
+    unsafe:
+      name: unsafe
+      in: query
+      description: Frees the lease immediately. Two holders are possible until the old one's deadline.
+      schema: {type: boolean, default: false}
+    prefix:
+      name: prefix
+      in: query
+      description: Selects the names that start with this text.
+      schema: {type: string}
+    after:
+      name: after
+      in: query
+      description: The last name of the previous page.
+      schema: {type: string}
+    limit:
+      name: limit
+      in: query
+      description: The page size.
+      schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}
+    tolerance:
+      name: tolerance
+      in: query
+      description: Also checks all members, which takes up to 3 s, and adds `failureTolerance`.
+      schema: {type: boolean, default: false}
+    at:
+      name: at
+      in: query
+      description: A log index. A replica that is already past it uses its applied index.
+      schema: {type: integer, format: int64, minimum: 0, default: 0}
+
+  responses:
+    Head:
+      description: The status and headers of the corresponding GET.
+    NoReplica:
+      description: The node has the client role. Send administration and caller renewal to a member.
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/Error"}
+    Rejected:
+      description: |
+        - 400: bad input, which `field` names.
+        - 401: the token is missing or wrong.
+        - 403: a cross-origin request, or a foreign `Host` on loopback. With `denied`, a node in the client role lacks a right.
+        - 404, 405: an unknown path, or a wrong method.
+        - 413: the body exceeds 16 KB.
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/Error"}
+    Failed:
+      description: |
+        - 500: an internal error, which the node has logged.
+        - 503: with `unavailable`, the request had no effect. With `indeterminate`, it may have had one.
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/Error"}
+
+  schemas:
+    Duration:
+      type: string
+      examples: [250ms, 10s, 1m30s]
+    AcquireRequest:
+      type: object
+      required: [owner, ttl]
+      additionalProperties: false
+      properties:
+        owner: {type: string, description: "At most 256 bytes of UTF-8; not blank, and without control characters."}
+        ttl: {$ref: "#/components/schemas/Duration", description: "100 ms to 24 h."}
+        wait: {$ref: "#/components/schemas/Duration", description: "How long to queue, up to 24 h. The default is 0s."}
+        value: {type: [string, "null"], description: "Shown to observers. At most 1,024 bytes of UTF-8."}
+        renewal: {type: string, enum: [node, caller], default: node}
+        reclaim:
+          type: boolean
+          default: false
+          description: "Takes the lease from an earlier process of the same owner, which must have stopped."
+        releaseOnShutdown:
+          type: boolean
+          default: false
+          description: "Releases the lease when this node shuts down, instead of letting it expire. Not with caller renewal."
+    AcquireResult:
+      type: object
+      required: [acquired]
+      dependentRequired: {holdId: [fencingToken, ttlMillis, validMillis]}
+      properties:
+        acquired: {type: boolean}
+        fencingToken: {type: integer, format: int64, description: "Present if acquired."}
+        ttlMillis:
+          type: integer
+          format: int64
+          description: "The TTL in force. With node renewal, omitted if it could not be read in time."
+        holdId: {type: string, description: "With caller renewal, the secret that renews and releases the hold."}
+        validMillis:
+          type: integer
+          format: int64
+          description: "How long the hold is valid, counted from when the caller sent this request."
+        holder: {$ref: "#/components/schemas/Holder", description: "The other holder, if it is known."}
+    RenewRequest:
+      type: object
+      required: [holdId]
+      additionalProperties: false
+      properties:
+        holdId: {type: string}
+    RenewResult:
+      type: object
+      required: [alive]
+      properties:
+        alive:
+          type: boolean
+          description: "False if the hold is lost, revoked or unknown; that is final. The other fields are then omitted."
+        fencingToken: {type: integer, format: int64}
+        validMillis:
+          type: integer
+          format: int64
+          description: "How long the hold is valid, counted from when the caller sent this request."
+    ReleaseRequest:
+      type: object
+      additionalProperties: false
+      oneOf: [{required: [holdId]}, {required: [owner]}]
+      properties:
+        holdId: {type: string, description: "For caller renewal, on any member."}
+        owner: {type: string, description: "For node renewal, on the node that granted the lease."}
+    ReleaseResult:
+      type: object
+      required: [released]
+      properties:
+        released: {type: boolean}
+    RevokeResult:
+      type: object
+      required: [revoked]
+      properties:
+        revoked: {type: boolean}
+        fencingToken: {type: integer, format: int64, description: "The token of the targeted hold."}
+    Holder:
+      type: object
+      required: [owner, node]
+      properties:
+        owner: {type: string}
+        node: {type: string}
+    Lease:
+      type: object
+      required: [name, holder, fencingToken, ttlMillis, remainingMillis, waiters]
+      description: The holder, the token and the times are null if the lease is free.
+      properties:
+        name: {type: string}
+        holder: {oneOf: [{$ref: "#/components/schemas/Holder"}, {type: "null"}]}
+        fencingToken: {type: [integer, "null"], format: int64}
+        ttlMillis: {type: [integer, "null"], format: int64}
+        remainingMillis:
+          type: [integer, "null"]
+          format: int64
+          description: "The time until expiry in the store. A holder must not use it as its deadline."
+        waiters: {type: integer}
+        revoked: {type: boolean, description: "True if the lease is revoked but still held; otherwise omitted."}
+        value: {type: string}
+    OwnerView:
+      type: object
+      required: [name, alive, fencingToken, remainingMillis, holder]
+      properties:
+        name: {type: string}
+        alive: {type: boolean, description: "Whether this node renews the lease for the owner, and considers it valid."}
+        fencingToken: {type: [integer, "null"], format: int64}
+        remainingMillis: {type: integer, format: int64, description: "The time until this node's deadline."}
+        holder: {oneOf: [{$ref: "#/components/schemas/Holder"}, {type: "null"}]}
+        message: {type: string, description: "Why the holder is unknown."}
+    Event:
+      type: object
+      required: [event]
+      properties:
+        event:
+          type: string
+          enum: [current, free, granted, released, expired, taken-over, revoked, lost, leader, behind]
+          description: "`current` and `free` give the initial state. `lost` concerns a lease that this node renews."
+        name: {type: string}
+        owner: {type: string, description: "The new holder of a grant, or the former holder of an ended lease."}
+        node: {type: string}
+        fencingToken: {type: integer, format: int64}
+        value: {type: string}
+        reason: {type: string, description: "The reason code of a loss."}
+        message: {type: string, description: "The description of a loss."}
+        leader: {type: string, description: "Omitted from a `leader` event if no leader is known."}
+        term: {type: integer, format: int64}
+        missed:
+          type: integer
+          format: int64
+          description: "The number of events dropped before a `behind` event. List the leases again."
+    Status:
+      type: object
+      required: [node, role, leader, term, appliedIndex, leaseTimeNanos, members]
+      properties:
+        node: {type: string}
+        role: {type: string, enum: [LEADER, FOLLOWER, CANDIDATE, LISTENER]}
+        leader: {type: [string, "null"]}
+        term: {type: integer, format: int64}
+        appliedIndex: {type: integer, format: int64}
+        leaseTimeNanos: {type: integer, format: int64, description: "The replicated clock at the applied index."}
+        members: {type: array, items: {$ref: "#/components/schemas/Member"}}
+        waitsFor: {type: string, description: "Why the node is not serving yet."}
+        warning: {type: string}
+        failure: {type: string, description: "Why the node has stopped serving."}
+        failureTolerance: {type: integer, description: "How many more voters can fail; -1 without a quorum."}
+    Member:
+      type: object
+      required: [id, address]
+      properties:
+        id: {type: string}
+        address: {type: string, description: "The Raft address."}
+        listener: {type: boolean, description: "True if the member does not vote; otherwise omitted."}
+        warning: {type: string}
+    Health:
+      type: object
+      required: [node, healthy, state, needsRestart]
+      properties:
+        node: {type: string}
+        healthy: {type: boolean}
+        state: {type: string, enum: [READY, DEGRADED, NOT_SERVING]}
+        needsRestart: {type: boolean}
+        leader: {type: string}
+        warning: {type: string, description: "The problems of a degraded node."}
+        error: {type: string, enum: [unavailable]}
+        message: {type: string, description: "Why the node is not serving."}
+    TransferRequest:
+      type: object
+      required: [to]
+      additionalProperties: false
+      properties:
+        to: {type: string, description: "A member's id."}
+    TransferResult:
+      type: object
+      required: [transferred, leader]
+      properties:
+        transferred: {type: boolean}
+        leader: {type: [string, "null"]}
+    AddMemberRequest:
+      type: object
+      required: [id, address]
+      additionalProperties: false
+      properties:
+        id: {type: string}
+        address: {type: string, description: "The Raft address, as host:port."}
+    Digest:
+      type: object
+      required: [node, index, leaseTimeNanos, lastToken, sha256]
+      properties:
+        node: {type: string}
+        index: {type: integer, format: int64}
+        leaseTimeNanos: {type: integer, format: int64}
+        lastToken: {type: integer, format: int64}
+        sha256: {type: string}
+    Snapshot:
+      type: object
+      required: [node, index]
+      properties:
+        node: {type: string}
+        index: {type: integer, format: int64, description: "The last log entry in the snapshot."}
+    Error:
+      type: object
+      required: [error, message]
+      properties:
+        error: {type: string, enum: [invalid, denied, unavailable, indeterminate, internal]}
+        field: {type: string, description: "The invalid part of the request."}
+        message: {type: string}
