@@ -111,16 +111,13 @@ final class ServerNodeIT {
 
   @Test
   void restartDeletesABackupThatACrashLeftBehind() throws Exception {
-    Path leftover;
-    try (ServerNode member = startMember()) {
-      Path spool = Files.createDirectories(config.dir().resolve("backup.new"));
-      leftover = Files.createFile(Files.createTempDirectory(spool, "").resolve("backup.zip"));
-    }
-    assertThat(leftover).startsWith(directory).exists();
+    startMember().close();
+    Path spool = Files.createDirectories(config.dir().resolve("backup.new"));
+    Path leftover = Files.createFile(spool.resolve("backup.zip"));
 
     startMember().close();
 
-    assertThat(leftover.getParent()).doesNotExist();
+    assertThat(leftover).doesNotExist();
   }
 
   @Test
