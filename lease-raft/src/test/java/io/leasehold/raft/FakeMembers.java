@@ -11,6 +11,7 @@ import io.leasehold.raft.internal.remote.RemoteTransport;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.LeaseStore;
+import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.ClientCodec;
 import io.leasehold.store.codec.ReplyCodec;
@@ -81,6 +82,8 @@ final class FakeMembers implements Network {
     DOWN,
     /** Rejects handshakes. */
     BUSY,
+    /** Has no room for a standby. */
+    FULL,
     /** Drops all traffic. */
     SILENT,
     /** Knows no leader and rejects batches. */
@@ -228,6 +231,8 @@ final class FakeMembers implements Network {
     void push(Response.Builder response) {
       if (fault() == Fault.DOWN) {
         time.schedule(LATENCY, () -> listener.onClosed("Connection refused"));
+      } else if (fault() == Fault.FULL) {
+        time.schedule(LATENCY, () -> listener.onClosed(ClientProtocol.NO_ROOM_FOR_STANDBY));
       } else if (fault() == Fault.BUSY) {
         time.schedule(LATENCY, () -> listener.onClosed(Network.BUSY));
       } else if (fault() != Fault.SILENT) {

@@ -56,6 +56,19 @@ final class StandbyTest {
   }
 
   @Test
+  void fullMembersAreRetriedOnlyAfterALongPause() {
+    members.set("n1", Fault.FULL);
+    members.set("n3", Fault.FULL);
+    holdFor(TTL);
+    assertThat(members.streams).hasSize(2);
+
+    members.set("n1", Fault.NONE);
+    members.set("n3", Fault.NONE);
+    time.advance(Duration.ofSeconds(30));
+    assertThat(standbys()).hasSize(1);
+  }
+
+  @Test
   void aWaiterHasOne() {
     holdFor(TTL);
     var unused = members.connect("n1:1").lease(LeaseSettings.of("invoices", "b", TTL)).acquire(TTL);

@@ -33,7 +33,7 @@ final class ClientHub implements LeaseStore.Watcher {
   static final int UNROUTED_MAX = 50_000;
 
   private static final Status NO_ROOM =
-      Status.RESOURCE_EXHAUSTED.withDescription("the member has no room for a standby");
+      Status.RESOURCE_EXHAUSTED.withDescription(ClientProtocol.NO_ROOM_FOR_STANDBY);
 
   final Outbound.Backlog backlog = new Outbound.Backlog();
   final WatchIndex<Outbound> watches = new WatchIndex<>();

@@ -14,6 +14,9 @@ public final class ClientProtocol {
   /** The identity of every client without TLS. */
   public static final String PLAINTEXT_IDENTITY = "client";
 
+  /** The description with which a full member ends a standby. Clients recognize this text. */
+  public static final String NO_ROOM_FOR_STANDBY = "the member has no room for a standby";
+
   public static final int SECRET_BYTES = 32;
 
   /** Fits a client's full batch of acquires with the longest names, owners and values. */

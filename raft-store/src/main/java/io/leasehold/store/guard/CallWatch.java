@@ -68,7 +68,9 @@ final class CallWatch extends ServerStreamTracer {
   public void streamClosed(Status status) {
     unfinished.over(this);
     String description = String.valueOf(status.getDescription());
-    if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+    // The client port uses the same code for its own limits, and reports those itself.
+    if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+        && description.contains("exceeds maximum size")) {
       refuse(PeerRefusal.TOO_LARGE, description);
     } else if (status.getCode() == Status.Code.UNIMPLEMENTED) {
       refuse(PeerRefusal.NOT_OFFERED, description);

@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.remote;
 
 import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -232,6 +233,10 @@ final class Standby implements MemberStream.Owner {
     LOG.debug(
         "Client {} has no standby at {}: {}", dialer.hello().getName(), source.address(), reason);
     stream = null;
+    if (reason.contains(ClientProtocol.NO_ROOM_FOR_STANDBY)) {
+      // Thousands of clients would otherwise keep connecting to members that are full.
+      failures = Math.max(failures, QUICK_RETRIES + 4);
+    }
     int doublings = Math.min(10, Math.max(0, ++failures - QUICK_RETRIES));
     long retryNanos = Math.max(SECOND_NANOS / 2, spreadNanos() / 8) << doublings;
     boolean affectsMany = !source.member().isEmpty() || reason.equals(Network.BUSY);
