@@ -41,6 +41,24 @@ final class BusyMembersTest {
   }
 
   @Test
+  void aClientThatHasLostItsLeasesBacksOffFromFullMembers() {
+    RemoteLeases client = members.connect("n2:1");
+    held(client, "invoices");
+    members.set("n1", Fault.FULL);
+    members.set("n3", Fault.FULL);
+    members.set("n2", Fault.DOWN);
+    time.advance(Duration.ofSeconds(30));
+    int before = members.streams.size();
+
+    time.advance(Duration.ofMinutes(1));
+    assertThat(members.streams.size() - before).isBetween(3, 24);
+
+    members.set("n1", Fault.NONE);
+    time.advance(Duration.ofSeconds(16));
+    held(client, "invoices");
+  }
+
+  @Test
   void aHolderDoesNotBackOffBeyondItsDeadline() {
     List<Lease> leases =
         IntStream.range(0, 20).mapToObj(i -> held(members.connect("n2:1"), "lease-" + i)).toList();

@@ -82,7 +82,7 @@ final class FakeMembers implements Network {
     DOWN,
     /** Rejects handshakes. */
     BUSY,
-    /** Has no room for a standby. */
+    /** Is at its connection limit. */
     FULL,
     /** Drops all traffic. */
     SILENT,
@@ -232,7 +232,11 @@ final class FakeMembers implements Network {
       if (fault() == Fault.DOWN) {
         time.schedule(LATENCY, () -> listener.onClosed("Connection refused"));
       } else if (fault() == Fault.FULL) {
-        time.schedule(LATENCY, () -> listener.onClosed(ClientProtocol.NO_ROOM_FOR_STANDBY));
+        time.schedule(
+            LATENCY,
+            () ->
+                listener.onClosed(
+                    standby ? ClientProtocol.NO_ROOM_FOR_STANDBY : ClientProtocol.NO_ROOM));
       } else if (fault() == Fault.BUSY) {
         time.schedule(LATENCY, () -> listener.onClosed(Network.BUSY));
       } else if (fault() != Fault.SILENT) {

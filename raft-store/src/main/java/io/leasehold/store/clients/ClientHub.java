@@ -82,8 +82,9 @@ final class ClientHub implements LeaseStore.Watcher {
     } else if (full) {
       out.reject(
           Status.RESOURCE_EXHAUSTED,
-          "member %s has its limit of %s clients; use another member, or raise the client port's maxConnections"
-              .formatted(port.store().nodeId(), port.config().maxConnections()));
+          "member %s has its limit of %s clients; %s"
+              .formatted(
+                  port.store().nodeId(), port.config().maxConnections(), ClientProtocol.NO_ROOM));
       return Optional.empty();
     }
     topology.refresh(false);

@@ -17,6 +17,10 @@ public final class ClientProtocol {
   /** The description with which a full member ends a standby. Clients recognize this text. */
   public static final String NO_ROOM_FOR_STANDBY = "the member has no room for a standby";
 
+  /** Ends the description with which a full member rejects a client, in every release. */
+  public static final String NO_ROOM =
+      "use another member, or raise the client port's maxConnections";
+
   public static final int SECRET_BYTES = 32;
 
   /** Fits a client's full batch of acquires with the longest names, owners and values. */

@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.remote;
 
 import io.leasehold.raft.internal.runtime.ClientRuntime;
+import io.leasehold.store.clients.ClientProtocol;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -260,7 +261,14 @@ final class MemberSearch implements Candidate.Observer {
       }
     } else {
       rejected.add(candidate.stream.address());
-      if (!connectNext(false) && open.isEmpty()) {
+      // Another member may have room, so the round continues.
+      busy += reason.contains(ClientProtocol.NO_ROOM) && budget.isSpent() ? 1 : 0;
+      if (connectNext(false) || !open.isEmpty()) {
+        return;
+      }
+      if (busy > 0 && budget.isSpent()) {
+        enter(Phase.WAITING, budget.jitter(stepNanos()), this::resolve);
+      } else {
         startWithin(backoffNanos());
       }
     }
