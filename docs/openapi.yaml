@@ -483,7 +483,7 @@ components:
       description: |
         - 400: bad input, which `field` names.
         - 401: the token is missing or wrong.
-        - 403: a cross-origin request, or a foreign `Host` on loopback. With `denied`, a node in the client role lacks a right.
+        - 403: a cross-origin request, or a foreign `Host` on loopback. With the field `name`, a node in the client role lacks a right.
         - 404, 405: an unknown path, or a wrong method.
         - 413: the body exceeds 16 KB.
       content:
@@ -698,6 +698,6 @@ components:
       type: object
       required: [error, message]
       properties:
-        error: {type: string, enum: [invalid, denied, unavailable, indeterminate, internal]}
+        error: {type: string, enum: [invalid, unavailable, indeterminate, internal]}
         field: {type: string, description: "The invalid part of the request."}
         message: {type: string}
