@@ -94,6 +94,7 @@ final class HoldBatches {
    *
    * @return completes with whether the store confirmed it in time
    */
+  @SuppressWarnings("CollectionUndefinedEquality") // The set compares by identity.
   CompletableFuture<Boolean> close(SessionId session, Duration retryFor) {
     long endNanos = runtime.nowNanos() + retryFor.toNanos();
     Batch batch = Batch.of(session, Long.MAX_VALUE, List.of(new Command.CloseSession()));

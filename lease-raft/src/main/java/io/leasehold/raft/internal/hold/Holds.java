@@ -148,6 +148,7 @@ public final class Holds implements AutoCloseable {
         });
   }
 
+  @SuppressWarnings("CollectionUndefinedEquality") // The set compares by identity.
   private <T> CompletableFuture<T> call(
       String action,
       String name,
