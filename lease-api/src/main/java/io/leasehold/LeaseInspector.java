@@ -13,6 +13,9 @@ import java.util.function.Consumer;
  * operation that completed before the call. Stages fail with {@link LeaseUnavailableException} if
  * no quorum responds in time. An invalid name, a null observer or a null reason causes an immediate
  * {@link InvalidLeaseArgumentException}. Thread-safe.
+ *
+ * <p>A remote client sees only the names that the members permit it. A request for others fails
+ * with {@link LeaseDeniedException}; a watch of others logs an error and reports nothing.
  */
 public interface LeaseInspector {
 

@@ -4,9 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An operation failed without effect, for example because no leader was reachable in time, a store
- * limit was reached or the provider is closed. It is safe to retry.
+ * limit was reached or the provider is closed. It is safe to retry, although that does not help
+ * after a {@link LeaseDeniedException}.
  */
-public final class LeaseUnavailableException extends LeaseException {
+public sealed class LeaseUnavailableException extends LeaseException permits LeaseDeniedException {
 
   private static final long serialVersionUID = 1L;
 

@@ -1,5 +1,6 @@
 package io.leasehold.partition;
 
+import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseSettings;
 import io.leasehold.singleton.SingletonContext;
@@ -133,7 +134,9 @@ final class Membership {
 
     @Override
     public void acquireFailed(Throwable cause) {
-      if (isFirstAttempt && cause instanceof LeaseException) {
+      if (isFirstAttempt
+          && cause instanceof LeaseException
+          && !(cause instanceof LeaseDeniedException)) {
         log.joinDelayed(cause);
       } else {
         super.acquireFailed(cause);

@@ -1,5 +1,6 @@
 package io.leasehold.partition;
 
+import io.leasehold.LeaseDeniedException;
 import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.partition.GroupView.Peer;
 import io.leasehold.text.Quoted;
@@ -89,6 +90,12 @@ final class WorkerLog {
   /** The cause's message names the remedy, such as the limit to raise. */
   void acquireFailed(Throwable cause) {
     String message = String.valueOf(cause.getMessage());
+    if (cause instanceof LeaseDeniedException) {
+      LOGGER.log(
+          limited(Level.ERROR, "denied"),
+          prefix + "cannot work until it has the right: " + Quoted.line(message));
+      return;
+    }
     LOGGER.log(
         limited(Level.WARNING, message.replaceAll("\\d", "")), // ignores the partition's number
         prefix + "cannot acquire a lease, retrying: " + Quoted.line(message));

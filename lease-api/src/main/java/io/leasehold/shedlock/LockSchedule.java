@@ -2,9 +2,11 @@ package io.leasehold.shedlock;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseSettings;
 import io.leasehold.TimedLease;
+import io.leasehold.concurrent.Futures;
 import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.concurrent.Strand;
 import io.leasehold.time.Ticker;
@@ -12,6 +14,7 @@ import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -81,7 +84,7 @@ final class LockSchedule {
     return onStrand(
         () -> {
           state = State.RUNNING;
-          return request(lease::acquire, this::end);
+          return request(lease::acquire, failure -> end());
         });
   }
 
@@ -142,8 +145,7 @@ final class LockSchedule {
       return completedFuture(false);
     }
     if (!remaining().isZero()) {
-      return request(
-          lease::expireAfter, () -> updateAfter(min(RETRY_DELAY, settings.renewalInterval())));
+      return request(lease::expireAfter, this::updateFailed);
     }
     if (state == State.RUNNING) {
       LOGGER.log(
@@ -156,7 +158,7 @@ final class LockSchedule {
   }
 
   private CompletionStage<Boolean> request(
-      Function<Duration, CompletionStage<Boolean>> send, Runnable onFailure) {
+      Function<Duration, CompletionStage<Boolean>> send, Consumer<Throwable> onFailure) {
     wakeUp.cancel();
     Duration remaining = remaining();
     Duration horizon =
@@ -179,7 +181,7 @@ final class LockSchedule {
                     return;
                   }
                   if (failure != null) {
-                    onFailure.run();
+                    onFailure.accept(Futures.unwrap(failure));
                   } else if (held) {
                     updateAfter(untilUpdate.minusNanos(ticker.nanos() - sentNanos));
                   } else if (state == State.RUNNING) {
@@ -189,6 +191,16 @@ final class LockSchedule {
                     end();
                   }
                 }));
+  }
+
+  private void updateFailed(Throwable cause) {
+    if (cause instanceof LeaseDeniedException) {
+      LOGGER.log(
+          System.Logger.Level.ERROR, "A lock keeps its earlier expiry: {0}", cause.getMessage());
+      updateAfter(settings.renewalInterval());
+    } else {
+      updateAfter(min(RETRY_DELAY, settings.renewalInterval()));
+    }
   }
 
   private void updateAfter(Duration delay) {

@@ -11,6 +11,9 @@ final class RetryDelay {
   /** Prevents overflow, since timers count in nanoseconds. */
   private static final Duration INTERVAL_MAX = Duration.ofDays(36_500);
 
+  /** Only an operator can grant a right, but the application should then need no restart. */
+  private static final Duration DENIAL_PAUSE = Duration.ofMinutes(1);
+
   private final Duration interval;
   private final RandomGenerator random;
 
@@ -22,5 +25,9 @@ final class RetryDelay {
   Duration next() {
     double factor = 1 - JITTER + 2 * JITTER * random.nextDouble();
     return Duration.ofNanos((long) (interval.toNanos() * factor));
+  }
+
+  Duration afterDenial() {
+    return DENIAL_PAUSE.plus(next());
   }
 }

@@ -1,5 +1,6 @@
 package io.leasehold.singleton;
 
+import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseException;
 import io.leasehold.concurrent.ShutdownSafeLogger;
 import io.leasehold.time.DurationText;
@@ -28,11 +29,18 @@ final class SingletonLog implements SingletonListener {
   }
 
   /**
-   * Logs each type of failure once, so that an earlier timeout does not hide a rejection. A first
-   * attempt that fails is no fault yet: the cluster or the connection may still be starting.
+   * Logs every denial, and each other type of failure once, so that an earlier timeout does not
+   * hide a rejection. A first attempt that fails is no fault yet: the cluster or the connection may
+   * still be starting.
    */
   @Override
   public void acquireFailed(Throwable cause) {
+    if (cause instanceof LeaseDeniedException) {
+      LOGGER.log(
+          System.Logger.Level.ERROR,
+          "Singleton " + name + " cannot run until it has the right: " + cause.getMessage());
+      return;
+    }
     String text =
         "Singleton " + name + " cannot compete for its lease, retrying: " + cause.getMessage();
     boolean expected = cause instanceof LeaseException;

@@ -3,6 +3,7 @@ package io.leasehold.singleton;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.Lease;
+import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseProvider;
 import io.leasehold.Subscription;
@@ -198,8 +199,9 @@ final class SingletonStateMachine {
       return; // withdrawn by a release, which also undoes any grant
     }
     if (granted == null) {
-      rest(retryDelay.next());
-      listener.acquireFailed(Futures.unwrap(requireNonNull(failure)));
+      Throwable cause = Futures.unwrap(requireNonNull(failure));
+      rest(cause instanceof LeaseDeniedException ? retryDelay.afterDenial() : retryDelay.next());
+      listener.acquireFailed(cause);
     } else if (granted) {
       granted();
     } else {

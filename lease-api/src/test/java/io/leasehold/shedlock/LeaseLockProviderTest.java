@@ -15,6 +15,7 @@ import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.memory.InMemoryLeases;
+import io.leasehold.testing.WithdrawnRights;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -451,5 +452,20 @@ final class LeaseLockProviderTest {
         .isInstanceOf(LockException.class);
     cluster.reconnect("n1");
     assertThat(stored()).isEmpty();
+  }
+
+  @Test
+  void deniedExtensionWaitsForTheNextRenewal() {
+    WithdrawnRights rights = new WithdrawnRights();
+    LeaseSettings template = LeaseSettings.of("shedlock", "app", TTL);
+    lock(
+        new LeaseLockProvider(rights.on(cluster.node("n3")), template, time, time, () -> {}),
+        AT_MOST,
+        AT_LEAST);
+    rights.denying = true;
+
+    time.advance(template.renewalInterval().multipliedBy(2));
+
+    assertThat(rights.denials).isEqualTo(2);
   }
 }

@@ -7,6 +7,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.servers.Warnings;
 import io.leasehold.testing.DroppedCallbacks;
+import io.leasehold.testing.WithdrawnRights;
 import io.leasehold.time.Timer;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
@@ -169,5 +170,22 @@ final class SingletonFaultsTest {
     assertThat(warnings.messages())
         .hasSize(logged)
         .allMatch(it -> it.contains("failed while stopping"));
+  }
+
+  @Test
+  void deniedSingletonPausesAndStartsOnceItHasTheRight() {
+    WithdrawnRights rights = new WithdrawnRights();
+    rights.denying = true;
+    var unused =
+        Singleton.builder(rights.on(cluster.node("a")), LeaseSettings.of("poller", "a", TTL))
+            .timer(time)
+            .startAsync(job);
+
+    time.advance(Duration.ofMinutes(1));
+    assertThat(rights.denials).isOne();
+
+    rights.denying = false;
+    time.advance(TTL);
+    assertThat(job.isRunning()).isTrue();
   }
 }

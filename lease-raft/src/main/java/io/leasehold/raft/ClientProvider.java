@@ -13,6 +13,7 @@ import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.raft.meters.ClientMetrics;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.SessionId;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +32,6 @@ import org.slf4j.LoggerFactory;
 final class ClientProvider implements LeaseProvider {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientProvider.class);
-  private static final String PROBED_LEASE = "leasehold/health";
 
   private final ClientRuntime runtime;
   private final LeaseClient client;
@@ -69,7 +69,7 @@ final class ClientProvider implements LeaseProvider {
 
   /** Makes a request that succeeds only with a quorum. */
   CompletionStage<?> readWithQuorum() {
-    return client.probe(PROBED_LEASE);
+    return client.probe(Placeholders.PROBED_LEASE);
   }
 
   @Override

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * Administers a cluster, from a member or from a remote client. Thread-safe.
  *
- * <p>A remote client needs an identity in the members' {@code client-admins}. The member that
- * handles a change logs it with its caller.
+ * <p>A remote client needs an identity in the members' {@code client-admins}; for {@link #status},
+ * {@code client-monitors} is enough. The member that handles a change logs it with its caller.
  *
  * <p>A stage fails with {@link LeaseUnavailableException} if the request had no effect, which
  * includes a missing right; with {@link LeaseIndeterminateException} if it may still take effect;

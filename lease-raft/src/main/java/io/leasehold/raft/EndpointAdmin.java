@@ -3,6 +3,7 @@ package io.leasehold.raft;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.InvalidLeaseArgumentException;
+import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
@@ -108,6 +109,9 @@ final class EndpointAdmin implements ClusterAdmin {
     Failure failure = response.getFailure();
     if (!response.getField().isEmpty()) {
       throw new InvalidLeaseArgumentException(response.getField(), failure.getMessage());
+    }
+    if (failure.getCode() == Failure.Code.DENIED) {
+      throw new LeaseDeniedException("The request had no effect: " + failure.getMessage());
     }
     throw failure.getNotApplied()
         ? new LeaseUnavailableException("The request had no effect: " + failure.getMessage())

@@ -400,6 +400,42 @@ public final class MemberConfig {
     return with(options.withClientAdmins(identities));
   }
 
+  /**
+   * Returns the client identities that may call {@link ClusterAdmin#status} without being admins;
+   * none by default. {@code *} permits all clients.
+   */
+  public Set<String> clientMonitors() {
+    return options.clientMonitors();
+  }
+
+  /** Returns a copy with the given {@link #clientMonitors()}. */
+  public MemberConfig withClientMonitors(Set<String> identities) {
+    require("clientMonitors", identities);
+    return with(options.withClientMonitors(identities));
+  }
+
+  /**
+   * Returns the name prefixes that each client identity may use; empty, the default, if every
+   * client may use every name.
+   */
+  public Map<String, Set<String>> clientPrefixes() {
+    return options.clientPrefixes();
+  }
+
+  /**
+   * Returns a copy whose clients may acquire, read, watch and revoke only the leases under their
+   * prefixes. An identity that is neither listed nor an admin may use no lease. Give all members
+   * the same prefixes.
+   *
+   * @param prefixes literal, case-sensitive prefixes by identity; not empty. The empty prefix
+   *     matches every name. Those of the identity {@code *} apply to all clients, including
+   *     plaintext ones
+   */
+  public MemberConfig withClientPrefixes(Map<String, Set<String>> prefixes) {
+    require("clientPrefixes", prefixes);
+    return with(options.withClientPrefixes(prefixes));
+  }
+
   /** Returns the limit on clients connected to this member. */
   public int clientMaxConnections() {
     return clients.maxConnections();
@@ -464,7 +500,11 @@ public final class MemberConfig {
    * @throws IllegalArgumentException if the client port has settings but no number
    */
   StoreConfig store() {
-    if (clientPort().isEmpty() && !(clients.equals(NO_CLIENT_PORT) && clientAdmins().isEmpty())) {
+    if (clientPort().isEmpty()
+        && !(clients.equals(NO_CLIENT_PORT)
+            && clientAdmins().isEmpty()
+            && clientMonitors().isEmpty()
+            && clientPrefixes().isEmpty())) {
       throw new IllegalArgumentException(
           "the client port has settings, such as admins, revokers or limits, but is closed; set its number with withClientPort");
     }

@@ -227,6 +227,18 @@ public enum Setting {
       "",
       "Client identities that may administer the cluster and revoke leases, or * for all.",
       MemberConfig::withClientAdmins),
+  CLIENT_MONITORS(
+      MEMBER,
+      IDS,
+      "",
+      "Client identities that may read the cluster's status, or * for all.",
+      MemberConfig::withClientMonitors),
+  CLIENT_PREFIXES(
+      MEMBER,
+      Syntax.PREFIXES,
+      "",
+      "Lease names that each client identity may use, such as billing=billing/. Once set, unlisted identities get none, unless they are admins.",
+      MemberConfig::withClientPrefixes),
   CLIENT_MAX_CONNECTIONS(
       REPLICA,
       COUNT,

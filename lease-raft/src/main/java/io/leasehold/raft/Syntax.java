@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -29,6 +30,8 @@ public record Syntax<V>(String label, Class<?> type, Function<String, V> parser)
   public static final Syntax<String> ADDRESS = new Syntax<>("HOST:PORT", String.class, NAME.parser);
   public static final Syntax<String> SEEDS = new Syntax<>("HOST:PORT", List.class, NAME.parser);
   public static final Syntax<Set<String>> IDS = new Syntax<>("ID", List.class, Syntax::names);
+  public static final Syntax<Map<String, Set<String>>> PREFIXES =
+      new Syntax<>("ID=PREFIX", List.class, PrefixRules::parse);
   public static final Syntax<Path> FILE = new Syntax<>("FILE", String.class, Path::of);
   public static final Syntax<Path> DIRECTORY = new Syntax<>("DIR", String.class, FILE.parser);
   public static final Syntax<Role> ROLE = new Syntax<>("ROLE", Role.class, Role::parse);

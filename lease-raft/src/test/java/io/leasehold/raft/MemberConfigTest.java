@@ -53,6 +53,11 @@ final class MemberConfigTest {
           plain(MemberConfig::withFencingTokenFloor, MemberConfig::fencingTokenFloor, 22L),
           plain(MemberConfig::withClientRevokers, MemberConfig::clientRevokers, Set.of("r")),
           plain(MemberConfig::withClientAdmins, MemberConfig::clientAdmins, Set.of("a")),
+          plain(MemberConfig::withClientMonitors, MemberConfig::clientMonitors, Set.of("m")),
+          plain(
+              MemberConfig::withClientPrefixes,
+              MemberConfig::clientPrefixes,
+              Map.of("p", Set.of("p/"))),
           plain(MemberConfig::withClientMaxConnections, MemberConfig::clientMaxConnections, 18),
           plain(MemberConfig::withClientMaxSessions, MemberConfig::clientMaxSessions, 19),
           plain(MemberConfig::withClientMaxLeases, MemberConfig::clientMaxLeases, 20),
@@ -99,6 +104,8 @@ final class MemberConfigTest {
                 .withBootstrap(false)
                 .withFencingTokenFloor(22)
                 .withClientAdmins(Set.of("a"))
+                .withClientMonitors(Set.of("m"))
+                .withClientPrefixes(Map.of("p", Set.of("p/")))
                 .withAutoReplaceAfter(seconds(21)))
         .isEqualTo(all);
   }
@@ -133,6 +140,8 @@ final class MemberConfigTest {
         .isEqualTo(
             new StoreOptions(
                 Set.of("ops", "backup"),
+                Set.of(),
+                Map.of(),
                 Optional.of(seconds(60)),
                 false,
                 1L << 52,

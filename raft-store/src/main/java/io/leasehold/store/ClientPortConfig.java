@@ -103,7 +103,7 @@ public record ClientPortConfig(
         maxLeasesPerClient);
   }
 
-  /** Returns a copy that permits these identities to revoke any lease. */
+  /** Returns a copy that permits these identities to revoke the leases that they may use. */
   public ClientPortConfig withRevokers(Set<String> identities) {
     return new ClientPortConfig(
         port,

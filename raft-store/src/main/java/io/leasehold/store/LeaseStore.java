@@ -243,6 +243,24 @@ public interface LeaseStore {
     }
 
     /**
+     * Like {@link #page(String, String, int)}, for several prefixes at one index.
+     *
+     * @param prefixes in {@link LeaseInspector#NAME_ORDER}; none may start with another
+     */
+    default Moment pageAcross(List<String> prefixes, String after, int limit) {
+      if (prefixes.size() == 1) {
+        return page(prefixes.get(0), after, limit);
+      }
+      Moment rest = page(after, Integer.MAX_VALUE);
+      return new Moment(
+          rest.index(),
+          rest.leases().stream()
+              .filter(each -> prefixes.stream().anyMatch(each.lease().name()::startsWith))
+              .limit(limit)
+              .toList());
+    }
+
+    /**
      * Returns one page of a session's claims.
      *
      * @param after the cursor of the previous page; empty for the first page

@@ -3,17 +3,25 @@ package io.leasehold.store;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.Internal;
+import io.leasehold.LeaseLimits;
 import io.leasehold.text.Quoted;
 import io.leasehold.time.DurationText;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The settings of a replica that {@link StoreConfig} cannot hold, because a released record gains
  * no components. Applications set them through {@code MemberConfig}.
  *
  * @param clientAdmins the client identities that may administer the cluster; {@code *} permits all
+ * @param clientMonitors the client identities that may read the status; {@code *} permits all
+ * @param clientPrefixes the name prefixes that each client identity may use; empty for no
+ *     restriction
  * @param autoReplaceAfter how long a member must have an empty data directory before the leader
  *     replaces it; empty if the leader never does
  * @param bootstrap whether this node may take part in forming a new cluster
@@ -25,6 +33,8 @@ import java.util.Set;
 @Internal
 public record StoreOptions(
     Set<String> clientAdmins,
+    Set<String> clientMonitors,
+    Map<String, Set<String>> clientPrefixes,
     Optional<Duration> autoReplaceAfter,
     boolean bootstrap,
     long fencingTokenFloor,
@@ -35,7 +45,8 @@ public record StoreOptions(
   private static final long FENCING_TOKEN_FLOOR_MAX = 1L << 52;
 
   public static final StoreOptions DEFAULT =
-      new StoreOptions(Set.of(), Optional.empty(), true, 0, false, Optional.empty());
+      new StoreOptions(
+          Set.of(), Set.of(), Map.of(), Optional.empty(), true, 0, false, Optional.empty());
 
   /**
    * Validates the settings.
@@ -44,13 +55,14 @@ public record StoreOptions(
    */
   public StoreOptions {
     clientAdmins = Set.copyOf(clientAdmins);
+    clientMonitors = Set.copyOf(clientMonitors);
+    clientPrefixes = checkedCopy(clientPrefixes);
     requireNonNull(autoReplaceAfter, "autoReplaceAfter");
-    for (String admin : clientAdmins) {
-      if (!admin.matches("[*]|[A-Za-z0-9._-]{1,64}")) {
-        throw new IllegalArgumentException(
-            "an admin must be * or a client identity of 1 to 64 letters, digits, dots, underscores or hyphens: "
-                + Quoted.text(admin));
-      }
+    clientAdmins.forEach(identity -> checkIdentity("an admin", identity));
+    clientMonitors.forEach(identity -> checkIdentity("a monitor", identity));
+    if (!clientPrefixes.isEmpty() && clientAdmins.contains("*")) {
+      throw new IllegalArgumentException(
+          "client-prefixes would have no effect, because client-admins is * and admins may use every name; list the admins' identities");
     }
     if (fencingTokenFloor < 0 || fencingTokenFloor > FENCING_TOKEN_FLOOR_MAX) {
       throw new IllegalArgumentException(
@@ -64,34 +76,123 @@ public record StoreOptions(
     }
   }
 
+  private static void checkIdentity(String subject, String identity) {
+    if (!identity.matches("[*]|[A-Za-z0-9._-]{1,64}")) {
+      throw new IllegalArgumentException(
+          "%s must be * or a client identity of 1 to 64 letters, digits, dots, underscores or hyphens: %s"
+              .formatted(subject, Quoted.text(identity)));
+    }
+  }
+
+  private static Map<String, Set<String>> checkedCopy(Map<String, Set<String>> byIdentity) {
+    Map<String, Set<String>> copy = new TreeMap<>();
+    byIdentity.forEach(
+        (identity, prefixes) -> {
+          checkIdentity("the user of a prefix", identity);
+          for (String prefix : prefixes) {
+            Optional<String> fault = LeaseLimits.faultInPrefix(prefix);
+            if (fault.isPresent()) {
+              throw new IllegalArgumentException("a prefix of " + identity + " " + fault.get());
+            }
+          }
+          copy.put(identity, Collections.unmodifiableSet(new TreeSet<>(prefixes)));
+        });
+    return Collections.unmodifiableMap(copy);
+  }
+
   public StoreOptions withClientAdmins(Set<String> identities) {
     return new StoreOptions(
-        identities, autoReplaceAfter, bootstrap, fencingTokenFloor, ephemeralPort, warning);
+        identities,
+        clientMonitors,
+        clientPrefixes,
+        autoReplaceAfter,
+        bootstrap,
+        fencingTokenFloor,
+        ephemeralPort,
+        warning);
+  }
+
+  public StoreOptions withClientMonitors(Set<String> identities) {
+    return new StoreOptions(
+        clientAdmins,
+        identities,
+        clientPrefixes,
+        autoReplaceAfter,
+        bootstrap,
+        fencingTokenFloor,
+        ephemeralPort,
+        warning);
+  }
+
+  public StoreOptions withClientPrefixes(Map<String, Set<String>> prefixes) {
+    if (prefixes.isEmpty()) {
+      throw new IllegalArgumentException(
+          "client-prefixes lists no identity; add one, or leave it unset to permit every name");
+    }
+    return new StoreOptions(
+        clientAdmins,
+        clientMonitors,
+        prefixes,
+        autoReplaceAfter,
+        bootstrap,
+        fencingTokenFloor,
+        ephemeralPort,
+        warning);
   }
 
   public StoreOptions withAutoReplaceAfter(Duration delay) {
     return new StoreOptions(
-        clientAdmins, Optional.of(delay), bootstrap, fencingTokenFloor, ephemeralPort, warning);
+        clientAdmins,
+        clientMonitors,
+        clientPrefixes,
+        Optional.of(delay),
+        bootstrap,
+        fencingTokenFloor,
+        ephemeralPort,
+        warning);
   }
 
   public StoreOptions withBootstrap(boolean allowed) {
     return new StoreOptions(
-        clientAdmins, autoReplaceAfter, allowed, fencingTokenFloor, ephemeralPort, warning);
+        clientAdmins,
+        clientMonitors,
+        clientPrefixes,
+        autoReplaceAfter,
+        allowed,
+        fencingTokenFloor,
+        ephemeralPort,
+        warning);
   }
 
   public StoreOptions withFencingTokenFloor(long floor) {
     return new StoreOptions(
-        clientAdmins, autoReplaceAfter, bootstrap, floor, ephemeralPort, warning);
+        clientAdmins,
+        clientMonitors,
+        clientPrefixes,
+        autoReplaceAfter,
+        bootstrap,
+        floor,
+        ephemeralPort,
+        warning);
   }
 
   public StoreOptions withEphemeralPort() {
     return new StoreOptions(
-        clientAdmins, autoReplaceAfter, bootstrap, fencingTokenFloor, true, warning);
+        clientAdmins,
+        clientMonitors,
+        clientPrefixes,
+        autoReplaceAfter,
+        bootstrap,
+        fencingTokenFloor,
+        true,
+        warning);
   }
 
   public StoreOptions withWarning(String text) {
     return new StoreOptions(
         clientAdmins,
+        clientMonitors,
+        clientPrefixes,
         autoReplaceAfter,
         bootstrap,
         fencingTokenFloor,

@@ -32,7 +32,7 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
 /** One stream to a port on loopback, which reads only on demand. */
-final class RawClient extends ClientCall.Listener<Response> implements AutoCloseable {
+public final class RawClient extends ClientCall.Listener<Response> implements AutoCloseable {
 
   private final ManagedChannel channel;
   private final ClientCall<Request, Response> call;
@@ -43,23 +43,27 @@ final class RawClient extends ClientCall.Listener<Response> implements AutoClose
   private final CompletableFuture<Status> status = new CompletableFuture<>();
   private long lastId;
 
-  RawClient(int port, Optional<SslContext> tls) {
+  public RawClient(int port, Optional<SslContext> tls) {
+    channel = channel(port, tls);
+    call = channel.newCall(ClientProtocol.CONNECT, CallOptions.DEFAULT);
+    call.start(this, new Metadata());
+  }
+
+  public static ManagedChannel channel(int port, Optional<SslContext> tls) {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
             .directExecutor()
             .flowControlWindow(64 << 10);
     tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
-    channel = builder.build();
-    call = channel.newCall(ClientProtocol.CONNECT, CallOptions.DEFAULT);
-    call.start(this, new Metadata());
+    return builder.build();
   }
 
   void send(Request.Builder request) {
     call.sendMessage(request.setId(++lastId).build());
   }
 
-  Response ask(Request.Builder request) throws InterruptedException {
+  public Response ask(Request.Builder request) throws InterruptedException {
     send(request);
     return next(response -> response.getId() == lastId);
   }
@@ -78,7 +82,7 @@ final class RawClient extends ClientCall.Listener<Response> implements AutoClose
   }
 
   /** Retries through elections. */
-  BatchReply commit(SessionId session, long sequence, Command... commands) {
+  public BatchReply commit(SessionId session, long sequence, Command... commands) {
     Request.Builder request = Requests.propose(Batch.of(session, sequence, List.of(commands)));
     return Requests.reply(
         await()

@@ -48,6 +48,7 @@ public final class LeaseholdAutoConfiguration {
   @Lazy(false)
   RaftLeases raftLeases(
       MemberConfig config, LeaseholdProperties properties, ObjectProvider<MeterRegistry> meters) {
+    properties.checkPrefixes(config);
     RaftLeases.Builder builder = RaftLeases.builder(config);
     meters.ifUnique(builder::meters);
     if (properties.metersByLease()) {

@@ -27,7 +27,9 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -85,6 +87,26 @@ final class LeaseholdProperties {
   MemberConfig member(RaftLeasesConfig base) {
     return checked(
         () -> reader.addOptions(base, warning.filter(any -> base.store().tls().isEmpty())));
+  }
+
+  /** Fails if client-prefixes is given but not in effect, which would permit every name. */
+  void checkPrefixes(MemberConfig config) {
+    if (config.clientPort().isEmpty()) {
+      return;
+    }
+    Set<String> unread = UnknownProperties.findPrefixRules(source);
+    if (!unread.isEmpty()) {
+      throw new LeaseholdPropertyException(
+          "unknown settings: %s; write leasehold.client-prefixes as a list of ID=PREFIX, not as a map"
+              .formatted(String.join(", ", unread)),
+          null);
+    }
+    if (config.clientPrefixes().isEmpty() && values.has(Setting.CLIENT_PREFIXES)) {
+      throw new LeaseholdPropertyException(
+          "the application's MemberConfig bean ignores %s; call withClientPrefixes on it"
+              .formatted(values.describe(List.of(Setting.CLIENT_PREFIXES))),
+          null);
+    }
   }
 
   RemoteLeasesConfig client() {

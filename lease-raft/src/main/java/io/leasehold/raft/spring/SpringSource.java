@@ -164,11 +164,10 @@ final class SpringSource implements SettingSource {
     }
     return Optional.ofNullable(
         setting.syntax().isList()
-            ? String.join(
-                ",",
-                binder(setting, property)
-                    .bind(property, Bindable.listOf(String.class))
-                    .orElseGet(List::of))
+            ? binder(setting, property)
+                .bind(property, Bindable.listOf(String.class))
+                .map(elements -> String.join(",", elements))
+                .orElse(null)
             : binder(setting, property).bind(property, String.class).orElse(null));
   }
 

@@ -6,6 +6,7 @@ import io.leasehold.raft.SettingValues;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -37,11 +38,23 @@ final class UnknownProperties implements ApplicationListener<ApplicationPrepared
   }
 
   static Set<String> find(SpringSource settings) {
+    return find(settings, name -> true);
+  }
+
+  /** Finds the unread keys that are meant as client-prefixes, such as the entries of a YAML map. */
+  static Set<String> findPrefixRules(SpringSource settings) {
+    return find(settings, name -> name.toString().matches("leasehold\\.clients?\\W?prefix.*"));
+  }
+
+  private static Set<String> find(
+      SpringSource settings, Predicate<ConfigurationPropertyName> filter) {
     Set<String> unknown = new TreeSet<>();
     for (ConfigurationPropertySource source : settings.sources()) {
       if (source instanceof IterableConfigurationPropertySource names) {
         for (ConfigurationPropertyName name : names) {
-          if (SpringSource.PREFIX.isAncestorOf(name) && !isRead(name, source)) {
+          if (SpringSource.PREFIX.isAncestorOf(name)
+              && filter.test(name)
+              && !isRead(name, source)) {
             unknown.add(
                 SettingNames.describeUnknown(
                     name.toString(),

@@ -2,6 +2,7 @@ package io.leasehold.store.admin;
 
 import io.leasehold.concurrent.Threads;
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreOptions;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.codec.proto.ClientProtos.Failure;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -45,7 +45,7 @@ public final class AdminService {
   public ServerServiceDefinition forMembers() {
     return define(
         (call, headers) ->
-            new Exchange(call) {
+            new Exchange(call, requests) {
               @Override
               CompletableFuture<AdminResponse> execute(AdminRequest request) {
                 return administration.forwarded(request);
@@ -53,26 +53,28 @@ public final class AdminService {
             });
   }
 
-  /**
-   * Returns the service for the client port.
-   *
-   * @param admins the identities that may use it, or {@code *}
-   */
+  /** Returns the service for the client port, which admins may use, and monitors for the status. */
   public ServerServiceDefinition forClients(
-      StoreConfig store, Set<String> admins, BackupSender backups) {
+      StoreConfig store, StoreOptions options, BackupSender backups) {
+    // Separate, so that monitors cannot keep an admin out.
+    Semaphore monitorRequests = new Semaphore(AdminProtocol.IN_FLIGHT_MAX);
     return define(
         (call, headers) -> {
           Caller caller = Caller.of(call, store);
-          if (!admins.contains("*") && caller.identity().filter(admins::contains).isEmpty()) {
-            String why = noRight(store, caller);
-            caller.rejected(why);
+          boolean isAdmin = caller.isIn(options.clientAdmins());
+          if (!isAdmin && !caller.isIn(options.clientMonitors())) {
             call.sendHeaders(new Metadata());
-            finish(call, AdminCodec.rejection(Failure.Code.DENIED, why));
+            finish(
+                call,
+                deny(caller, noRight(store, caller) + "; client-monitors permits only the status"));
             return new ServerCall.Listener<>() {};
           }
-          return new Exchange(call) {
+          return new Exchange(call, isAdmin ? requests : monitorRequests) {
             @Override
             CompletableFuture<AdminResponse> execute(AdminRequest request) {
+              if (!isAdmin && !request.hasStatus()) {
+                return CompletableFuture.completedFuture(deny(caller, noRight(store, caller)));
+              }
               if (!request.getCluster().equals(store.cluster())) {
                 return CompletableFuture.completedFuture(
                     AdminCodec.rejection(
@@ -88,6 +90,11 @@ public final class AdminService {
             }
           };
         });
+  }
+
+  private static AdminResponse deny(Caller caller, String why) {
+    caller.rejected(why);
+    return AdminCodec.rejection(Failure.Code.DENIED, why);
   }
 
   private static String noRight(StoreConfig store, Caller caller) {
@@ -134,11 +141,13 @@ public final class AdminService {
       implements BackupSender.Receiver {
 
     private final ServerCall<AdminRequest, AdminResponse> call;
+    private final Semaphore limit;
     private final Semaphore changed = new Semaphore(0);
     private volatile boolean cancelled;
 
-    Exchange(ServerCall<AdminRequest, AdminResponse> call) {
+    Exchange(ServerCall<AdminRequest, AdminResponse> call, Semaphore limit) {
       this.call = call;
+      this.limit = limit;
       call.sendHeaders(new Metadata());
       call.request(1);
     }
@@ -148,7 +157,7 @@ public final class AdminService {
 
     @Override
     public void onMessage(AdminRequest request) {
-      if (!requests.tryAcquire()) {
+      if (!limit.tryAcquire()) {
         finish(
             call,
             AdminCodec.rejection(
@@ -163,7 +172,7 @@ public final class AdminService {
               .exceptionally(AdminCodec::failure)
               .thenAccept(
                   last -> {
-                    requests.release();
+                    limit.release();
                     finish(call, last);
                   });
     }

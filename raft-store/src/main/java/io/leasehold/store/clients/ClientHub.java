@@ -186,11 +186,12 @@ final class ClientHub implements LeaseStore.Watcher {
               ? null
               : clients.get(SessionRange.of(event.holder().session()));
       previousName = event.name();
-      if (holder != null) {
-        recipients.add(holder);
-      }
       if (!event.name().isEmpty()) {
         watches.collect(event.name(), recipients);
+        recipients.removeIf(watcher -> !watcher.names.contains(event.name()));
+      }
+      if (holder != null) {
+        recipients.add(holder); // even if it has lost the right to that name
       }
       if (!recipients.isEmpty()) {
         EventProto proto = ClientCodec.toProto(event);

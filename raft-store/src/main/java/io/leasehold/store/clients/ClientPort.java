@@ -4,6 +4,7 @@ import io.leasehold.Subscription;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreOptions;
 import io.leasehold.store.StoreStartException;
 import io.leasehold.store.guard.Caller;
 import io.leasehold.store.guard.ConnectionFilter;
@@ -52,6 +53,7 @@ public final class ClientPort implements AutoCloseable {
 
   private ClientPort(
       StoreConfig store,
+      StoreOptions options,
       InetSocketAddress address,
       Backend backend,
       ServerServiceDefinition admin,
@@ -64,6 +66,7 @@ public final class ClientPort implements AutoCloseable {
         new PortContext(
             store,
             config,
+            options,
             backend,
             threads,
             threads,
@@ -108,6 +111,7 @@ public final class ClientPort implements AutoCloseable {
    */
   public static ClientPort start(
       StoreConfig store,
+      StoreOptions options,
       Backend backend,
       ServerServiceDefinition admin,
       Optional<MemberTls> tls,
@@ -116,7 +120,13 @@ public final class ClientPort implements AutoCloseable {
     String host = config.bindHost().orElse(store.bindHost());
     ClientPort port =
         new ClientPort(
-            store, new InetSocketAddress(host, config.port()), backend, admin, tls, ticker);
+            store,
+            options,
+            new InetSocketAddress(host, config.port()),
+            backend,
+            admin,
+            tls,
+            ticker);
     try {
       port.server.start();
     } catch (IOException e) {
@@ -128,6 +138,10 @@ public final class ClientPort implements AutoCloseable {
           e);
     }
     LOG.info("node {} serves clients on {}, port {}", store.nodeId(), host, config.port());
+    if (!options.clientPrefixes().isEmpty()) {
+      LOG.info(
+          "node {} limits clients to the prefixes {}", store.nodeId(), options.clientPrefixes());
+    }
     return port;
   }
 

@@ -89,7 +89,7 @@ final class ClientProposals {
                 .thenCompose(closed -> recount())
                 .thenCompose(counted -> admit(batch, attempt, delay));
     return reply
-        .thenApply(applied -> REPLIES.encode(policy.explain(batch, applied, rejected)))
+        .thenApply(applied -> REPLIES.encode(policy.explain(batch, applied, attempt > 0, rejected)))
         .thenApply(bytes -> Response.newBuilder().setReply(UnsafeByteOperations.unsafeWrap(bytes)));
   }
 

@@ -6,8 +6,11 @@ import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Read;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.core.Claim;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.text.Quoted;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -23,16 +26,16 @@ final class ClientReads {
   private static final int BYTES_MAX = ClientProtocol.RESPONSE_BYTES_MAX - 16;
 
   private final PortContext port;
-  private final SessionRange sessions;
+  private final CommandPolicy policy;
   private final Outbound out;
   private final Queue<Query> queries = new ArrayDeque<>();
   private boolean running;
 
   private record Query(Read read, LeaseStore.Reading table, Consumer<Response.Builder> respond) {}
 
-  ClientReads(PortContext port, SessionRange sessions, Outbound out) {
+  ClientReads(PortContext port, CommandPolicy policy, Outbound out) {
     this.port = port;
-    this.sessions = sessions;
+    this.policy = policy;
     this.out = out;
   }
 
@@ -83,23 +86,52 @@ final class ClientReads {
   private Response.Builder run(Read read, LeaseStore.Reading table) {
     Response.Builder response =
         switch (read.getQueryCase()) {
-          case FIND -> leases(table.find(read.getFind()));
+          case FIND -> find(read.getFind(), table);
           case PAGE -> page(read.getPage(), table);
           case CLAIMS -> claims(read.getClaims(), table);
-          case ALL -> leases(table.page("", "", ClientProtocol.ROWS_MAX + 1));
+          case ALL -> list("", "", ClientProtocol.ROWS_MAX + 1, table);
           case QUERY_NOT_SET -> throw new IllegalArgumentException("the read has no query");
         };
     return response.build().getSerializedSize() > BYTES_MAX ? tooLarge() : response;
   }
 
-  private static Response.Builder page(Read.Page page, LeaseStore.Reading table) {
+  private Response.Builder find(String name, LeaseStore.Reading table) {
+    if (policy.names().contains(name)) {
+      return leases(table.find(name));
+    }
+    if (!name.equals(Placeholders.PROBED_LEASE)) {
+      return denied("read lease " + Quoted.text(name));
+    }
+    return policy.names().isEmpty()
+        ? denied("use any lease")
+        : leases(new LeaseStore.Moment(table.find(name).index(), List.of()));
+  }
+
+  private Response.Builder page(Read.Page page, LeaseStore.Reading table) {
     return faultInLimit(page.getLimit())
-        .orElseGet(() -> leases(table.page(page.getPrefix(), page.getAfter(), page.getLimit())));
+        .orElseGet(() -> list(page.getPrefix(), page.getAfter(), page.getLimit(), table));
+  }
+
+  private Response.Builder list(String prefix, String after, int limit, LeaseStore.Reading table) {
+    List<String> permitted = policy.names().within(prefix);
+    if (permitted.isEmpty()) {
+      return denied(
+          prefix.isEmpty() ? "use any lease" : "read the leases under " + Quoted.text(prefix));
+    }
+    // A writer looks for readers with such a cursor, and must not take hidden ones for absent.
+    if (!prefix.isEmpty() && after.startsWith(prefix) && !policy.names().contains(after)) {
+      return denied("read the leases after " + Quoted.text(after));
+    }
+    return leases(table.pageAcross(permitted, after, limit));
+  }
+
+  private Response.Builder denied(String action) {
+    return Failures.of(Failure.Code.DENIED, policy.denial(action));
   }
 
   private Response.Builder claims(Read.Claims query, LeaseStore.Reading table) {
     SessionId session = new SessionId(query.getSession().getHigh(), query.getSession().getLow());
-    if (!sessions.contains(session)) {
+    if (!policy.sessions().contains(session)) {
       return Failures.of(Failure.Code.DENIED, "a client may read only its own sessions");
     }
     Optional<Claim> after =

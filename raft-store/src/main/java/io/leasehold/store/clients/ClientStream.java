@@ -12,7 +12,6 @@ import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -45,7 +44,9 @@ final class ClientStream extends ServerCall.Listener<Request> {
     this.hub = hub;
     this.call = call;
     this.caller = caller;
-    this.out = new Outbound(call, caller, port.timer(), hub.backlog);
+    this.out =
+        new Outbound(
+            call, caller, PermittedNames.of(caller, port.options()), port.timer(), hub.backlog);
     this.pendingProposals = new PendingRequests(port.pendingBytes());
     this.pendingReads = new PendingRequests(port.pendingBytes());
     this.helloTimeout =
@@ -109,7 +110,7 @@ final class ClientStream extends ServerCall.Listener<Request> {
           new Joined(
               policy.sessions(),
               new ClientProposals(port, policy, caller::rejected),
-              new ClientReads(port, policy.sessions(), out));
+              new ClientReads(port, policy, out));
       hub.join(policy.sessions(), out, standby)
           .ifPresent(
               welcome ->
@@ -129,12 +130,12 @@ final class ClientStream extends ServerCall.Listener<Request> {
   }
 
   private CommandPolicy policy(Hello hello) {
-    Set<String> revokers = port.config().revokers();
     return new CommandPolicy(
         SessionRange.derive(hello.getSecret().toByteArray()),
         caller.identity().orElse(ClientProtocol.PLAINTEXT_IDENTITY),
         hello.getName(),
-        revokers.contains("*") || caller.identity().filter(revokers::contains).isPresent(),
+        out.names,
+        caller.isIn(port.config().revokers()) || caller.isIn(port.options().clientAdmins()),
         port.config().maxLeasesPerClient());
   }
 
@@ -207,6 +208,10 @@ final class ClientStream extends ServerCall.Listener<Request> {
     }
   }
 
+  /**
+   * Accepts any name, since a client drops a stream that rejects a watch. The hub filters the
+   * events.
+   */
   private Response.Builder watch(Watch watch) {
     if (watch.getName().length() > LeaseLimits.NAME_BYTES_MAX) {
       return Failures.of(

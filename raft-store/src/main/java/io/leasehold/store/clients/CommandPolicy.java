@@ -6,6 +6,7 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Reply;
+import io.leasehold.text.Quoted;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,12 @@ import java.util.function.Consumer;
  * would decide differently gets the stored reply.
  */
 record CommandPolicy(
-    SessionRange sessions, String identity, String name, boolean mayRevoke, int leasesMax) {
+    SessionRange sessions,
+    String identity,
+    String name,
+    PermittedNames names,
+    boolean mayRevoke,
+    int leasesMax) {
 
   String node() {
     return ClientProtocol.node(identity, name);
@@ -51,12 +57,14 @@ record CommandPolicy(
     List<Command> commands = new ArrayList<>(batch.commands().size());
     int acquires = 0;
     for (Command command : batch.commands()) {
-      if (command instanceof Command.Acquire acquire) {
+      if (missingRight(command).isPresent()) {
+        commands.add(Placeholders.DENIED);
+      } else if (command instanceof Command.Acquire acquire) {
         commands.add(++acquires <= claimsLeft ? scoped(acquire) : Placeholders.DENIED);
       } else if (command instanceof Command.OpenSession open) {
         commands.add(new Command.OpenSession(node(), mayOpen ? open.ttlNanos() : 0));
       } else {
-        commands.add(needsRight(command) && !mayRevoke ? Placeholders.DENIED : command);
+        commands.add(command);
       }
     }
     return new Batch(batch.origin(), commands);
@@ -70,7 +78,8 @@ record CommandPolicy(
   }
 
   /** Replaces the replies to substitutes with the actual reasons, and reports each. */
-  BatchReply explain(Batch requested, BatchReply reply, Consumer<String> rejected) {
+  BatchReply explain(
+      Batch requested, BatchReply reply, boolean isRetry, Consumer<String> rejected) {
     if (!reply.replies().contains(Placeholders.DENIED_REPLY)) {
       return reply;
     }
@@ -80,7 +89,7 @@ record CommandPolicy(
     for (int i = 0; i < replies.size(); i++) {
       if (replies.get(i).equals(Placeholders.DENIED_REPLY)) {
         String reason =
-            hasCommands ? reason(requested.commands().get(i)) : overLimit() + "; or " + noRight();
+            hasCommands ? reason(requested.commands().get(i), isRetry) : unknownReason();
         replies.set(i, new Reply.Refused(reason));
         rejected.accept(reason);
       }
@@ -89,17 +98,39 @@ record CommandPolicy(
         reply.status(), reply.index(), reply.news(), reply.newsLost(), replies, reply.heldDigest());
   }
 
-  private String reason(Command command) {
-    return needsRight(command) ? noRight() : overLimit();
+  private String reason(Command command, boolean isRetry) {
+    return missingRight(command)
+        .orElseGet(
+            () -> isRetry || !(command instanceof Command.Acquire) ? unknownReason() : overLimit());
   }
 
-  private static boolean needsRight(Command command) {
-    return CommandKind.of(command).sender() == CommandKind.Sender.REVOKER;
+  /** The other commands reach only the session's own claims, which outlast a withdrawn right. */
+  private Optional<String> missingRight(Command command) {
+    if (CommandKind.of(command).sender() == CommandKind.Sender.REVOKER && !mayRevoke) {
+      return Optional.of(
+          Placeholders.denial(
+              node(),
+              "revoke",
+              "add its identity, or * without TLS, to the members' client-revokers or client-admins"));
+    }
+    if (command instanceof Command.Revoke revoke && !names.contains(revoke.name())) {
+      return Optional.of(denial("revoke lease " + Quoted.text(revoke.name())));
+    }
+    if (command instanceof Command.Acquire acquire && !names.contains(acquire.name())) {
+      return Optional.of(denial("acquire lease " + Quoted.text(acquire.name())));
+    }
+    return Optional.empty();
   }
 
-  private String noRight() {
-    return "client %s has no right to revoke; add its identity, or * without TLS, to the members' client-revokers or client-admins"
-        .formatted(node());
+  /** Returns the message for an action outside the client's prefixes. */
+  String denial(String action) {
+    return Placeholders.denial(node(), action, names.remedy());
+  }
+
+  /** The stored reply may come from a member with other settings, and does not say why. */
+  private String unknownReason() {
+    return overLimit()
+        + "; or an earlier attempt lacked a right in client-prefixes or client-revokers";
   }
 
   private String overLimit() {

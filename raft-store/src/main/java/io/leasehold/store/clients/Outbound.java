@@ -29,6 +29,9 @@ final class Outbound {
 
   private static final int MESSAGE_OVERHEAD_BYTES = 256;
 
+  /** The names whose events the client's watches may select. */
+  final PermittedNames names;
+
   private final ServerCall<Request, Response> call;
   private final Caller caller;
   private final Timer timer;
@@ -70,9 +73,15 @@ final class Outbound {
     }
   }
 
-  Outbound(ServerCall<Request, Response> call, Caller caller, Timer timer, Backlog backlog) {
+  Outbound(
+      ServerCall<Request, Response> call,
+      Caller caller,
+      PermittedNames names,
+      Timer timer,
+      Backlog backlog) {
     this.call = call;
     this.caller = caller;
+    this.names = names;
     this.timer = timer;
     this.backlog = backlog;
     backlog.streams.add(this);

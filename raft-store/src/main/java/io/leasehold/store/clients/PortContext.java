@@ -2,6 +2,7 @@ package io.leasehold.store.clients;
 
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreOptions;
 import io.leasehold.time.Timer;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 record PortContext(
     StoreConfig store,
     ClientPortConfig config,
+    StoreOptions options,
     Backend backend,
     Executor loop,
     Timer timer,

@@ -1,6 +1,7 @@
 package io.leasehold.store.core;
 
 import io.leasehold.Internal;
+import java.util.regex.Pattern;
 
 /**
  * Commands without effect that stand for something else. Released members and clients recognise
@@ -27,7 +28,22 @@ public final class Placeholders {
   /** Starts the leader's rejection of a batch in a format that some member cannot read. */
   public static final String FORMAT_REJECTION = "not every member supports";
 
+  /** The lease that a health check reads. A client with any prefix may do so. */
+  public static final String PROBED_LEASE = "leasehold/health";
+
+  private static final Pattern DENIAL = Pattern.compile("client \\S+ has no right to ");
+
   private Placeholders() {}
+
+  /** Returns the reason that a client gets instead of {@link #DENIED_REPLY} if it lacks a right. */
+  public static String denial(String client, String action, String remedy) {
+    return "client %s has no right to %s; %s".formatted(client, action, remedy);
+  }
+
+  /** Whether a rejection is a {@link #denial}; only its text tells. */
+  public static boolean isDenial(String reason) {
+    return DENIAL.matcher(reason).lookingAt();
+  }
 
   /** Whether a leader's rejection calls for {@link #UNSUPPORTED}; only its text tells. */
   public static boolean isFormatRejection(String message) {

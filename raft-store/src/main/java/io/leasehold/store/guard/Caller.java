@@ -7,6 +7,7 @@ import io.leasehold.store.StoreConfig;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
@@ -17,6 +18,11 @@ public interface Caller {
 
   /** Returns the identity in the client's certificate; empty without TLS. */
   Optional<String> identity();
+
+  /** Whether a list of identities includes this client. Only {@code *} includes a plaintext one. */
+  default boolean isIn(Set<String> identities) {
+    return identities.contains("*") || identity().filter(identities::contains).isPresent();
+  }
 
   /** Counts and logs a rejection. */
   void rejected(String why);

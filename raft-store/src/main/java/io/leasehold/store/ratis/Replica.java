@@ -1,7 +1,6 @@
 package io.leasehold.store.ratis;
 
 import io.leasehold.Subscription;
-import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.LeaseStore.Reading;
 import io.leasehold.store.LeaseStore.Watcher;
@@ -36,10 +35,8 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -184,18 +181,11 @@ public final class Replica implements LeaseStore, AutoCloseable {
   }
 
   private ClientPort openClientPort(Ticker ticker) {
-    Set<String> admins = parts.options.clientAdmins();
     ServerServiceDefinition admin =
-        new AdminService(node(), administration).forClients(parts.config, admins, backupSender);
-    ClientPortConfig port = parts.config.clientPort().orElseThrow();
-    Set<String> revokers = new HashSet<>(port.revokers());
-    revokers.addAll(admins);
+        new AdminService(node(), administration)
+            .forClients(parts.config, parts.options, backupSender);
     return ClientPort.start(
-        parts.config.withClientPort(port.withRevokers(revokers)),
-        parts.newClientBackend(this),
-        admin,
-        parts.tls,
-        ticker);
+        parts.config, parts.options, parts.newClientBackend(this), admin, parts.tls, ticker);
   }
 
   public Administration administration() {

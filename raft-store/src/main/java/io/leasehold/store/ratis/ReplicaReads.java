@@ -14,6 +14,7 @@ import io.leasehold.store.rocks.TableException;
 import io.leasehold.store.rocks.TableReader;
 import io.leasehold.time.DurationText;
 import io.leasehold.time.Timer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -119,6 +120,18 @@ final class ReplicaReads {
     @Override
     public Moment page(String prefix, String after, int limit) {
       return read(view -> view.page(prefix, after, limit));
+    }
+
+    @Override
+    public Moment pageAcross(List<String> prefixes, String after, int limit) {
+      return read(
+          view -> {
+            List<LeaseReading> rows = new ArrayList<>();
+            for (int i = 0; i < prefixes.size() && rows.size() < limit; i++) {
+              rows.addAll(view.page(prefixes.get(i), after, limit - rows.size()));
+            }
+            return rows;
+          });
     }
 
     @Override

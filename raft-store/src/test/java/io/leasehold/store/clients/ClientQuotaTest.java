@@ -237,6 +237,7 @@ final class ClientQuotaTest {
         new PortContext(
             port.store(),
             port.config(),
+            port.options(),
             new DelayingBackend(),
             port.loop(),
             port.timer(),
@@ -249,7 +250,13 @@ final class ClientQuotaTest {
               }
             },
             new AtomicLong()),
-        new CommandPolicy(SessionRange.derive(secret), "client", "a", false, LEASES_MAX),
+        new CommandPolicy(
+            SessionRange.derive(secret),
+            "client",
+            "a",
+            new PermittedNames(Optional.empty(), List.of("")),
+            false,
+            LEASES_MAX),
         rejection -> {});
   }
 

@@ -5,6 +5,7 @@ import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreOptions;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
@@ -34,7 +35,7 @@ final class FakeMember implements Backend, LeaseStore.Reading {
 
   final VirtualTime time = new VirtualTime();
   final MapLeaseTable table = new MapLeaseTable();
-  final PortContext port;
+  PortContext port;
   final ClientHub hub;
   final Map<String, String> addresses = new HashMap<>(Map.of("n1", "one:7"));
   Optional<String> leader = Optional.of("n1");
@@ -51,6 +52,7 @@ final class FakeMember implements Backend, LeaseStore.Reading {
         new PortContext(
             store,
             settings.apply(ClientPortConfig.of(7)),
+            StoreOptions.DEFAULT,
             this,
             loop,
             time,
@@ -58,6 +60,21 @@ final class FakeMember implements Backend, LeaseStore.Reading {
             loop,
             new AtomicLong());
     hub = new ClientHub(port);
+  }
+
+  /** Gives later connections these rights, as another member of the cluster might. */
+  void setOptions(StoreOptions options) {
+    port =
+        new PortContext(
+            port.store(),
+            port.config(),
+            options,
+            this,
+            port.loop(),
+            time,
+            port.reader(),
+            port.counter(),
+            port.pendingBytes());
   }
 
   /** Connects a plaintext client, whose secret depends on its name. */

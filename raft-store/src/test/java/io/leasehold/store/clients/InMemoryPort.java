@@ -3,6 +3,7 @@ package io.leasehold.store.clients;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.StoreConfig;
+import io.leasehold.store.StoreOptions;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
 import io.leasehold.store.guard.Caller;
@@ -32,7 +33,17 @@ public final class InMemoryPort {
         StoreConfig.of(cluster, node, List.of(Member.at(node, node + ":1")), Path.of("unused"));
     ClientPortConfig config =
         ClientPortConfig.of(2).withRevokers(Set.of("*")).withMaxConnections(20_000);
-    port = new PortContext(store, config, backend, loop, timer, loop, loop, new AtomicLong());
+    port =
+        new PortContext(
+            store,
+            config,
+            StoreOptions.DEFAULT,
+            backend,
+            loop,
+            timer,
+            loop,
+            loop,
+            new AtomicLong());
     hub = new ClientHub(port);
     var unused = backend.watch(hub);
   }

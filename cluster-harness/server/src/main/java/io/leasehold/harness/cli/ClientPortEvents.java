@@ -14,6 +14,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +57,10 @@ final class ClientPortEvents implements EventSource {
 
   private void subscribe(@Nullable String name, String prefix) {
     LeaseInspector inspector = leases.inspector();
-    Responses.await(inspector.list("", 1)); // A watch would retry a wrong address forever.
+    // A watch would report neither a wrong address nor a missing right.
+    CompletionStage<?> read =
+        name == null ? inspector.listPrefix(prefix, "", 1) : inspector.find(name);
+    Responses.await(read);
     onHealth(Responses.await(leases.health()));
     Subscription unused =
         name == null

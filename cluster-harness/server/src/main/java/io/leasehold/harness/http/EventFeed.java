@@ -1,8 +1,10 @@
 package io.leasehold.harness.http;
 
+import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseLost;
 import io.leasehold.Subscription;
+import io.leasehold.concurrent.Futures;
 import io.leasehold.harness.wire.EventView;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.time.Timer;
@@ -44,6 +46,23 @@ final class EventFeed {
   /** Opens a stream, which ends when the client disconnects or the feed closes. */
   void open(Exchange exchange) {
     String prefix = LeaseRoutes.checkedPrefix(exchange.query("prefix"));
+    if (member.isPresent()) {
+      subscribe(exchange, prefix);
+      return;
+    }
+    // A denied watch would stay silent. After any other failure, the watch retries by itself.
+    exchange.then(
+        inspector.listPrefix(prefix, "", 1),
+        (page, failure) -> {
+          if (failure != null && Futures.unwrap(failure) instanceof LeaseDeniedException) {
+            exchange.refuse(failure);
+          } else {
+            subscribe(exchange, prefix);
+          }
+        });
+  }
+
+  private void subscribe(Exchange exchange, String prefix) {
     if (subscribers.size() >= SUBSCRIBERS_MAX) {
       throw Refusal.unavailable(
           "this node serves at most " + SUBSCRIBERS_MAX + " event streams at a time");

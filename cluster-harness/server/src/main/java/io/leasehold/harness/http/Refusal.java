@@ -1,6 +1,7 @@
 package io.leasehold.harness.http;
 
 import io.leasehold.InvalidLeaseArgumentException;
+import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.harness.wire.ErrorView;
@@ -58,6 +59,9 @@ public final class Refusal extends RuntimeException {
     }
     if (cause instanceof InvalidLeaseArgumentException invalid) {
       return invalid(invalid.field(), messageOf(cause));
+    }
+    if (cause instanceof LeaseDeniedException) {
+      return invalid(403, "name", messageOf(cause)); // released clients know no other error code
     }
     if (cause instanceof LeaseUnavailableException) {
       return unavailable(messageOf(cause));

@@ -1,9 +1,11 @@
 package io.leasehold.harness.run;
 
 import io.leasehold.Lease;
+import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
+import io.leasehold.concurrent.Futures;
 import io.leasehold.harness.run.Claim.Grant;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
@@ -149,9 +151,10 @@ public final class GuardedCommand {
       if (signals.isCancelled() || !attempt.isCompletedExceptionally()) {
         return attempt;
       }
-      String cause = attempt.handle((grant, failure) -> causeOf(failure)).join();
+      Throwable failure = attempt.handle((grant, thrown) -> thrown).join();
+      String cause = causeOf(failure);
       left = maxWait.minusNanos(System.nanoTime() - startNanos).minus(RETRY_DELAY);
-      if (left.isNegative()) {
+      if (left.isNegative() || Futures.unwrap(failure) instanceof LeaseDeniedException) {
         report(claim, "was not acquired: " + cause);
         return attempt;
       }

@@ -4,9 +4,13 @@ import static io.leasehold.harness.client.NodeClient.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.leasehold.LeaseSettings;
 import io.leasehold.harness.HostPort;
+import io.leasehold.harness.cli.LeaseholdCommand;
+import io.leasehold.harness.client.NodeCallException;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.http.HttpsFiles;
+import io.leasehold.harness.run.GuardedCommand;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
@@ -14,6 +18,8 @@ import io.leasehold.store.Member;
 import io.leasehold.store.guard.HttpsCertificate;
 import io.leasehold.testing.FreePorts;
 import io.leasehold.testing.RecordedLog;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -21,7 +27,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +37,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 final class ServerNodeIT {
 
@@ -50,6 +59,7 @@ final class ServerNodeIT {
   void remoteClientServesLeasesAndProbesButNoReplicaRoutes() throws Exception {
     String seed = HostPort.LOOPBACK + ":" + config.clientPort().orElseThrow();
     RemoteLeasesConfig remote = RemoteLeasesConfig.of("test", seed).withName("c1");
+    config = config.withClientPrefixes(Map.of("*", Set.of("a")));
     try (ServerNode member = startMember();
         ServerNode client =
             ServerNode.start(NodeSettings.client(remote, ANY_PORT, Optional.empty()))) {
@@ -69,8 +79,40 @@ final class ServerNodeIT {
         assertThat(response.statusCode()).isEqualTo(409);
         assertThat(response.body()).contains("remote client", "send the request to a member");
       }
+      assertDenialsAreNotOutages(client, remote);
       assertThat(await(api.release("a", "me")).released()).isTrue();
     }
+  }
+
+  private static void assertDenialsAreNotOutages(ServerNode client, RemoteLeasesConfig remote)
+      throws Exception {
+    Duration wait = Duration.ofSeconds(20);
+    assertThatThrownBy(() -> await(NodeClient.of(client.http()).acquire("b", "me", wait, wait)))
+        .isInstanceOfSatisfying(
+            NodeCallException.class,
+            denial ->
+                assertThat(denial)
+                    .returns(403, NodeCallException::status)
+                    .returns(true, NodeCallException::certainlyNoEffect));
+    for (String path : List.of("/leases/b", "/leases?prefix=b", "/events?prefix=b")) {
+      HttpRequest request = HttpRequest.newBuilder(client.http().uri().resolve(path)).build();
+      assertThat(HTTP.send(request, BodyHandlers.ofLines()).statusCode()).as(path).isEqualTo(403);
+    }
+
+    List<String> messages = new ArrayList<>();
+    GuardedCommand run = new GuardedCommand(List.of("true"), wait, 0, messages::add);
+    assertThat(run.run(remote, LeaseSettings.of("b", "me", wait), wait)).isEqualTo(75);
+    assertThat(messages).singleElement().asString().contains("client/c1 has no right");
+
+    StringWriter err = new StringWriter();
+    CommandLine cli = LeaseholdCommand.commandLine().setErr(new PrintWriter(err, true));
+    String connect = "--connect=" + remote.seeds().get(0);
+    assertThat(
+            CompletableFuture.supplyAsync(
+                () -> cli.execute("watch", "--prefix=b", "--cluster=test", connect)))
+        .succeedsWithin(wait)
+        .isEqualTo(1);
+    assertThat(err.toString()).contains("has no right");
   }
 
   @Test

@@ -24,8 +24,8 @@ record AcquireFailures(
   }
 
   LeaseException refused(String reason) {
-    return new LeaseUnavailableException(
-        "The store rejected the request for lease '%s' by '%s': %s".formatted(name, owner, reason));
+    return Rejections.of(
+        "The store rejected the request for lease '%s' by '%s'".formatted(name, owner), reason);
   }
 
   /** The client has stopped sending requests. */

@@ -11,6 +11,7 @@ import io.leasehold.raft.internal.session.LiveSession;
 import io.leasehold.raft.internal.session.PendingCommand;
 import io.leasehold.raft.meters.ClientMetrics.Limit;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Reply;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -251,7 +252,9 @@ final class AcquireOperation implements QueuedAcquire.Outcome {
     } else if (reply instanceof Reply.NotHeld) {
       unsupported();
     } else if (reply instanceof Reply.Refused refused) {
-      client.meters().limitReached(Limit.STORE);
+      if (!Placeholders.isDenial(refused.reason())) {
+        client.meters().limitReached(Limit.STORE);
+      }
       fail(failures.refused(refused.reason()));
     } else {
       throw new IllegalStateException("unexpected reply to an acquire: " + reply);

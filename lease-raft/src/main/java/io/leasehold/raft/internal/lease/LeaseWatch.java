@@ -1,7 +1,9 @@
 package io.leasehold.raft.internal.lease;
 
+import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseEvent;
 import io.leasehold.Subscription;
+import io.leasehold.concurrent.Futures;
 import io.leasehold.holder.NameFilter;
 import io.leasehold.raft.internal.lease.WatchBacklog.Indexed;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
@@ -147,7 +149,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
       return;
     }
     if (view == null) {
-      retryLater(failure);
+      readFailed(failure);
       return;
     }
     state =
@@ -168,7 +170,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
           }
           readingPage = false;
           if (page == null) {
-            retryLater(failure);
+            readFailed(failure);
             return;
           }
           initial.addPage(page);
@@ -179,9 +181,14 @@ final class LeaseWatch implements LeaseStore.Watcher {
         });
   }
 
-  private void retryLater(@Nullable Throwable failure) {
-    LOG.debug("A watch could not read the leases; retrying", failure);
+  private void readFailed(@Nullable Throwable failure) {
     state = null;
+    if (failure != null && Futures.unwrap(failure) instanceof LeaseDeniedException denied) {
+      // Rights change only with the connection, and a new connection restarts this watch.
+      LOG.error("A watch is suspended: {}", denied.getMessage());
+      return;
+    }
+    LOG.debug("A watch could not read the leases; retrying", failure);
     retry = runtime.after(RETRY, this::begin);
   }
 

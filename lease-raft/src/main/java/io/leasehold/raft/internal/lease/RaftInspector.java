@@ -96,9 +96,8 @@ final class RaftInspector implements LeaseInspector {
             .thenApply(
                 applied -> {
                   if (applied.reply() instanceof Reply.Refused refused) {
-                    throw new LeaseUnavailableException(
-                        "The store refused to revoke lease '%s': %s"
-                            .formatted(name, refused.reason()));
+                    throw Rejections.of(
+                        "The store refused to revoke lease '%s'".formatted(name), refused.reason());
                   }
                   return applied.reply() instanceof Reply.Revoked;
                 }));

@@ -1,7 +1,6 @@
 package io.leasehold.raft.internal.lease;
 
 import io.leasehold.LeaseIndeterminateException;
-import io.leasehold.LeaseUnavailableException;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.session.TimedSession;
@@ -129,12 +128,12 @@ public final class TimedCalls {
     }
 
     void fail(String cause) {
-      String message = "Request for timed lease '" + name + "' failed: " + cause;
+      String message = "Request for timed lease '" + name + "' failed";
       complete(
           null,
           mayTakeEffect
-              ? new LeaseIndeterminateException(message)
-              : new LeaseUnavailableException(message));
+              ? new LeaseIndeterminateException(message + ": " + cause)
+              : Rejections.of(message, cause));
     }
 
     private void complete(@Nullable Boolean value, @Nullable Throwable failure) {

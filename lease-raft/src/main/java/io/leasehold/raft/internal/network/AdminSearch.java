@@ -42,6 +42,7 @@ final class AdminSearch implements AutoCloseable {
   private @Nullable Result fallback;
   private Fit fallbackFit = Fit.OUTSIDE;
   private int pending;
+  private boolean denied;
 
   /** A member's response, and the open connection to it, which may lead through a balancer. */
   record Result(Address address, ManagedChannel channel, AdminResponse response) {}
@@ -88,6 +89,11 @@ final class AdminSearch implements AutoCloseable {
       throw new IOException(String.join("; ", failures));
     }
     return fallback;
+  }
+
+  /** Whether a member denied the query, and none served it. */
+  boolean isDenied() {
+    return denied && fallback == null;
   }
 
   private List<Address> resolve(Address seed) {
@@ -140,6 +146,7 @@ final class AdminSearch implements AutoCloseable {
   private boolean accept(Result result, Function<AdminResponse, Fit> rating) {
     pending--;
     if (result.response().hasFailure()) {
+      denied |= result.response().getFailure().getCode() == Failure.Code.DENIED;
       failures.add(
           result.address() + ": " + Quoted.line(result.response().getFailure().getMessage()));
       return false;

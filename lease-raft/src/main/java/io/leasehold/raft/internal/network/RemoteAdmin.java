@@ -151,10 +151,13 @@ public final class RemoteAdmin implements AdminEndpoint {
   }
 
   private AdminResponse run(Operation operation) {
-    try (AdminSearch search = new AdminSearch(network, searchTimeout)) {
+    AdminSearch search = new AdminSearch(network, searchTimeout);
+    try (search) {
       return operation.run(search);
     } catch (IOException | InterruptedException e) {
-      return AdminCodec.rejection(Failure.Code.UNAVAILABLE, String.valueOf(e.getMessage()));
+      return AdminCodec.rejection(
+          search.isDenied() ? Failure.Code.DENIED : Failure.Code.UNAVAILABLE,
+          String.valueOf(e.getMessage()));
     }
   }
 }

@@ -1,7 +1,9 @@
 package io.leasehold.raft.internal.remote;
 
+import io.leasehold.LeaseDeniedException;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.store.ProposeException;
+import io.leasehold.store.codec.proto.ClientProtos.Failure;
 import io.leasehold.store.codec.proto.ClientProtos.Read;
 import io.leasehold.store.codec.proto.ClientProtos.Request;
 import io.leasehold.store.codec.proto.ClientProtos.Response;
@@ -63,7 +65,10 @@ final class ReadQueue {
     this.timeout = timeout;
   }
 
-  /** Returns a stage that completes on the strand, or fails with {@link ProposeException}. */
+  /**
+   * Returns a stage that completes on the strand, or fails with {@link ProposeException} or {@link
+   * LeaseDeniedException}.
+   */
   <T> CompletionStage<T> submit(Read.Builder query, Function<Response, T> decode) {
     PendingRead<T> read = new PendingRead<>(query, decode);
     runtime.run(read::start);
@@ -165,6 +170,10 @@ final class ReadQueue {
         subscriptions.observed(response.getLeases().getIndex());
         expiry.cancel();
         result.complete(value);
+      } else if (response.getFailure().getCode() == Failure.Code.DENIED) {
+        expiry.cancel();
+        result.completeExceptionally(
+            new LeaseDeniedException(Quoted.line(response.getFailure().getMessage())));
       } else if (!member.isClosed()) {
         selector.verify(query.getIndex());
         fail(Quoted.line(response.getFailure().getMessage()));

@@ -1,0 +1,69 @@
+package io.leasehold.raft;
+
+import io.leasehold.text.Padding;
+import io.leasehold.text.Quoted;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The notation of {@code client-prefixes}: {@code billing=billing/, billing=shared/, audit=*}. */
+final class PrefixRules {
+
+  /**
+   * These more often show a wrong separator, a wildcard or an unresolved placeholder than a name.
+   */
+  private static final Pattern RESERVED =
+      Pattern.compile("[\\h\\v=;|*\"'$\\[\\]{}]|%(?!\\p{XDigit}{2})");
+
+  private PrefixRules() {}
+
+  static Map<String, Set<String>> parse(String text) {
+    Map<String, Set<String>> prefixes = new HashMap<>();
+    for (String rule : text.split("[,\\r\\n]", -1)) {
+      if (Padding.strip(rule).isEmpty()) {
+        continue;
+      }
+      String[] sides = rule.split("=", 2);
+      if (sides.length < 2 || Padding.strip(sides[1]).isEmpty()) {
+        throw new IllegalArgumentException(
+            "the rule %s lacks an identity or a prefix; write ID=PREFIX for each prefix, or ID=* for all names"
+                .formatted(Quoted.text(rule)));
+      }
+      prefixes
+          .computeIfAbsent(Padding.strip(sides[0]), identity -> new HashSet<>())
+          .add(decode(Padding.strip(sides[1])));
+    }
+    return prefixes;
+  }
+
+  private static String decode(String prefix) {
+    if (prefix.equals("*")) {
+      return "";
+    }
+    Matcher reserved = RESERVED.matcher(prefix);
+    if (reserved.find()) {
+      throw new IllegalArgumentException(
+          "the prefix %s contains %s; separate rules with commas and use no wildcards, or write %s if the names contain it"
+              .formatted(
+                  Quoted.text(prefix),
+                  Quoted.text(reserved.group()),
+                  HexFormat.of()
+                      .withPrefix("%")
+                      .withUpperCase()
+                      .formatHex(reserved.group().getBytes(StandardCharsets.UTF_8))));
+    }
+    String decoded = URLDecoder.decode(prefix.replace("+", "%2B"), StandardCharsets.UTF_8);
+    if (decoded.contains("\uFFFD")) {
+      throw new IllegalArgumentException(
+          "the prefix %s is not UTF-8; write a percent sign as %%25"
+              .formatted(Quoted.text(prefix)));
+    }
+    return decoded;
+  }
+}

@@ -1,0 +1,79 @@
+package io.leasehold.store.clients;
+
+import io.leasehold.LeaseInspector;
+import io.leasehold.store.StoreOptions;
+import io.leasehold.store.guard.Caller;
+import io.leasehold.text.Quoted;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** The lease names that one client may use. Immutable. */
+final class PermittedNames {
+
+  /** None starts with another, so only the nearest one can match a name. */
+  private final NavigableSet<String> prefixes = new TreeSet<>();
+
+  private final Optional<String> identity;
+
+  PermittedNames(Optional<String> identity, Collection<String> granted) {
+    this.identity = identity;
+    for (String prefix : new TreeSet<>(granted)) {
+      if (!contains(prefix)) {
+        prefixes.add(prefix);
+      }
+    }
+  }
+
+  static PermittedNames of(Caller caller, StoreOptions options) {
+    Map<String, Set<String>> rules = options.clientPrefixes();
+    List<String> granted = new ArrayList<>(rules.getOrDefault("*", Set.of()));
+    caller.identity().map(rules::get).ifPresent(granted::addAll);
+    if (rules.isEmpty() || caller.isIn(options.clientAdmins())) {
+      granted.add("");
+    }
+    return new PermittedNames(caller.identity(), granted);
+  }
+
+  boolean isEmpty() {
+    return prefixes.isEmpty();
+  }
+
+  boolean contains(String name) {
+    String nearest = prefixes.floor(name);
+    return nearest != null && name.startsWith(nearest);
+  }
+
+  /**
+   * Returns the permitted parts of a prefix's range, as disjoint prefixes in the order of a
+   * listing.
+   */
+  List<String> within(String prefix) {
+    return contains(prefix)
+        ? List.of(prefix)
+        : prefixes.stream()
+            .filter(own -> own.startsWith(prefix))
+            .sorted(LeaseInspector.NAME_ORDER)
+            .toList();
+  }
+
+  /** Explains a denial, without revealing the prefixes of other identities. */
+  String remedy() {
+    String change =
+        identity
+            .map(id -> "add %s=PREFIX to the members' client-prefixes".formatted(id))
+            .orElse("use TLS, or add *=PREFIX to the members' client-prefixes");
+    return isEmpty()
+        ? change
+        : "use a name that starts with %s, or %s"
+            .formatted(
+                prefixes.stream().limit(3).map(Quoted::text).collect(Collectors.joining(" or ")),
+                change);
+  }
+}
