@@ -59,9 +59,8 @@ final class ChaosCluster implements AutoCloseable {
     notes.put("network", network.means());
     notes.put("clocks", time.means());
     Path guarded = Files.createDirectories(work.resolve("guarded"));
-    ChaosNode.Surroundings around =
-        new ChaosNode.Surroundings(
-            settings, work, network, shims, time, log, ProgramCommand.node(), guarded);
+    Surroundings around =
+        new Surroundings(settings, work, network, shims, time, log, ProgramCommand.node(), guarded);
     List<Double> rates = rates();
     Optional<Path> images = images();
     for (int place = 0; place < ids.size(); place++) {
@@ -70,13 +69,15 @@ final class ChaosCluster implements AutoCloseable {
           images.isPresent() ? NodeDisk.mount(folder, images.get()) : NodeDisk.folder(folder);
       atTheEnd(disk::close);
       notes.put("disks", disk.means());
-      ChaosNode node = new ChaosNode(ids.get(place), place, rates.get(place), disk, around);
+      ChaosNode node =
+          new ChaosNode(new NodeLaunch(ids.get(place), place, rates.get(place), disk, around));
       atTheEnd(node::destroy);
       members.add(node);
     }
     for (String id : clientIds) {
       // The slowest rate is the dangerous one for a holder: its deadlines come late.
-      ChaosNode client = new ChaosNode(id, ids.size() + clients.size(), 1.0, null, around);
+      ChaosNode client =
+          new ChaosNode(new NodeLaunch(id, ids.size() + clients.size(), 1.0, null, around));
       atTheEnd(client::destroy);
       clients.add(client);
       notes.merge(HistoryHeader.CLIENTS_NOTE, id, (others, added) -> others + "," + added);

@@ -1,76 +1,45 @@
 package io.leasehold.harness.chaos;
 
 import io.leasehold.harness.check.history.HistoryEvent.Life.Step;
-import io.leasehold.store.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member or remote client of a run through all its starts: its place in the network, its disk,
- * its clock, its process. Confined to the run's thread.
+ * Starts, signals and queries the process of one member or remote client, and records its life
+ * cycle. Confined to the run's thread.
  */
 final class ChaosNode {
 
   private static final Duration END_LIMIT = Duration.ofSeconds(6);
 
-  /** How long the others have, to add a node, before they are asked again. */
-  private static final Duration ADD_PAUSE = Duration.ofSeconds(3);
-
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
-  private static final Duration CLOCK_LIMIT = Duration.ofSeconds(30);
   private static final int HEAP_ATTEMPTS = 15;
 
-  /** What all nodes of a run share. */
-  record Surroundings(
-      ChaosSettings settings,
-      Path work,
-      Network network,
-      Shims shims,
-      TimeSpace time,
-      RunLog log,
-      ProgramCommand program,
-      Path guarded) {}
-
   private final String id;
-  private final int place;
-  private final double rate;
-  private final @Nullable NodeDisk disk;
-  private final Path control;
+  private final NodeLaunch launch;
   private final Surroundings around;
-  private final List<HistoryMerge.Part> parts = new ArrayList<>();
+  private final Rejoin rejoin;
+  private final Deque<NodeRecording> recordings = new ArrayDeque<>();
   private int run;
   private @Nullable Worker worker;
-  private NodeClock clock = NodeClock.ahead(0);
-  private long startedAt;
   private boolean paused;
   private boolean heapExhausted;
   private boolean wanted;
   private boolean ready;
 
-  /** Its folder is new, and the others have not added it yet. */
-  private boolean forgotten;
-
-  private long askedAt;
-
-  /**
-   * @param disk null for a remote client
-   */
-  ChaosNode(String id, int place, double rate, @Nullable NodeDisk disk, Surroundings around)
-      throws IOException {
-    this.id = id;
-    this.place = place;
-    this.rate = rate;
-    this.disk = disk;
-    this.around = around;
-    this.control = around.work().resolve(id + "-control");
-    Files.createDirectories(control);
+  ChaosNode(NodeLaunch launch) throws IOException {
+    this.id = launch.id();
+    this.launch = launch;
+    this.around = launch.around();
+    this.rejoin = new Rejoin(this, around);
+    Files.createDirectories(launch.control());
   }
 
   String id() {
@@ -78,15 +47,15 @@ final class ChaosNode {
   }
 
   double rate() {
-    return rate;
+    return launch.rate();
   }
 
   NodeDisk disk() {
-    return Objects.requireNonNull(disk, "a remote client has no disk");
+    return Objects.requireNonNull(launch.disk(), "a remote client has no disk");
   }
 
   Path control() {
-    return control;
+    return launch.control();
   }
 
   Path logFile() {
@@ -94,8 +63,11 @@ final class ChaosNode {
   }
 
   List<HistoryMerge.Part> parts() {
-    placeInTime();
-    return parts;
+    return recordings.stream().map(NodeRecording::part).toList();
+  }
+
+  Rejoin rejoin() {
+    return rejoin;
   }
 
   /** Whether it is up and able to respond. */
@@ -119,12 +91,11 @@ final class ChaosNode {
       kill();
       worker.endsWithin(END_LIMIT);
     }
-    if (forgotten && worker != null && worker.hasSaid("dismissed")) {
+    if (rejoin.isPending() && worker != null && worker.hasSaid("dismissed")) {
       // It received the start of its addition, which a new leader then discarded.
       around.log().say("%s was dismissed during its addition; emptying it again", id);
-      deleteData();
+      rejoin.begin();
     }
-    placeInTime();
     run++;
     ready = false;
     wanted = true;
@@ -132,61 +103,15 @@ final class ChaosNode {
     paused = false;
     Path part = around.work().resolve(id + "-" + run + ".part.jsonl");
     around.log().life(id, run, Step.START);
-    startedAt = around.log().now();
-    long ahead = around.time().aheadNanos(place, run);
-    worker = Worker.start(command(part), logFile(), around.log()::now);
-    clock = NodeClock.ahead(ahead);
-    parts.add(new HistoryMerge.Part(part, clock));
-  }
-
-  private List<String> command(Path part) {
-    List<String> command = new ArrayList<>(around.network().prefix(id));
-    command.addAll(around.time().prefix(place, run));
-    Map<String, String> environment = around.shims().environment(control, rate);
-    if (!environment.isEmpty()) {
-      command.add("env");
-      environment.forEach((name, value) -> command.add(name + "=" + value));
-    }
-    command.addAll(around.program().words());
-    command.addAll(
-        List.of(
-            "--id", id,
-            "--run", String.valueOf(run),
-            "--position", String.valueOf(place + 1),
-            "--history", part.toString(),
-            "--guarded", around.guarded().toString(),
-            "--leases", String.valueOf(around.settings().leases()),
-            "--ttl-millis", String.valueOf(around.settings().ttl().toMillis()),
-            "--seed", String.valueOf(around.settings().seed() * 1_000 + place * 100L + run)));
-    command.addAll(disk == null ? clientOptions() : memberOptions());
-    return command;
-  }
-
-  private List<String> clientOptions() {
-    return List.of(
-        "--members=" + Member.textOf(around.network().seeds(id)),
-        "--discovery=" + (around.settings().discovery() && around.network().allowsDiscovery()));
-  }
-
-  private List<String> memberOptions() {
-    List<String> options = new ArrayList<>();
-    options.add("--members=" + Member.textOf(around.network().members(id)));
-    options.add("--dir=" + disk().state());
-    options.add("--snapshot-log-bytes=" + around.settings().snapshotLogBytes());
-    if (around.settings().autoReplace()) {
-      options.add("--auto-replace-millis=" + ReplacementTally.DELAY.toMillis());
-    }
-    if (around.settings().clients() > 0) {
-      options.add("--client-port=" + around.network().clientPort(id).port());
-      around.network().advertisedAddress(id).ifPresent(at -> options.add("--advertised=" + at));
-    }
-    return options;
+    long startedAt = around.log().now();
+    worker = Worker.start(launch.command(run, part), logFile(), around.log()::now);
+    recordings.add(new NodeRecording(launch, run, worker, part, startedAt));
   }
 
   /**
-   * Notes what has become of it since the last time: it is ready, or it has ended by itself.
+   * Records whether the process has become ready or has exited.
    *
-   * @return whether it is dead though nobody wanted it to be
+   * @return whether it exited unexpectedly
    */
   boolean look() throws IOException {
     if (worker == null || !wanted) {
@@ -195,11 +120,11 @@ final class ChaosNode {
     if (!worker.isAlive()) {
       wanted = false;
       ready = false;
-      // Filling a disk, say, keeps us from looking for seconds, in which it told nobody anything.
+      // Uses the time of the exit, because filling a disk can delay this poll by seconds.
       around.log().lifeAt(worker.endedAt(), id, run, Step.EXIT);
       return true;
     }
-    if (!ready && worker.hasSaid("ready") && isMember() && isBootstrapped()) {
+    if (!ready && worker.hasSaid("ready") && rejoin.pollMembership() && isBootstrapped()) {
       ready = true;
       around.log().life(id, run, Step.READY);
       learnClock();
@@ -211,63 +136,18 @@ final class ChaosNode {
    * A member's first start includes the first election, so the checker's settle time follows it.
    */
   private boolean isBootstrapped() {
-    if (run > 1 || disk == null) {
+    if (run > 1 || launch.disk() == null) {
       return true;
     }
     List<String> status = status();
     return status.size() > 1 && !status.get(1).equals("-");
   }
 
-  private boolean isMember() {
-    if (forgotten && status().contains("member") && isAdditionCommitted()) {
-      forgotten = false;
-      around.log().say("%s is a member again", id);
-    }
-    return !forgotten;
-  }
-
-  /** Until then, a second wipe would destroy the majority of the old configuration. */
-  private boolean isAdditionCommitted() {
-    try {
-      return Boolean.parseBoolean(ask("committed", ANSWER_LIMIT));
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
-  /** Whether it has lost all that it had, and is not a member again. */
-  boolean hasForgotten() {
-    return forgotten;
-  }
-
-  /** Whether it is time to have it added once more; the others may have been busy. */
-  boolean isToBeAdded() {
-    long now = around.log().now();
-    if (!forgotten || !isRunning() || now - askedAt < ADD_PAUSE.toNanos()) {
-      return false;
-    }
-    askedAt = now;
-    return true;
-  }
-
-  /** Has it add another one, as this node reaches that. */
-  void add(ChaosNode other) throws IOException {
-    List<Member> members = around.network().members(id);
-    Member added =
-        members.stream().filter(member -> member.id().equals(other.id)).findFirst().orElseThrow();
-    tell("add " + added.text());
-  }
-
   /** Kills it, and deletes all that it has on disk. */
   void wipe() throws IOException {
     kill();
     vanish();
-    deleteData();
-    forgotten = true;
-  }
-
-  private void deleteData() throws IOException {
-    Shell.run("rm", "-rf", disk().state().toString());
+    rejoin.begin();
   }
 
   /** Whether it is up, ready and not paused. */
@@ -277,57 +157,7 @@ final class ChaosNode {
 
   /** Compares its clock with ours; harmless to do again. */
   void learnClock() throws IOException {
-    for (int i = 0; i < 5; i++) {
-      long before = around.log().now();
-      long theirs;
-      try {
-        theirs = Long.parseLong(running().ask("clock", CLOCK_LIMIT));
-      } catch (IOException e) {
-        if (isAlive()) {
-          throw e;
-        }
-        return; // It exited, as on a full disk; the next look records that.
-      }
-      long after = around.log().now();
-      if (rate == 1) {
-        long ours = clock.toOurs(theirs);
-        if (ours < before || ours > after) {
-          throw new IOException(
-              "the clock of %s differs from its expected value by %s ns"
-                  .formatted(id, ours < before ? ours - before : ours - after));
-        }
-      } else {
-        if (clock.errorNanos() == 0) {
-          clock = new NodeClock(rate, theirs, before);
-          parts.set(parts.size() - 1, new HistoryMerge.Part(last().file(), clock));
-        }
-        clock.observe(before, theirs, after);
-        if (!clock.isConsistent()) {
-          throw new IOException("the clock of " + id + " does not run at " + rate);
-        }
-      }
-    }
-  }
-
-  /**
-   * Places a run in time, roughly, that ended before its drifting clock was compared with ours: it
-   * said hello after it was started, and before we heard it.
-   */
-  private void placeInTime() {
-    if (worker != null && rate != 1 && clock.errorNanos() == 0) {
-      worker
-          .hello()
-          .ifPresent(
-              hello -> {
-                clock = new NodeClock(rate, hello.theirs(), startedAt);
-                clock.observe(startedAt, hello.theirs(), hello.heardAt());
-                parts.set(parts.size() - 1, new HistoryMerge.Part(last().file(), clock));
-              });
-    }
-  }
-
-  private HistoryMerge.Part last() {
-    return parts.get(parts.size() - 1);
+    recordings.getLast().calibrate();
   }
 
   void kill() throws IOException {
@@ -338,7 +168,7 @@ final class ChaosNode {
     paused = false;
   }
 
-  /** Stops it for good, so that it writes no more; {@link #vanish} has to follow. */
+  /** Pauses it permanently, so that it writes no more; {@link #vanish} has to follow. */
   void freeze() throws IOException {
     wanted = false;
     ready = false;
@@ -369,7 +199,7 @@ final class ChaosNode {
     }
   }
 
-  /** Ends it in order. */
+  /** Starts a graceful shutdown. */
   void close() throws IOException {
     wanted = false;
     around.log().life(id, run, Step.CLOSE);

@@ -281,22 +281,13 @@ final class ChaosRun implements AutoCloseable {
           log.say("%s exited unexpectedly; restarting it", node.id());
           due.add(new Due(now.plus(RESTART_PAUSE), node::start));
         }
-        if ((!settings.autoReplace() || replacements.needsOperator()) && node.isToBeAdded()) {
-          add(node);
+        if (!settings.autoReplace() || replacements.needsOperator()) {
+          node.rejoin().requestIfDue(cluster.members());
         }
       }
       watch.run();
       if (passes(STEP)) {
         throw new IOException("interrupted");
-      }
-    }
-  }
-
-  private void add(ChaosNode forgetful) throws IOException {
-    for (ChaosNode node : cluster.members()) {
-      if (node.isReady()) {
-        node.add(forgetful);
-        return;
       }
     }
   }

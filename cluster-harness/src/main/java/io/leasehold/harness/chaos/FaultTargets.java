@@ -39,7 +39,7 @@ final class FaultTargets {
       case KILL, CLIENT_KILL -> chosenOr(chosen, ChaosNode::isAlive);
       // What two members have forgotten together may have been acknowledged by them alone.
       case WIPE ->
-          members.stream().anyMatch(ChaosNode::hasForgotten)
+          members.stream().anyMatch(member -> member.rejoin().isPending())
               ? List.of()
               : chosenOr(chosen, ChaosNode::isReady);
       // It takes somebody to hand over, and one that something else is done to cannot take over.

@@ -48,7 +48,7 @@ final class ReplacementWatch {
       return Optional.empty();
     }
     Optional<ChaosNode> leader = readLogs();
-    if (!outside.hasForgotten()) {
+    if (!outside.rejoin().isPending()) {
       tally.returned();
       wiped = null;
       return Optional.empty();
@@ -69,7 +69,8 @@ final class ReplacementWatch {
   }
 
   private void followNextWipe() throws IOException {
-    Optional<ChaosNode> next = members.stream().filter(ChaosNode::hasForgotten).findFirst();
+    Optional<ChaosNode> next =
+        members.stream().filter(member -> member.rejoin().isPending()).findFirst();
     if (next.isPresent()) {
       wiped = next.get();
       tally.wiped(next.get().id(), log.now());

@@ -1,0 +1,19 @@
+package io.leasehold.harness.chaos;
+
+import java.nio.file.Path;
+
+/**
+ * The environment that all nodes of a run share.
+ *
+ * @param work the directory for temporary files
+ * @param guarded the directory of the fenced resource
+ */
+record Surroundings(
+    ChaosSettings settings,
+    Path work,
+    Network network,
+    Shims shims,
+    TimeSpace time,
+    RunLog log,
+    ProgramCommand program,
+    Path guarded) {}
