@@ -12,6 +12,7 @@ import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.store.ClientPortConfig;
 import io.leasehold.store.Member;
 import io.leasehold.store.TlsFiles;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -40,6 +41,11 @@ final class LeaseholdStore implements Store {
   @Override
   public boolean hasRecipes() {
     return true;
+  }
+
+  @Override
+  public Optional<HttpCluster> startHttp(Path directory) {
+    return Optional.of(new LeaseholdHttp(directory));
   }
 
   @Override

@@ -136,11 +136,6 @@ final class RecipeComparison {
   }
 
   private static String spread(List<RecipeRound> rounds, ToDoubleFunction<RecipeRound> metric) {
-    double[] values = rounds.stream().mapToDouble(metric).sorted().toArray();
-    return "%s (%s to %s)"
-        .formatted(
-            Tables.number(Estimate.of(values).median(), 1),
-            Tables.number(values[0], 1),
-            Tables.number(values[values.length - 1], 1));
+    return Tables.spread(rounds.stream().mapToDouble(metric).toArray(), 1);
   }
 }

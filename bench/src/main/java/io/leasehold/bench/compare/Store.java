@@ -1,7 +1,9 @@
 package io.leasehold.bench.compare;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 
 /** A store in the comparison. The {@code peers} profile adds implementations as services. */
@@ -30,6 +32,11 @@ public interface Store {
 
   /** Starts one worker's part of the store, which runs until the worker exits. */
   Endpoint open(Site site);
+
+  /** Starts three members, if the store serves leases over HTTP. */
+  default Optional<HttpCluster> startHttp(Path directory) {
+    return Optional.empty();
+  }
 
   /** All stores on the class path, Leasehold first. */
   static List<Store> all() {

@@ -1,5 +1,6 @@
 package io.leasehold.bench.compare;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -72,5 +73,15 @@ final class Tables {
     return Double.isNaN(ratio.low())
         ? median
         : median + " [" + number(ratio.low(), 2) + ", " + number(ratio.high(), 2) + "]";
+  }
+
+  /** The median, followed by the range. */
+  static String spread(double[] values, int decimals) {
+    double[] sorted = Arrays.stream(values).sorted().toArray();
+    return "%s (%s to %s)"
+        .formatted(
+            number(Estimate.of(sorted).median(), decimals),
+            number(sorted[0], decimals),
+            number(sorted[sorted.length - 1], decimals));
   }
 }

@@ -4,6 +4,7 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.leasehold.bench.compare.Certificates;
 import io.leasehold.bench.compare.Endpoint;
+import io.leasehold.bench.compare.HttpCluster;
 import io.leasehold.bench.compare.Site;
 import io.leasehold.bench.compare.Store;
 import io.leasehold.bench.load.Contender;
@@ -12,6 +13,7 @@ import io.leasehold.bench.peers.EtcdLease;
 import io.leasehold.bench.peers.EtcdServers;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,11 @@ public final class Etcd implements Store {
   @Override
   public String name() {
     return "etcd";
+  }
+
+  @Override
+  public Optional<HttpCluster> startHttp(Path directory) {
+    return Optional.of(new EtcdHttp(directory));
   }
 
   @Override
