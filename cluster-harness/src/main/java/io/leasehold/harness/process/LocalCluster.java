@@ -30,6 +30,7 @@ public final class LocalCluster implements AutoCloseable {
   private final Map<String, NodePlan> plans = new LinkedHashMap<>();
   private final Map<String, NodeProcess> running = new HashMap<>();
   private final Map<String, NodeClient> clients = new HashMap<>();
+  private final Map<String, List<String>> flags = new HashMap<>();
   private final Thread killAtExit = new Thread(this::killAll, "cluster-kill-at-exit");
 
   private LocalCluster(List<NodePlan> nodes) {
@@ -180,8 +181,13 @@ public final class LocalCluster implements AutoCloseable {
       if (isRunning(id)) {
         throw new IllegalStateException("node " + id + " is already running");
       }
-      running.put(id, NodeProcess.start(plan));
+      running.put(id, NodeProcess.start(plan, flags.getOrDefault(id, List.of())));
     }
+  }
+
+  /** Sets further flags for a node's next starts. */
+  synchronized void setFlags(String id, String... further) {
+    flags.put(id, List.of(further));
   }
 
   /** How a node is started. */

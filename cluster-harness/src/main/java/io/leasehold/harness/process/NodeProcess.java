@@ -45,14 +45,24 @@ public final class NodeProcess implements AutoCloseable {
    * @throws UncheckedIOException when this machine cannot start it
    */
   public static NodeProcess start(NodePlan plan) {
+    return start(plan, List.of());
+  }
+
+  /** As {@link #start(NodePlan)}, with further flags. */
+  static NodeProcess start(NodePlan plan, List<String> flags) {
     Path folder = plan.folder().toAbsolutePath();
-    return start(plan, folder.resolveSibling(folder.getFileName() + ".err"));
+    return start(plan, folder.resolveSibling(folder.getFileName() + ".err"), flags);
   }
 
   /** As {@link #start(NodePlan)}, with another file for what it writes to stderr. */
   static NodeProcess start(NodePlan plan, Path errors) {
+    return start(plan, errors, List.of());
+  }
+
+  private static NodeProcess start(NodePlan plan, Path errors, List<String> flags) {
     List<String> command = Program.command(plan.jvmOptions(), Main.class);
     command.addAll(plan.arguments());
+    command.addAll(flags);
     command.add("--end-with-stdin");
     try {
       Files.createDirectories(errors.getParent());
