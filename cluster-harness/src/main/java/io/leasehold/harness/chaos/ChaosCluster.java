@@ -1,5 +1,6 @@
 package io.leasehold.harness.chaos;
 
+import io.leasehold.harness.chaos.workload.RunCertificates;
 import io.leasehold.harness.check.history.HistoryHeader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,6 +82,12 @@ final class ChaosCluster implements AutoCloseable {
       atTheEnd(client::destroy);
       clients.add(client);
       notes.merge(HistoryHeader.CLIENTS_NOTE, id, (others, added) -> others + "," + added);
+    }
+    if (!clients.isEmpty()) {
+      notes.put(HistoryHeader.HTTP_NOTE, String.join(",", clientIds));
+    }
+    if (settings.tls()) {
+      new RunCertificates(work).issue(ids.stream().map(network::httpPort).toList(), clientIds);
     }
     FaultRunner faults = new FaultRunner(members, clients, network, shims, log);
     noteDrift(log, faults);

@@ -31,7 +31,8 @@ import picocli.CommandLine.Spec;
       "Members and remote clients acquire, hold and release the same leases while a"
           + " singleton task runs on one of them. Half of the members' kills, pauses,"
           + " partitions and restarts target the member that runs it. All of them also use"
-          + " Partitions, LeaseSemaphore, ReadWriteLease and LeaseScope.acquireAll.",
+          + " Partitions, LeaseSemaphore, ReadWriteLease and LeaseScope.acquireAll. Each client"
+          + " also holds leases over HTTP, sending each request to the next member.",
       "The seed determines the fault schedule. Packet loss, full disks and power"
           + " loss need root; wall-clock jumps and fsync faults need a C compiler; clock"
           + " drift needs libfaketime. Faults that cannot be injected are reported."
@@ -108,6 +109,9 @@ public final class ChaosCommand implements ExtraCommand {
           "Let the leader replace wiped members, and kill a member when it starts to. The run"
               + " fails if a replacement is overdue.")
   private boolean autoReplace;
+
+  @Option(names = "--tls", description = "Use TLS on the Raft, client and HTTP ports.")
+  private boolean tls;
 
   @Option(
       names = "--leases",
@@ -196,6 +200,7 @@ public final class ChaosCommand implements ExtraCommand {
           balancer,
           !noDiscovery,
           autoReplace,
+          tls,
           leases,
           checkedTtl(),
           SNAPSHOT_LOG_BYTES,
@@ -251,6 +256,7 @@ public final class ChaosCommand implements ExtraCommand {
             .formatted(duration, seed, String.join(",", faults), nodes, clients, leases, ttl)
         + (balancer ? " --balancer" : "")
         + (noDiscovery ? " --no-discovery" : "")
+        + (tls ? " --tls" : "")
         + (autoReplace ? " --auto-replace" : "");
   }
 }

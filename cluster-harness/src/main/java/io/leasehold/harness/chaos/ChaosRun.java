@@ -213,7 +213,7 @@ final class ChaosRun implements AutoCloseable {
     workUntil(log, begin, Duration.ofNanos(log.now() - begin).plus(calm));
     if (!await(
         log, begin, RECOVER_LIMIT.plus(settings.ttl().multipliedBy(2)), recipes::isComplete)) {
-      log.say("not every recipe recovered; see the results below");
+      log.say("not every recipe or HTTP holder recovered; see the results below");
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.Set;
  * @param balancer whether clients reach the members only through a TCP balancer
  * @param discovery whether clients may use the addresses that members advertise
  * @param autoReplace whether the leader replaces wiped members
+ * @param tls whether the Raft, client and HTTP ports use TLS
  * @param command how to run it again, for the history
  * @param folder where everything of the run goes; the history and the report stay there
  */
@@ -24,6 +25,7 @@ record ChaosSettings(
     boolean balancer,
     boolean discovery,
     boolean autoReplace,
+    boolean tls,
     int leases,
     Duration ttl,
     long snapshotLogBytes,

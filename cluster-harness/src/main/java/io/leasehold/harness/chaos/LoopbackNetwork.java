@@ -26,13 +26,14 @@ final class LoopbackNetwork implements Network {
 
   private final Map<String, Member> members = new LinkedHashMap<>();
   private final Map<String, Member> clientPorts = new LinkedHashMap<>();
+  private final Map<String, Member> httpPorts = new LinkedHashMap<>();
   private final Map<Link, Relay> relays = new LinkedHashMap<>();
   private final String why;
   private @Nullable Balancer balancer;
   private int disturbances;
 
   /** From who connects to who is connected to. */
-  private record Link(String from, String to) {
+  private record Link(String from, String to, int port) {
     boolean touches(String node) {
       return from.equals(node) || to.equals(node);
     }
@@ -65,13 +66,15 @@ final class LoopbackNetwork implements Network {
 
   private void build(List<String> nodes, List<String> clients) throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    Iterator<Integer> ports = FreePorts.find(2 * nodes.size()).iterator();
+    Iterator<Integer> ports = FreePorts.find(3 * nodes.size()).iterator();
     for (String node : nodes) {
       members.put(node, new Member(node, loopback.getHostAddress(), ports.next()));
       clientPorts.put(node, new Member(node, loopback.getHostAddress(), ports.next()));
+      httpPorts.put(node, new Member(node, loopback.getHostAddress(), ports.next()));
     }
     openRelays(nodes, members.values());
     openRelays(clients, clientPorts.values());
+    openRelays(clients, httpPorts.values());
   }
 
   private void openBalancer(List<String> clients) throws IOException {
@@ -90,7 +93,7 @@ final class LoopbackNetwork implements Network {
       for (Member to : targets) {
         if (!to.id().equals(from)) {
           relays.put(
-              new Link(from, to.id()),
+              new Link(from, to.id(), to.port()),
               Relay.open(
                   new InetSocketAddress(loopback, 0), new InetSocketAddress(loopback, to.port())));
         }
@@ -126,6 +129,16 @@ final class LoopbackNetwork implements Network {
   }
 
   @Override
+  public Member httpPort(String member) {
+    return Objects.requireNonNull(httpPorts.get(member));
+  }
+
+  @Override
+  public List<Member> httpBackends(String client) {
+    return relayed(client, httpPorts.values());
+  }
+
+  @Override
   public boolean allowsDiscovery() {
     return balancer != null;
   }
@@ -133,7 +146,7 @@ final class LoopbackNetwork implements Network {
   private List<Member> relayed(String node, Collection<Member> targets) {
     List<Member> seen = new ArrayList<>();
     for (Member member : targets) {
-      Relay relay = relays.get(new Link(node, member.id()));
+      Relay relay = relays.get(new Link(node, member.id(), member.port()));
       seen.add(relay == null ? member : new Member(member.id(), member.host(), relay.port()));
     }
     return seen;
@@ -151,7 +164,7 @@ final class LoopbackNetwork implements Network {
 
   @Override
   public Undo cutLink(String client, String member, String direction, boolean reset) {
-    return cutLinks(new Link(client, member)::equals, client, direction, reset);
+    return cutLinks(link -> link.touches(client) && link.touches(member), client, direction, reset);
   }
 
   private Undo cutLinks(Predicate<Link> affected, String node, String direction, boolean reset) {

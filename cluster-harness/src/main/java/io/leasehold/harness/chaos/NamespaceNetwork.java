@@ -20,6 +20,7 @@ final class NamespaceNetwork implements Network {
 
   private static final int PORT = 7_100;
   private static final int CLIENT_PORT = 7_101;
+  private static final int HTTP_PORT = 7_102;
   private static final int RELAY_PORT = 7_200;
   private static final String HUB = "10.77.0.254";
   private static final Duration RELAY_LIMIT = Duration.ofSeconds(20);
@@ -100,18 +101,22 @@ final class NamespaceNetwork implements Network {
     command.addAll(relay.words());
     for (String from : nodes) {
       for (String to : members) {
-        if (!from.equals(to)) {
-          Link link = new Link(from, to, members.contains(from) ? PORT : CLIENT_PORT);
-          links.add(link);
-          command.add("%s %s %s %s".formatted(HUB, relayPort(link), address(to), link.port()));
+        if (!members.contains(from)) {
+          links.add(new Link(from, to, CLIENT_PORT));
+          links.add(new Link(from, to, HTTP_PORT));
+        } else if (!from.equals(to)) {
+          links.add(new Link(from, to, PORT));
         }
       }
+    }
+    for (Link link : links) {
+      command.add("%s %s %s %s".formatted(HUB, relayPort(link), address(link.to()), link.port()));
     }
     relays = Worker.start(command, log, System::nanoTime);
   }
 
   private int relayPort(Link link) {
-    return RELAY_PORT + 10 * nodes.indexOf(link.from()) + nodes.indexOf(link.to());
+    return RELAY_PORT + links.indexOf(link);
   }
 
   private String address(String node) {
@@ -136,6 +141,16 @@ final class NamespaceNetwork implements Network {
   @Override
   public List<Member> seeds(String client) {
     return members.stream().map(this::clientPort).toList();
+  }
+
+  @Override
+  public Member httpPort(String member) {
+    return new Member(member, address(member), HTTP_PORT);
+  }
+
+  @Override
+  public List<Member> httpBackends(String client) {
+    return members.stream().map(this::httpPort).toList();
   }
 
   @Override

@@ -20,6 +20,12 @@ interface Network extends AutoCloseable {
   /** The members' client ports as a remote client reaches them. */
   List<Member> seeds(String client);
 
+  /** The address on which a member serves HTTP. */
+  Member httpPort(String member);
+
+  /** The members' HTTP ports as a remote client reaches them. */
+  List<Member> httpBackends(String client);
+
   /** The address that a member advertises to clients; empty for the member's default. */
   default Optional<String> advertisedAddress(String member) {
     return Optional.empty();

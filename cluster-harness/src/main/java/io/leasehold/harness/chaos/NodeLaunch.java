@@ -41,6 +41,9 @@ record NodeLaunch(String id, int place, double rate, @Nullable NodeDisk disk, Su
             "--leases", String.valueOf(around.settings().leases()),
             "--ttl-millis", String.valueOf(around.settings().ttl().toMillis()),
             "--seed", String.valueOf(around.settings().seed() * 1_000 + place * 100L + run)));
+    if (around.settings().tls()) {
+      command.add("--certificates=" + around.work());
+    }
     command.addAll(disk == null ? clientOptions() : memberOptions(disk.state()));
     return command;
   }
@@ -48,6 +51,7 @@ record NodeLaunch(String id, int place, double rate, @Nullable NodeDisk disk, Su
   private List<String> clientOptions() {
     return List.of(
         "--members=" + Member.textOf(around.network().seeds(id)),
+        "--http-backends=" + Member.textOf(around.network().httpBackends(id)),
         "--discovery=" + (around.settings().discovery() && around.network().allowsDiscovery()));
   }
 
@@ -61,6 +65,7 @@ record NodeLaunch(String id, int place, double rate, @Nullable NodeDisk disk, Su
     }
     if (around.settings().clients() > 0) {
       options.add("--client-port=" + around.network().clientPort(id).port());
+      options.add("--http=" + around.network().httpPort(id).address());
       around.network().advertisedAddress(id).ifPresent(at -> options.add("--advertised=" + at));
     }
     return options;

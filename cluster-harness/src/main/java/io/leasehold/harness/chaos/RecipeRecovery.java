@@ -7,8 +7,8 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 
 /**
- * Tells whether the recipes have recovered from the last fault. The run continues until they have,
- * so that the checker can tell a slow host from a recipe that is stuck.
+ * Tells whether the recipes and the HTTP holders have recovered from the last fault. The run
+ * continues until they have, so that the checker can tell a slow host from a recipe that is stuck.
  */
 final class RecipeRecovery {
 

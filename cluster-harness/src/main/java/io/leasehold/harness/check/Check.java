@@ -7,6 +7,7 @@ sealed interface Check
         Exclusion,
         FencedWrites,
         HonestRefusals,
+        HttpProgress,
         Latch,
         LeaseTime,
         Linearizability,

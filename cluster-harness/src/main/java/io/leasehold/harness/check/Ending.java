@@ -2,6 +2,7 @@ package io.leasehold.harness.check;
 
 import io.leasehold.LeaseLost.Reason;
 import io.leasehold.harness.check.history.HistoryEvent.Lost;
+import io.leasehold.harness.check.history.HttpOwners;
 import java.util.List;
 
 /** How early a hold can have been over in the store. */
@@ -28,7 +29,9 @@ final class Ending {
 
   /** Whether the holder ended the hold itself and then gave the lease back. */
   private static boolean givesBack(Lost lost) {
-    return lost.reason() != Reason.EXPIRED && lost.reason() != Reason.TAKEN_OVER;
+    return !HttpOwners.includes(lost.handle())
+        && lost.reason() != Reason.EXPIRED
+        && lost.reason() != Reason.TAKEN_OVER;
   }
 
   /**

@@ -37,7 +37,8 @@ public final class HistoryChecker {
           new Linearizability(),
           new Recovery(),
           new PartitionBalance(),
-          new RecipeProgress());
+          new RecipeProgress(),
+          new HttpProgress());
 
   private HistoryChecker() {}
 

@@ -2,13 +2,15 @@ package io.leasehold.harness.check;
 
 import io.leasehold.LeaseLost.Reason;
 import io.leasehold.harness.check.history.HistoryEvent.Lost;
+import io.leasehold.harness.check.history.HttpOwners;
 import java.util.List;
 
 /**
  * L2: no loss without a cause. A hold that ran out, or whose session was forgotten, must have had
  * something disturb a member or its own process within its time to live before; one that was
  * revoked, somebody who asked for it; one that was taken over although it had not run out, its own
- * owner's reclaim; one closed, a node that was closing.
+ * owner's reclaim; one closed, a node that was closing. {@link HttpOwners} defines the reasons of
+ * HTTP holders.
  */
 final class LossesHaveCauses implements Check {
 
@@ -38,9 +40,14 @@ final class LossesHaveCauses implements Check {
   private static boolean hasCause(
       History history, LeaseHistory lease, int index, Call acquire, Lost lost) {
     Hold hold = lease.holds().get(index);
+    Call revocation = lease.revocationOf(hold);
+    boolean revoked = revocation != null && revocation.invokedAt() <= lost.at();
     if (lost.reason() == Reason.REVOKED) {
-      Call revocation = lease.revocationOf(hold);
-      return revocation != null && revocation.invokedAt() <= lost.at();
+      return revoked;
+    }
+    if (HttpOwners.includes(hold.handle())
+        && (lost.reason() == Reason.EXPIRED || (lost.reason() == Reason.SESSION_LOST && revoked))) {
+      return true;
     }
     if (lost.reason() == Reason.CLOSED) {
       return history.nodeOf(hold.handle()).endedAt() <= lost.at();

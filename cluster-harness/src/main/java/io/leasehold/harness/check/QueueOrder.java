@@ -3,6 +3,7 @@ package io.leasehold.harness.check;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.harness.check.History.NodeRun;
+import io.leasehold.harness.check.history.HttpOwners;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,7 +17,8 @@ import java.util.PriorityQueue;
  * <p>When a waiter entered the queue is not seen from outside, but a node sends its calls in order:
  * once a call that was made after the waiter's had been handed over was answered by the store, the
  * waiter was in the queue. A waiter whose cluster was disturbed while it waited may have been
- * skipped, and is not judged.
+ * skipped, and is not judged. HTTP requests have no such order, so they are checked only for
+ * overtaking others.
  */
 final class QueueOrder implements Check {
 
@@ -32,7 +34,7 @@ final class QueueOrder implements Check {
     Map<NodeRun, List<Call>> calls = new HashMap<>();
     for (LeaseHistory lease : history.leases()) {
       for (Call call : lease.calls()) {
-        if (call.isAcquire() && call.isOk()) {
+        if (call.isAcquire() && call.isOk() && !HttpOwners.includes(call.handle())) {
           calls.computeIfAbsent(runOf(call), none -> new ArrayList<>()).add(call);
         }
       }

@@ -1,5 +1,6 @@
 package io.leasehold.harness.check;
 
+import io.leasehold.harness.check.history.HttpOwners;
 import java.util.List;
 
 /**
@@ -20,6 +21,7 @@ final class Recovery implements Check {
           history.leases().stream()
               .flatMap(lease -> lease.holds().stream())
               .filter(hold -> hold.handle().node().equals(node))
+              .filter(hold -> !HttpOwners.includes(hold.handle()))
               .anyMatch(hold -> acquiredAndReleased(hold, from, until));
       if (!recovered && history.endedAt() < until) {
         continue;
@@ -37,7 +39,7 @@ final class Recovery implements Check {
     }
   }
 
-  private static boolean acquiredAndReleased(Hold hold, long from, long until) {
+  static boolean acquiredAndReleased(Hold hold, long from, long until) {
     return hold.acquire() != null
         && hold.acquire().invokedAt() >= from
         && hold.release() != null

@@ -39,7 +39,8 @@ public enum Rule {
   L2("no lease is lost without a cause"),
   L3("after the last fault every node acquires and releases again"),
   L4("in the end all partitions are assigned, with loads within one"),
-  L5("every recipe makes progress, without deadlock or starvation");
+  L5("every recipe makes progress, without deadlock or starvation"),
+  L6("after the last fault HTTP holders acquire, renew and release again");
 
   private final String promise;
 

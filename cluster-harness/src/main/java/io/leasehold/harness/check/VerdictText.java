@@ -2,6 +2,7 @@ package io.leasehold.harness.check;
 
 import io.leasehold.harness.check.Verdict.Score;
 import io.leasehold.harness.check.Verdict.Totals;
+import io.leasehold.harness.check.history.HistoryHeader;
 import java.io.PrintWriter;
 import java.util.HashSet;
 import java.util.List;
@@ -95,6 +96,9 @@ final class VerdictText {
         totals.holds(),
         totals.leases(),
         totals.losses());
+    if (history.header().notes().containsKey(HistoryHeader.HTTP_NOTE)) {
+      out.println(HttpProgress.summary(history));
+    }
     out.printf(
         Locale.ROOT,
         "%,d faults of %d kinds%s%n",

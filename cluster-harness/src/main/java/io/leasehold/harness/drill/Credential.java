@@ -3,6 +3,7 @@ package io.leasehold.harness.drill;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -25,7 +26,7 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /** A key and its certificate. Encoded here, because keytool would start a JVM for each one. */
-record Credential(PrivateKey key, X509Certificate certificate) {
+public record Credential(PrivateKey key, X509Certificate certificate) {
 
   private static final int INTEGER = 0x02;
   private static final int BIT_STRING = 0x03;
@@ -33,6 +34,7 @@ record Credential(PrivateKey key, X509Certificate certificate) {
   private static final int GENERALIZED_TIME = 0x18;
   private static final int SEQUENCE = 0x30;
   private static final int URI_NAME = 0x86;
+  private static final int IP_ADDRESS = 0x87;
   private static final int EXTENSIONS = 0xa3;
   private static final String VERSION_3 = "a003020102";
   private static final String ECDSA_WITH_SHA256 = "300a06082a8648ce3d040302";
@@ -42,13 +44,17 @@ record Credential(PrivateKey key, X509Certificate certificate) {
       DateTimeFormatter.ofPattern("uuuuMMddHHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final AtomicLong SERIAL = new AtomicLong();
 
-  static Credential newCa() {
+  public static Credential newCa() {
     return create(null, hex(BASIC_CONSTRAINTS_CA));
   }
 
-  /** Issues a certificate for a new key, with the URI as its subject alternative name. */
-  Credential issue(String uri) {
-    byte[] names = der(SEQUENCE, der(URI_NAME, uri.getBytes(StandardCharsets.US_ASCII)));
+  /**
+   * Issues a certificate for a new key, with the URI and the addresses as its alternative names.
+   */
+  public Credential issue(String uri, InetAddress... addresses) {
+    Stream<byte[]> identity = Stream.of(der(URI_NAME, uri.getBytes(StandardCharsets.US_ASCII)));
+    Stream<byte[]> hosts = Stream.of(addresses).map(host -> der(IP_ADDRESS, host.getAddress()));
+    byte[] names = der(SEQUENCE, Stream.concat(identity, hosts).toArray(byte[][]::new));
     return create(this, der(SEQUENCE, hex(SUBJECT_ALT_NAME), der(OCTET_STRING, names)));
   }
 
@@ -67,7 +73,7 @@ record Credential(PrivateKey key, X509Certificate certificate) {
               hex(ECDSA_WITH_SHA256),
               (issuer == null ? subject : issuer.certificate.getSubjectX500Principal())
                   .getEncoded(),
-              der(SEQUENCE, inDays(-1), inDays(365)),
+              der(SEQUENCE, inDays(-2), inDays(365)),
               subject.getEncoded(),
               keys.getPublic().getEncoded(),
               der(EXTENSIONS, der(SEQUENCE, extension)));
@@ -89,11 +95,11 @@ record Credential(PrivateKey key, X509Certificate certificate) {
     }
   }
 
-  String keyPem() {
+  public String keyPem() {
     return pem("PRIVATE KEY", key.getEncoded());
   }
 
-  String certificatePem() {
+  public String certificatePem() {
     try {
       return pem("CERTIFICATE", certificate.getEncoded());
     } catch (GeneralSecurityException e) {

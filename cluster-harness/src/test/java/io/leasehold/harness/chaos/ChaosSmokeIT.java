@@ -7,6 +7,7 @@ import io.leasehold.harness.check.Judgement;
 import io.leasehold.harness.check.Rule;
 import io.leasehold.harness.check.history.HistoryEvent.Sample;
 import io.leasehold.harness.check.history.HistoryReader;
+import io.leasehold.harness.check.history.HttpOwners;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -58,11 +59,14 @@ class ChaosSmokeIT {
         .allMatch(rule -> judgement.verdict().rules().get(rule).judged() > 0);
     assertThat(judgement.verdict().totals().byKind())
         .containsKeys("client-kill", "client-pause", "client-partition", "client-link");
+    assertThat(out.toString()).containsPattern("HTTP holders: [1-9][0-9,]* grants, [1-9]");
     Set<String> holders = new HashSet<>();
     HistoryReader.read(
         folder.resolve("history.jsonl"),
         event -> {
-          if (event instanceof Sample sample && sample.alive()) {
+          if (event instanceof Sample sample
+              && sample.alive()
+              && !HttpOwners.includes(sample.handle())) {
             holders.add(sample.handle().node());
           }
         });

@@ -31,9 +31,12 @@ final class GuardedCounter {
   /** Writes once, if the lease is held. */
   void write(Handle handle, Lease lease, Recorder recorder) {
     OptionalLong token = lease.fencingToken();
-    if (token.isEmpty() || !lease.checkAlive()) {
-      return;
+    if (token.isPresent() && lease.checkAlive()) {
+      write(handle, token.getAsLong(), recorder);
     }
+  }
+
+  void write(Handle handle, long token, Recorder recorder) {
     long before = recorder.now();
     Path file = folder.resolve(handle.lease());
     try (FileChannel channel =
@@ -47,9 +50,9 @@ final class GuardedCounter {
         boolean written = channel.read(content, 0) == BYTES;
         long lastToken = written ? content.getLong(0) : 0;
         long count = (written ? content.getLong(Long.BYTES) : 0) + 1;
-        boolean accepted = token.getAsLong() >= lastToken;
+        boolean accepted = token >= lastToken;
         if (accepted) {
-          content.clear().putLong(token.getAsLong()).putLong(count).flip();
+          content.clear().putLong(token).putLong(count).flip();
           channel.write(content, 0);
         }
         recorder.write(
@@ -59,7 +62,7 @@ final class GuardedCounter {
                 handle.node(),
                 handle.run(),
                 handle.lease(),
-                token.getAsLong(),
+                token,
                 accepted,
                 accepted ? count : 0));
       }

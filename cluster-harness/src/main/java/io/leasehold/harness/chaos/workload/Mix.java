@@ -45,6 +45,18 @@ final class Mix {
     return Duration.ofMillis(random.nextInt(20));
   }
 
+  /** Some waits exceed the TTL, which tests the validity of a late grant. */
+  Duration waitOverHttp(Duration ttl) {
+    return random.nextInt(4) == 0
+        ? Duration.ZERO
+        : Duration.ofMillis(50 + random.nextLong(ttl.toMillis() * 5));
+  }
+
+  /** Whether an HTTP holder stops renewing instead of releasing. */
+  boolean abandons() {
+    return random.nextInt(4) == 0;
+  }
+
   boolean confirms() {
     return random.nextInt(12) == 0;
   }

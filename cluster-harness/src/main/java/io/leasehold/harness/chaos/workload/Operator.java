@@ -7,6 +7,7 @@ import io.leasehold.harness.check.history.Handle;
 import io.leasehold.harness.check.history.HistoryEvent.Invoke;
 import io.leasehold.harness.check.history.HistoryEvent.Return;
 import io.leasehold.harness.check.history.HistoryEvent.Watched;
+import io.leasehold.harness.check.history.HttpOwners;
 import io.leasehold.harness.check.history.Recipe;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -67,7 +68,7 @@ final class Operator {
             event.kind(),
             event.name(),
             event.owner(),
-            processOf(event.node()),
+            HttpOwners.nodeOf(event.owner()).orElse(processOf(event.node())),
             event.fencingToken()));
   }
 

@@ -2,12 +2,14 @@ package io.leasehold.harness.chaos.workload;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.harness.HostPort;
 import io.leasehold.harness.check.history.HistoryWriter;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.store.Member;
+import io.leasehold.store.TlsFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -39,8 +42,11 @@ public final class WorkloadCommand implements Callable<Integer> {
   /** The store of this node has stopped: a supervisor would start it anew. */
   public static final int STORE_FAILED = 3;
 
+  static final String CLUSTER = "chaos";
+
+  private static final int HTTP_HOLDERS_MAX = 10;
   private static final String HEAP = "heap ";
-  private static final String CLUSTER = "chaos";
+
   private static final String SINGLETON = "singleton";
   private static final int CLIENT_LEASES_MAX = 10_000;
   private static final Duration SAMPLE_PAUSE = Duration.ofMillis(4);
@@ -64,6 +70,17 @@ public final class WorkloadCommand implements Callable<Integer> {
 
   @Option(names = "--client-port")
   private int clientPort;
+
+  @Option(names = "--http")
+  private @Nullable String httpAddress;
+
+  /** For a remote client, the members with their HTTP ports. */
+  @Option(names = "--http-backends")
+  private @Nullable String httpBackends;
+
+  /** Absent in a run without TLS. */
+  @Option(names = "--certificates")
+  private @Nullable Path certificates;
 
   @Option(names = "--advertised")
   private @Nullable String advertised;
@@ -94,6 +111,7 @@ public final class WorkloadCommand implements Callable<Integer> {
 
   private final PrintStream answers = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   private final WorkTimer timer = new WorkTimer("workload");
+  private long calmSince = System.nanoTime();
 
   @Override
   public Integer call() throws IOException {
@@ -108,11 +126,10 @@ public final class WorkloadCommand implements Callable<Integer> {
     return 0;
   }
 
-  private Role startMember(List<Member> all, Path directory, Recorder recorder) {
+  private Role startMember(List<Member> all, Path directory, Recorder recorder) throws IOException {
     MemberConfig config =
-        MemberConfig.of(CLUSTER, id, all, directory)
-            .withSnapshotLogBytes(snapshotLogBytes)
-            .withInsecureNetwork(); // The namespaces are private.
+        MemberConfig.of(CLUSTER, id, all, directory).withSnapshotLogBytes(snapshotLogBytes);
+    config = tls().map(config::withTls).orElseGet(config::withInsecureNetwork);
     if (clientPort != 0) {
       config =
           config
@@ -127,18 +144,31 @@ public final class WorkloadCommand implements Callable<Integer> {
       config = config.withAutoReplaceAfter(Duration.ofMillis(autoReplaceMillis));
     }
     RaftLeases leases = RaftLeases.start(config);
+    if (httpAddress != null) {
+      Member self = Member.at(id, httpAddress);
+      WorkloadHttp.serve(id, new HostPort(self.host(), self.port()), leases, tls());
+    }
     return new MemberRole(id, leases, new ReplicaWatch(id, run, leases, recorder), timer, answers);
   }
 
   private Role startClient(List<Member> all) {
     String seeds = all.stream().map(Member::address).collect(Collectors.joining(","));
-    RemoteLeasesConfig config =
-        RemoteLeasesConfig.of(CLUSTER, seeds).withName(id).withInsecureNetwork();
+    RemoteLeasesConfig config = RemoteLeasesConfig.of(CLUSTER, seeds).withName(id);
+    config = tls().map(config::withTls).orElseGet(config::withInsecureNetwork);
     return new ClientRole(
         RemoteLeases.connect(discovery ? config : config.withoutDiscovery()), timer);
   }
 
-  private Work startWork(LeaseProvider leases, Recorder recorder) {
+  private Optional<RunCertificates> certificates() {
+    return Optional.ofNullable(certificates).map(RunCertificates::new);
+  }
+
+  /** Plaintext is safe too, because the network namespaces are private. */
+  private Optional<TlsFiles> tls() {
+    return certificates().map(files -> files.filesOf(id));
+  }
+
+  private Work startWork(LeaseProvider leases, Recorder recorder) throws IOException {
     List<WorkClient> clients = new ArrayList<>();
     Mix mix = new Mix(seed);
     Duration ttl = Duration.ofMillis(ttlMillis);
@@ -155,6 +185,16 @@ public final class WorkloadCommand implements Callable<Integer> {
         clients.add(new WorkClient(lease, recorder, timer, mix, counter));
       }
     }
+    List<HttpHolder> httpHolders = new ArrayList<>();
+    if (httpBackends != null) {
+      LeaseEndpoint balancer =
+          WorkloadHttp.connect(
+              Member.parseAll(httpBackends), certificates().map(RunCertificates::caFile));
+      var context = new HttpHolder.Context(id, run, ttl, balancer, recorder, timer, mix, counter);
+      names.stream()
+          .limit(HTTP_HOLDERS_MAX)
+          .forEach(name -> httpHolders.add(new HttpHolder(name, context)));
+    }
     LeaseSettings settings = LeaseSettings.of(SINGLETON, id, ttl);
     RecordedLease ofTask = recorded.lease(settings);
     sampler.add(ofTask.handle(), ofTask);
@@ -165,7 +205,7 @@ public final class WorkloadCommand implements Callable<Integer> {
     Operator operator = new Operator(id, run, all, leases.inspector(), recorder, timer, mix);
     new WorkTimer("sampler").repeat(SAMPLE_PAUSE, sampler::round);
     RecipeWork recipes = new RecipeWork(id, run, leases, ttl, recorder, new Mix(-seed * 31));
-    Work work = new Work(clients, singleton, recipes, operator);
+    Work work = new Work(clients, httpHolders, singleton, recipes, operator);
     var unused = timer.schedule(Duration.ZERO, work::start);
     return work;
   }
@@ -180,8 +220,11 @@ public final class WorkloadCommand implements Callable<Integer> {
         case "status" ->
             answers.println(
                 "@status " + role.status() + (work.singleton().isRunning() ? " task" : " idle"));
-        case "calm" -> work.recipes().forgetGrants();
-        case "recipes" -> answers.println("@recipes " + work.recipes().recoveredLoad());
+        case "calm" -> {
+          calmSince = System.nanoTime();
+          work.recipes().forgetGrants();
+        }
+        case "recipes" -> answers.println("@recipes " + work.recoveredLoad(calmSince));
         case "drain" -> {
           var unused = timer.schedule(Duration.ZERO, work::stop);
         }
@@ -210,18 +253,32 @@ public final class WorkloadCommand implements Callable<Integer> {
 
   /** All that this node does with leases. Confined to the workload's timer. */
   private record Work(
-      List<WorkClient> clients, SingletonWork singleton, RecipeWork recipes, Operator operator) {
+      List<WorkClient> clients,
+      List<HttpHolder> httpHolders,
+      SingletonWork singleton,
+      RecipeWork recipes,
+      Operator operator) {
 
     void start() {
       operator.start();
       clients.forEach(WorkClient::start);
+      httpHolders.forEach(HttpHolder::start);
       singleton.start();
       recipes.start();
+    }
+
+    /** Returns the number of partitions, or -1 until everything has recovered. Thread-safe. */
+    int recoveredLoad(long since) {
+      boolean http =
+          httpHolders.isEmpty()
+              || httpHolders.stream().anyMatch(holder -> holder.hasCycledSince(since));
+      return http ? recipes.recoveredLoad() : -1;
     }
 
     void stop() {
       operator.stop();
       clients.forEach(WorkClient::stop);
+      httpHolders.forEach(HttpHolder::stop);
       singleton.stop();
       recipes.stop();
     }

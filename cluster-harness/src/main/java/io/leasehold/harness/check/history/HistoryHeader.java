@@ -32,6 +32,9 @@ public record HistoryHeader(
   /** Key of the note that lists, separated by commas, the nodes that are remote clients. */
   public static final String CLIENTS_NOTE = "clients";
 
+  /** Key of the note that lists, separated by commas, the nodes that run HTTP holders. */
+  public static final String HTTP_NOTE = "HTTP holders";
+
   public HistoryHeader {
     if (format < 1 || format > FORMAT) {
       throw new IllegalArgumentException(
