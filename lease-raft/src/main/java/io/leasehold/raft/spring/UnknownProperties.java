@@ -43,7 +43,7 @@ final class UnknownProperties implements ApplicationListener<ApplicationPrepared
 
   /** Finds the unread keys that are meant as client-prefixes, such as the entries of a YAML map. */
   static Set<String> findPrefixRules(SpringSource settings) {
-    return find(settings, name -> name.toString().matches("leasehold\\.clients?\\W?prefix.*"));
+    return find(settings, name -> name.toString().matches("leasehold\\.client\\W?prefixes\\b.*"));
   }
 
   private static Set<String> find(

@@ -97,7 +97,6 @@ final class PrefixPropertiesTest {
         "client-prefixes[*]=x/",
         "clientPrefixes.a=x/",
         "client-prefixes[1]=a=x/",
-        "client-prefix=a=x/",
         "client.prefixes[0]=a=x/",
         "client-prefixes=a=x/&client-admins=*"
       })
