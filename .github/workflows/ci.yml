@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # 17 has every check; 25 shows that what was built with 17's language runs on the newest.
+        # 17 has every check; 25 is the newest supported JDK.
         java: [17, 25]
     steps:
       - uses: actions/checkout@v4
@@ -27,9 +27,13 @@ jobs:
         with:
           distribution: temurin
           java-version: ${{ matrix.java }}
-          cache: maven
-      - run: sudo apt-get update -qq && sudo apt-get install -qq -y redis-server spin
-      - run: .ci/run
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          environment-name: servers
+          create-args: -c conda-forge etcd kubernetes-server
+      - run: sudo apt-get update -qq && sudo apt-get install -qq -y mariadb-server-core redis-server spin
+      # As root, because some tests mount file systems and create namespaces.
+      - run: sudo -E env "PATH=$PATH:$MAMBA_ROOT_PREFIX/envs/servers/bin" .ci/run --no-skips
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
