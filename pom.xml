@@ -1043,12 +1043,12 @@
     </profile>
     <!-- The libraries compile against the oldest supported Micrometer, because newer ones add overloads.
          This profile is not active in a published pom, so applications still get the current version.
-         The server, which has no baseline of b6c38a8, also uses the current version. -->
+         The server, which has no marker file, also uses the current version. -->
     <profile>
       <id>oldest-micrometer</id>
       <activation>
         <file>
-          <exists>${basedir}/src/test/api/b6c38a8.jar</exists>
+          <exists>${basedir}/.oldest-micrometer</exists>
         </file>
       </activation>
       <properties>
