@@ -110,7 +110,7 @@
     <spotless-plugin.version>3.11.0</spotless-plugin.version>
     <surefire-plugins.version>3.5.5</surefire-plugins.version>
 
-    <!-- Options of the JVM that runs the tests; JaCoCo puts its agent into argLine. Tests are over before C2 has paid. -->
+    <!-- Options of the JVM that runs the tests; JaCoCo puts its agent into argLine. Tests are too short to gain from C2. -->
     <argLine></argLine>
     <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC</test.jvm.options>
     <!-- Two in the modules whose unit tests keep only one core busy. -->
@@ -423,7 +423,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- What every module has: @GuardedBy at compile time, and the test tools. -->
+  <!-- Shared by all modules: @GuardedBy at compile time, and the test tools. -->
   <dependencies>
     <dependency>
       <groupId>com.google.errorprone</groupId>
@@ -908,7 +908,7 @@
             </execution>
           </executions>
         </plugin>
-        <!-- What each published jar is made of, as target/bom.json and beside it in a repository. -->
+        <!-- Each published jar's bill of materials, in target/bom.json and beside the jar in a repository. -->
         <plugin>
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
@@ -1062,7 +1062,7 @@
         <publication.phase>package</publication.phase>
       </properties>
     </profile>
-    <!-- What does not hold on newer JDKs, in one place. -->
+    <!-- All settings that differ on newer JDKs. -->
     <profile>
       <id>newer-jdk</id>
       <activation>

@@ -25,7 +25,7 @@
     <module.name>io.leasehold.bench</module.name>
     <runnable.jar>benchmarks.jar</runnable.jar>
     <runnable.main>org.openjdk.jmh.Main</runnable.main>
-    <!-- Measuring whole processes takes half a minute more: run that, too, with -DexcludedGroups=none. -->
+    <!-- The tests that measure whole processes take half a minute more. Include them with -DexcludedGroups=none. -->
     <excludedGroups>processes</excludedGroups>
   </properties>
 
@@ -102,7 +102,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <properties>
-            <!-- For the tests that ask for it. -->
+            <!-- Only for tests that opt in. -->
             <configurationParameters>junit.jupiter.execution.parallel.enabled = true</configurationParameters>
           </properties>
         </configuration>
@@ -123,7 +123,7 @@
   </build>
 
   <profiles>
-    <!-- Other stores in the same run: their adapters, and clients whose families of versions differ from ours. -->
+    <!-- Other stores in the same run: their adapters, and clients whose dependency versions differ from ours. -->
     <profile>
       <id>peers</id>
       <properties>
@@ -205,7 +205,7 @@
         </dependency>
       </dependencies>
       <build>
-        <!-- Of its own, so that nothing of it is left for a build without the profile. -->
+        <!-- A separate directory, so that a build without the profile sees none of its output. -->
         <directory>${project.basedir}/target/peers</directory>
         <plugins>
           <plugin>

@@ -72,7 +72,7 @@
             <leasehold.class.path>${project.build.directory}/cluster-harness.jar</leasehold.class.path>
           </systemPropertyVariables>
           <properties>
-            <!-- Two classes at a time, but for those that measure or judge what needs the whole machine. -->
+            <!-- Two classes at a time, except those that need the whole machine. -->
             <configurationParameters>junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.mode.default = same_thread
               junit.jupiter.execution.parallel.mode.classes.default = concurrent
@@ -99,7 +99,7 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
-            <!-- After the jar, of whose classes it is: nodes start from it in two thirds of the time. -->
+            <!-- Archives the jar's classes, so that nodes start in two thirds of the time. -->
             <id>archive-of-classes</id>
             <goals>
               <goal>exec</goal>
@@ -120,7 +120,7 @@
                 <argument>io.leasehold.harness.process.Rehearsal</argument>
                 <argument>${project.build.directory}/rehearsal</argument>
               </arguments>
-              <!-- Nodes start without it, too: target/rehearsal.log says why there is none. -->
+              <!-- The archive is optional. If it is missing, target/rehearsal.log has the cause. -->
               <successCodes>
                 <successCode>0</successCode>
                 <successCode>1</successCode>

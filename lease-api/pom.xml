@@ -29,7 +29,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- What adapters need; whoever uses one has its library. -->
+    <!-- The adapters' libraries, which their users already have. -->
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>

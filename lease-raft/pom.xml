@@ -217,7 +217,7 @@
           <execution>
             <id>agent</id>
             <configuration>
-              <!-- Classes with a fault planted into them are not the ones that are built. -->
+              <!-- Classes with a planted fault differ from the compiled ones. -->
               <exclClassLoaders>io.leasehold.raft.simulation.FaultyBuild</exclClassLoaders>
             </configuration>
           </execution>

@@ -77,7 +77,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <properties>
-            <!-- Four classes at a time: they wait a lot. Of some the tests, too. -->
+            <!-- Four classes at a time, because they mostly wait. Some also run their tests concurrently. -->
             <configurationParameters>junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.mode.default = same_thread
               junit.jupiter.execution.parallel.mode.classes.default = concurrent
@@ -204,7 +204,7 @@
                     <include>io.leasehold.store.core</include>
                   </includes>
                   <limits>
-                    <!-- The one is the end of the chain over the sealed commands: never reached. -->
+                    <!-- The one miss is the unreachable end of the dispatch over the sealed commands. -->
                     <limit>
                       <counter>BRANCH</counter>
                       <value>MISSEDCOUNT</value>

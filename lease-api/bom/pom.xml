@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- Without a parent: whoever imports this gets our modules' versions, and nobody else's. -->
+  <!-- Has no parent, so that importing it sets only the versions of our modules. -->
   <groupId>io.leasehold</groupId>
   <artifactId>leasehold-bom</artifactId>
   <version>0.1.0-SNAPSHOT</version>
