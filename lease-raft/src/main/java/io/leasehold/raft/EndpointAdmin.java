@@ -132,7 +132,8 @@ final class EndpointAdmin implements ClusterAdmin {
         entry.getListener(),
         AdminCodec.optional(entry.hasClientAddress(), entry.getClientAddress()),
         entry.hasReport() ? Optional.of(toHealth(entry.getReport())) : Optional.empty(),
-        AdminCodec.optional(!entry.hasReport(), entry.getUnreachable()));
+        AdminCodec.optional(!entry.hasReport(), entry.getUnreachable()),
+        entry.getReport().getRelease());
   }
 
   private static NodeHealth toHealth(MemberReport report) {

@@ -2,6 +2,7 @@ package io.leasehold.raft;
 
 import io.leasehold.store.Member;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** One member in a {@link ClusterStatus}. Immutable. */
 public final class MemberStatus {
@@ -11,18 +12,21 @@ public final class MemberStatus {
   private final Optional<String> clientAddress;
   private final Optional<NodeHealth> health;
   private final Optional<String> unreachable;
+  private final int release;
 
   MemberStatus(
       Member member,
       boolean listener,
       Optional<String> clientAddress,
       Optional<NodeHealth> health,
-      Optional<String> unreachable) {
+      Optional<String> unreachable,
+      int release) {
     this.member = member;
     this.listener = listener;
     this.clientAddress = clientAddress;
     this.health = health;
     this.unreachable = unreachable;
+    this.release = release;
   }
 
   /** Returns the id and the Raft address. */
@@ -48,6 +52,11 @@ public final class MemberStatus {
   /** Returns why the member gave no report; empty if it did. */
   public Optional<String> unreachable() {
     return unreachable;
+  }
+
+  /** Returns the release that the member runs; empty if it is unreachable or older than 4. */
+  public OptionalInt release() {
+    return release == 0 ? OptionalInt.empty() : OptionalInt.of(release);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.leasehold.LeaseUnavailableException;
 import io.leasehold.store.BackupReport;
 import io.leasehold.store.FreeMembers;
 import io.leasehold.store.Member;
+import io.leasehold.store.Release;
 import io.leasehold.store.TableDigest;
 import io.leasehold.store.TestCertificates;
 import io.leasehold.store.TlsFiles;
@@ -116,6 +117,7 @@ final class ClusterAdminIT {
               String id = each.member().id();
               assertThat(each.health().map(NodeHealth::serves)).contains(true);
               assertThat(each.health().orElseThrow().status().node()).isEqualTo(id);
+              assertThat(each.release()).hasValue(Release.NUMBER);
               assertThat(each.clientAddress()).contains("127.0.0.1:" + clientPorts.get(id));
             });
   }

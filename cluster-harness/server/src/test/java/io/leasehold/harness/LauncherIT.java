@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.store.BackupReport;
+import io.leasehold.store.Release;
 import io.leasehold.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,6 +98,7 @@ final class LauncherIT {
     assertThat(result.code()).as(result.err()).isZero();
     assertThat(result.out())
         .contains(Main.class.getName() + " source: shared objects file")
+        .contains("(release " + Release.NUMBER + ")")
         .doesNotContain("logback.classic.Logger ");
   }
 

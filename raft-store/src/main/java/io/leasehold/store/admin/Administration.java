@@ -4,6 +4,7 @@ import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
+import io.leasehold.store.Release;
 import io.leasehold.store.StoreStatus;
 import io.leasehold.store.codec.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.codec.proto.AdminProtos.AdminResponse;
@@ -129,7 +130,11 @@ public final class Administration {
   }
 
   private AdminResponse report(Optional<String> noQuorum, Optional<QuorumView> view) {
-    return response().setReport(AdminCodec.toProto(replica.status(), noQuorum, view)).build();
+    return response()
+        .setReport(
+            AdminCodec.toProto(replica.status(), noQuorum, view).toBuilder()
+                .setRelease(Release.NUMBER))
+        .build();
   }
 
   private CompletionStage<AdminResponse> status() {

@@ -25,7 +25,8 @@ record ClusterReport(String cluster, List<MemberReport> members, OptionalInt fai
   @Override
   public String text(Colors colors) {
     Table table =
-        new Table("MEMBER", "ROLE", "HEALTH", "TERM", "APPLIED", "ADDRESS", "CLIENT ADDRESS");
+        new Table(
+            "MEMBER", "ROLE", "HEALTH", "TERM", "APPLIED", "ADDRESS", "CLIENT ADDRESS", "RELEASE");
     StringBuilder problems = new StringBuilder();
     for (MemberReport member : members) {
       table.add(
@@ -35,7 +36,8 @@ record ClusterReport(String cluster, List<MemberReport> members, OptionalInt fai
           cell(member.term()),
           cell(member.appliedIndex()),
           cell(member.address()),
-          cell(member.clientAddress()));
+          cell(member.clientAddress()),
+          cell(member.release()));
       String problem = member.healthy() ? member.warning() : member.reason();
       if (problem != null) {
         // Each part separately, because a member may have more problems than one line allows.

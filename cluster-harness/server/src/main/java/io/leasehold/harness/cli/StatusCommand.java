@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
     name = "status",
     mixinStandardHelpOptions = true,
     description = {
-      "Show the health, role, term and applied index of all members, and how many more voters can fail.",
+      "Show the health, role, term, applied index and release of all members, and how many more voters can fail.",
       "Needs no quorum, and exits 1 if the cluster is not serving. With --http, shows that node"
           + " and exits 1 if it is not serving."
     })

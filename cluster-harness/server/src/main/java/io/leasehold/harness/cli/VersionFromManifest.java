@@ -1,5 +1,6 @@
 package io.leasehold.harness.cli;
 
+import io.leasehold.store.Release;
 import picocli.CommandLine.IVersionProvider;
 
 /** Reads the version from the jar's manifest. */
@@ -8,6 +9,12 @@ final class VersionFromManifest implements IVersionProvider {
   @Override
   public String[] getVersion() {
     String version = VersionFromManifest.class.getPackage().getImplementationVersion();
-    return new String[] {"leasehold " + (version == null ? "(not from a jar)" : version)};
+    return new String[] {
+      "leasehold "
+          + (version == null ? "(not from a jar)" : version)
+          + " (release "
+          + Release.NUMBER
+          + ")"
+    };
   }
 }

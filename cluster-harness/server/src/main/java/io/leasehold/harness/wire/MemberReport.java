@@ -29,7 +29,8 @@ public record MemberReport(
     boolean healthy,
     String state,
     @Nullable String warning,
-    @Nullable String reason) {
+    @Nullable String reason,
+    @Nullable Integer release) {
 
   /** Converts the library's status. */
   public static MemberReport of(MemberStatus member) {
@@ -54,6 +55,7 @@ public record MemberReport(
         serves,
         health.map(own -> own.state().name()).orElse("UNREACHABLE"),
         serves ? problem : null,
-        serves ? null : problem);
+        serves ? null : problem,
+        member.release().isPresent() ? member.release().getAsInt() : null);
   }
 }

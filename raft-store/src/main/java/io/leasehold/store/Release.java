@@ -1,0 +1,16 @@
+package io.leasehold.store;
+
+import io.leasehold.Internal;
+
+/**
+ * Identifies this build's release. The Maven version is the same in all releases.
+ *
+ * @hidden
+ */
+@Internal
+public final class Release {
+
+  public static final int NUMBER = 4;
+
+  private Release() {}
+}
