@@ -125,6 +125,8 @@ public interface Lease {
    *
    * <p>Applies to the current grant and all later ones of this name and owner, at least while this
    * handle is reachable. The default implementation does nothing; a decorator must forward it.
+   *
+   * @since release 2
    */
   default void expireOnClose() {}
 }

@@ -3,6 +3,8 @@ package io.leasehold;
 /**
  * An operation had no effect, because this client lacks the right to it. A retry fails too, until
  * the members' settings change. The client's other leases are not affected.
+ *
+ * @since release 4
  */
 public final class LeaseDeniedException extends LeaseUnavailableException {
 

@@ -34,10 +34,16 @@ import java.util.random.RandomGenerator;
  *
  * <p>Each scope has its own generated owner, so scopes exclude each other within one process too,
  * and are not reentrant. If the provider closes while a scope is open, the lease is left to expire.
+ *
+ * @since release 2
  */
 public final class LeaseScope extends HeldLease {
 
-  /** The maximum number of names in one scope. */
+  /**
+   * The maximum number of names in one scope.
+   *
+   * @since release 3
+   */
   public static final int NAMES_MAX = 100;
 
   private LeaseScope(List<Lease> leases) {
@@ -85,6 +91,7 @@ public final class LeaseScope extends HeldLease {
    * @throws TimeoutException if the leases were not acquired within {@code maxWait}
    * @throws LeaseException if the store is unavailable, or if one lease was lost while waiting for
    *     another
+   * @since release 3
    */
   public static LeaseScope acquireAll(
       LeaseProvider leases, Collection<String> names, Duration ttl, Duration maxWait)
@@ -95,6 +102,8 @@ public final class LeaseScope extends HeldLease {
   /**
    * Like {@link #acquireAll}, but does not block. The stage fails with the same exceptions.
    * Cancelling its {@linkplain CompletionStage#toCompletableFuture() future} withdraws the request.
+   *
+   * @since release 3
    */
   public static CompletionStage<LeaseScope> acquireAllAsync(
       LeaseProvider leases, Collection<String> names, Duration ttl, Duration maxWait) {
@@ -109,6 +118,7 @@ public final class LeaseScope extends HeldLease {
    * @param timer ends the wait
    * @param random chooses the owner's suffix. Do not seed two generators alike, because calls with
    *     the same suffix would share their grants
+   * @since release 3
    */
   public static CompletionStage<LeaseScope> acquireAllAsync(
       LeaseProvider leases,
@@ -132,6 +142,7 @@ public final class LeaseScope extends HeldLease {
    * release.
    *
    * @throws InvalidLeaseArgumentException if the scope has no such lease
+   * @since release 3
    */
   public long fencingToken(String name) {
     Arguments.checkNotNull("name", name);

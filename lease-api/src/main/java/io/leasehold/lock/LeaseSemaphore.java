@@ -44,6 +44,8 @@ import java.util.stream.IntStream;
  * <p>Each permit is a lease, {@code <name>/permits/<slot>}. A waiter also holds a ticket, {@code
  * <name>/permits#<id>}, and as many waiters proceed at once as there are free permits. A waiter
  * that dies keeps one permit from the others for up to its TTL.
+ *
+ * @since release 3
  */
 public final class LeaseSemaphore {
 

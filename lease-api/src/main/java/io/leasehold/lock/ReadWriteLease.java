@@ -44,6 +44,8 @@ import java.util.random.RandomGenerator;
  * with lower tokens. All readers behind a writer therefore enter together. Once a second writer
  * waits, callers first queue with a ticket, {@code <name>/writer#<id>}, which only decides the
  * order.
+ *
+ * @since release 3
  */
 public final class ReadWriteLease {
 

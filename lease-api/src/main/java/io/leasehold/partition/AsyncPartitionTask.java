@@ -2,7 +2,11 @@ package io.leasehold.partition;
 
 import java.util.concurrent.CompletionStage;
 
-/** A partition's task that needs no dedicated thread. */
+/**
+ * A partition's task that needs no dedicated thread.
+ *
+ * @since release 3
+ */
 @FunctionalInterface
 public interface AsyncPartitionTask {
 

@@ -2,7 +2,11 @@ package io.leasehold.partition;
 
 import java.util.List;
 
-/** The live counters of one worker. Thread-safe. */
+/**
+ * The live counters of one worker. Thread-safe.
+ *
+ * @since release 3
+ */
 public interface PartitionStatistics {
 
   /** Returns the number of workers that share the partitions, as this worker last saw it. */
@@ -17,7 +21,11 @@ public interface PartitionStatistics {
   /** Returns the number of local tasks that threw without being cancelled. */
   long taskFailures();
 
-  /** Returns the partitions whose task keeps failing on this worker, in ascending order. */
+  /**
+   * Returns the partitions whose task keeps failing on this worker, in ascending order.
+   *
+   * @since release 4
+   */
   default List<Integer> failing() {
     return List.of();
   }
@@ -25,12 +33,18 @@ public interface PartitionStatistics {
   /**
    * Returns the partitions whose local task was cancelled over a TTL ago and is still running, in
    * ascending order.
+   *
+   * @since release 4
    */
   default List<Integer> stuck() {
     return List.of();
   }
 
-  /** Returns whether this worker has lowered its share because its tasks fail. */
+  /**
+   * Returns whether this worker has lowered its share because its tasks fail.
+   *
+   * @since release 4
+   */
   default boolean backingOff() {
     return false;
   }
@@ -39,6 +53,8 @@ public interface PartitionStatistics {
    * Returns the partitions that this worker has seen free for at least a TTL, in ascending order.
    * The retry interval after the end of a task does not count. Empty while the worker is not part
    * of the group.
+   *
+   * @since release 4
    */
   default List<Integer> unowned() {
     return List.of();

@@ -1,6 +1,10 @@
 package io.leasehold.partition;
 
-/** The blocking task of a partition. */
+/**
+ * The blocking task of a partition.
+ *
+ * @since release 3
+ */
 @FunctionalInterface
 public interface PartitionTask {
 

@@ -48,6 +48,8 @@ import org.jspecify.annotations.Nullable;
  * <p>There is no coordinator. Each worker holds {@code <name>/workers/<id>}, watches {@code
  * <name>/}, computes the same assignment, and competes for its {@code <name>/partitions/<n>}. The
  * oldest worker's count applies; a worker with another count holds nothing and logs a warning.
+ *
+ * @since release 3
  */
 public final class Partitions implements AutoCloseable {
 
@@ -161,6 +163,7 @@ public final class Partitions implements AutoCloseable {
    *
    * @throws IllegalStateException if the provider is closed
    * @throws UnsupportedOperationException if the provider has no inspector
+   * @since release 4
    */
   public void start() {
     runs.start();
@@ -170,6 +173,7 @@ public final class Partitions implements AutoCloseable {
    * Like {@link #shutdown()}, but {@link #start()} can follow.
    *
    * @return completes when all partitions are released
+   * @since release 4
    */
   public CompletionStage<Void> stop() {
     return runs.stop();
@@ -178,6 +182,8 @@ public final class Partitions implements AutoCloseable {
   /**
    * Returns whether this worker was started, and has not been stopped or closed since. Closing only
    * the provider does not change the result.
+   *
+   * @since release 4
    */
   public boolean isStarted() {
     return runs.isStarted();
@@ -338,6 +344,8 @@ public final class Partitions implements AutoCloseable {
     /**
      * Returns a worker that does nothing until {@link Partitions#start()}. Spring Boot starts such
      * a bean after the application's other beans.
+     *
+     * @since release 4
      */
     public Partitions build(PartitionTask task) {
       requireNonNull(task, "task");
@@ -362,7 +370,11 @@ public final class Partitions implements AutoCloseable {
                       }));
     }
 
-    /** Like {@link #build}, for tasks that need no dedicated threads. */
+    /**
+     * Like {@link #build}, for tasks that need no dedicated threads.
+     *
+     * @since release 4
+     */
     public Partitions buildAsync(AsyncPartitionTask task) {
       requireNonNull(task, "task");
       return build(

@@ -179,6 +179,7 @@ public final class Singleton implements AutoCloseable {
    * has stopped. Does not block. Has no effect if this singleton is started or closed.
    *
    * @throws IllegalStateException if the provider is closed
+   * @since release 4
    */
   public void start() {
     runs.start();
@@ -189,6 +190,7 @@ public final class Singleton implements AutoCloseable {
    * the next start.
    *
    * @return completes when the task has stopped and the lease is released
+   * @since release 4
    */
   public CompletionStage<Void> stop() {
     return runs.stop();
@@ -197,6 +199,8 @@ public final class Singleton implements AutoCloseable {
   /**
    * Returns whether this singleton was started, and has not been stopped or closed since. Closing
    * only the provider does not change the result.
+   *
+   * @since release 4
    */
   public boolean isStarted() {
     return runs.isStarted();
@@ -329,13 +333,19 @@ public final class Singleton implements AutoCloseable {
     /**
      * Returns a singleton that does nothing until {@link Singleton#start()}. Spring Boot starts
      * such a bean after the application's other beans.
+     *
+     * @since release 4
      */
     public Singleton build(SingletonTask task) {
       TaskThreads onThreads = new TaskThreads(requireNonNull(task, "task"), threads);
       return build(onThreads, onThreads::isOnTaskThread);
     }
 
-    /** Like {@link #build}, for a task that needs no dedicated thread. */
+    /**
+     * Like {@link #build}, for a task that needs no dedicated thread.
+     *
+     * @since release 4
+     */
     public Singleton buildAsync(AsyncSingletonTask task) {
       return build(requireNonNull(task, "task"), () -> false);
     }

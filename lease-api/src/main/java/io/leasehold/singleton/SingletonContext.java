@@ -21,6 +21,8 @@ public interface SingletonContext {
   /**
    * Returns whether this run's lease is still valid, even if the task is cancelled. During a
    * graceful stop it stays true until the task ends, so the task can save a last checkpoint.
+   *
+   * @since release 3
    */
   default boolean isHeld() {
     return checkAlive();

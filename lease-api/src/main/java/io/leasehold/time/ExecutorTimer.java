@@ -32,6 +32,7 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
    * @param threadName the name of its thread
    * @param onError receives a task's {@link Error} and anything that ends the thread, which is then
    *     replaced. It should not allocate, since the heap may be exhausted
+   * @since release 2
    */
   public ExecutorTimer(String threadName, Consumer<Throwable> onError) {
     requireNonNull(threadName, "threadName");

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * The configuration of one member; docs/configuration.md has the defaults and limits. Immutable.
  * The {@code with} methods work in any order. An invalid value causes an {@link
  * IllegalArgumentException} that names it.
+ *
+ * @since release 3
  */
 public final class MemberConfig {
 
@@ -258,7 +260,11 @@ public final class MemberConfig {
     return with(options.withBootstrap(allow));
   }
 
-  /** Returns the value that new fencing tokens must exceed; 0, the default, for none. */
+  /**
+   * Returns the value that new fencing tokens must exceed; 0, the default, for none.
+   *
+   * @since release 4
+   */
   public long fencingTokenFloor() {
     return options.fencingTokenFloor();
   }
@@ -267,6 +273,8 @@ public final class MemberConfig {
    * Returns a copy with the given {@link #fencingTokenFloor()}, from 0 to 2^52. Use it when fenced
    * resources have seen greater tokens than this cluster would grant. It takes effect, permanently,
    * when this member leads, so give all members the same floor. Held leases keep their tokens.
+   *
+   * @since release 4
    */
   public MemberConfig withFencingTokenFloor(long floor) {
     return with(options.withFencingTokenFloor(floor));
@@ -403,12 +411,18 @@ public final class MemberConfig {
   /**
    * Returns the client identities that may call {@link ClusterAdmin#status} without being admins;
    * none by default. {@code *} permits all clients.
+   *
+   * @since release 4
    */
   public Set<String> clientMonitors() {
     return options.clientMonitors();
   }
 
-  /** Returns a copy with the given {@link #clientMonitors()}. */
+  /**
+   * Returns a copy with the given {@link #clientMonitors()}.
+   *
+   * @since release 4
+   */
   public MemberConfig withClientMonitors(Set<String> identities) {
     require("clientMonitors", identities);
     return with(options.withClientMonitors(identities));
@@ -417,6 +431,8 @@ public final class MemberConfig {
   /**
    * Returns the name prefixes that each client identity may use; empty, the default, if every
    * client may use every name.
+   *
+   * @since release 4
    */
   public Map<String, Set<String>> clientPrefixes() {
     return options.clientPrefixes();
@@ -430,6 +446,7 @@ public final class MemberConfig {
    * @param prefixes literal, case-sensitive prefixes by identity; not empty. The empty prefix
    *     matches every name. Those of the identity {@code *} apply to all clients, including
    *     plaintext ones
+   * @since release 4
    */
   public MemberConfig withClientPrefixes(Map<String, Set<String>> prefixes) {
     require("clientPrefixes", prefixes);

@@ -4,7 +4,11 @@ import io.leasehold.store.Member;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** One member in a {@link ClusterStatus}. Immutable. */
+/**
+ * One member in a {@link ClusterStatus}. Immutable.
+ *
+ * @since release 3
+ */
 public final class MemberStatus {
 
   private final Member member;
@@ -54,7 +58,11 @@ public final class MemberStatus {
     return unreachable;
   }
 
-  /** Returns the release that the member runs; empty if it is unreachable or older than 4. */
+  /**
+   * Returns the release that the member runs; empty if it is unreachable or older than 4.
+   *
+   * @since release 4
+   */
   public OptionalInt release() {
     return release == 0 ? OptionalInt.empty() : OptionalInt.of(release);
   }

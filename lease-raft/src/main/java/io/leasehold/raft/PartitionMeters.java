@@ -15,6 +15,8 @@ import java.util.function.ToDoubleFunction;
  * The meters of one {@link Partitions} worker, tagged with its {@code group}. It works with any
  * provider; docs/metrics.md lists the meters. Spring Boot registers them for each such bean that is
  * created at startup.
+ *
+ * @since release 3
  */
 public final class PartitionMeters implements AutoCloseable {
 

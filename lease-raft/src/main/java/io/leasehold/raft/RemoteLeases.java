@@ -44,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  * RemoteLeases leases = RemoteLeases.connect(RemoteLeasesConfig.of("shop", "localhost:7201"));
  * Lease lease = leases.lease(LeaseSettings.of("invoices", leases.name(), Duration.ofSeconds(10)));
  * }</pre>
+ *
+ * @since release 2
  */
 public final class RemoteLeases implements LeaseProvider {
 
@@ -125,6 +127,8 @@ public final class RemoteLeases implements LeaseProvider {
    * Returns a problem that needs attention even if this client serves: its certificate, an
    * intermediate or the CA is invalid, or has at most a quarter of its lifetime and at most seven
    * days left. Does no I/O.
+   *
+   * @since release 3
    */
   public Optional<String> warning() {
     return tls.flatMap(ClientTls::warning);
@@ -141,6 +145,8 @@ public final class RemoteLeases implements LeaseProvider {
   /**
    * Returns the administration of the cluster. Its requests fail unless this client's identity is
    * in the members' {@code client-admins}.
+   *
+   * @since release 3
    */
   public ClusterAdmin admin() {
     return admin;

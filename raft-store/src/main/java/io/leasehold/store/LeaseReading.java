@@ -22,7 +22,11 @@ public record LeaseReading(HeldLease lease, long remainingNanos, int waiters) {
     this(lease, remainingNanos, lease.queue().size());
   }
 
-  /** Returns a copy with only the number of waiters, whose size does not depend on the queue. */
+  /**
+   * Returns a copy with only the number of waiters, whose size does not depend on the queue.
+   *
+   * @since release 2
+   */
   public LeaseReading withoutQueue() {
     return lease.queue().isEmpty()
         ? this

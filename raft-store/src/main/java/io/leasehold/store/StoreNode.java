@@ -56,7 +56,11 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
     return start(config, StoreOptions.DEFAULT);
   }
 
-  /** Like {@link #start(StoreConfig)}, with the settings that {@code MemberConfig} adds. */
+  /**
+   * Like {@link #start(StoreConfig)}, with the settings that {@code MemberConfig} adds.
+   *
+   * @since release 3
+   */
   public static StoreNode start(StoreConfig config, StoreOptions options) {
     return new StoreNode(
         Replica.start(prepare(config), options, System::nanoTime, Clock.systemUTC()));
@@ -178,6 +182,7 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
    * Returns the endpoint behind {@code RaftLeases.admin()}.
    *
    * @hidden
+   * @since release 3
    */
   public AdminEndpoint adminEndpoint() {
     return admin;
@@ -231,6 +236,7 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
    * @param survivor the data directory of a stopped member; it is not modified
    * @param config the new member, with a new cluster name and an empty data directory
    * @throws StoreStartException if recovery fails; the new data directory is left empty
+   * @since release 2
    */
   public static RecoveryReport recover(Path survivor, StoreConfig config) {
     return Recovery.run(survivor, prepare(config), Clock.systemUTC());

@@ -32,6 +32,7 @@ public record TlsFiles(
 
   /**
    * @throws IllegalArgumentException if a path is null
+   * @since release 2
    */
   public TlsFiles {
     require("key", key);
@@ -47,18 +48,30 @@ public record TlsFiles(
     this(key, certificates, trusted, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  /** These files with a password for the key or key store. */
+  /**
+   * These files with a password for the key or key store.
+   *
+   * @since release 2
+   */
   public TlsFiles withPassword(TlsPassword newPassword) {
     return new TlsFiles(
         key, certificates, trusted, Optional.of(newPassword), trustedPassword, identity);
   }
 
-  /** These files with a separate password for the trust store. */
+  /**
+   * These files with a separate password for the trust store.
+   *
+   * @since release 2
+   */
   public TlsFiles withTrustedPassword(TlsPassword newPassword) {
     return new TlsFiles(key, certificates, trusted, password, Optional.of(newPassword), identity);
   }
 
-  /** These files with an identity mapping, which should be the same on all members. */
+  /**
+   * These files with an identity mapping, which should be the same on all members.
+   *
+   * @since release 2
+   */
   public TlsFiles withIdentity(TlsIdentity newIdentity) {
     return new TlsFiles(
         key, certificates, trusted, password, trustedPassword, Optional.of(newIdentity));

@@ -12,7 +12,11 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Configures a lock registry for Spring Integration 6, which has no {@code DistributedLock}. */
+/**
+ * Configures a lock registry for Spring Integration 6, which has no {@code DistributedLock}.
+ *
+ * @since release 2
+ */
 @AutoConfiguration(after = LeaseholdAutoConfiguration.class)
 @ConditionalOnProperty(name = "leasehold.enabled", havingValue = "true", matchIfMissing = true)
 @ConditionalOnClass(LockRegistry.class)

@@ -10,7 +10,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 
-/** Configures the {@link ClusterAdmin} of a node or a remote client. */
+/**
+ * Configures the {@link ClusterAdmin} of a node or a remote client.
+ *
+ * @since release 3
+ */
 @AutoConfiguration(after = LeaseholdAutoConfiguration.class)
 public final class LeaseholdAdminAutoConfiguration {
 

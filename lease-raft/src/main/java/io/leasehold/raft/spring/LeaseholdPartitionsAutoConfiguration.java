@@ -12,7 +12,11 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 
-/** Registers the meters of the {@link Partitions} beans in the application's registry, if any. */
+/**
+ * Registers the meters of the {@link Partitions} beans in the application's registry, if any.
+ *
+ * @since release 3
+ */
 @AutoConfiguration
 @ConditionalOnProperty(name = "leasehold.enabled", havingValue = "true", matchIfMissing = true)
 @ConditionalOnBean(Partitions.class)

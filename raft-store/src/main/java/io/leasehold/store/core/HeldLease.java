@@ -57,7 +57,11 @@ public record HeldLease(
     return revokedExpiryNanos.orElse(renewedNanos + ttlNanos);
   }
 
-  /** Returns the total length of the holder's and the waiters' values. */
+  /**
+   * Returns the total length of the holder's and the waiters' values.
+   *
+   * @since release 2
+   */
   public int valueChars() {
     int chars = value.length();
     for (Waiter waiter : queue) {
@@ -94,7 +98,11 @@ public record HeldLease(
     return Optional.empty();
   }
 
-  /** Returns a copy with the given waiters. */
+  /**
+   * Returns a copy with the given waiters.
+   *
+   * @since release 2
+   */
   public HeldLease withQueue(List<Waiter> newQueue) {
     return new HeldLease(
         name, holder, token, ttlNanos, acquisitionId, revokedExpiryNanos, newQueue, value);

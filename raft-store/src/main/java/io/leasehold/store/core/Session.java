@@ -23,6 +23,8 @@ public record Session(
 
   /**
    * Whether its node has sent {@link Command.AbandonSession}. A closed session is never renewed.
+   *
+   * @since release 2
    */
   public boolean isClosed() {
     return renewedNanos < 0;

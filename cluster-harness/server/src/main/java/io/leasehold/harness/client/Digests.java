@@ -39,7 +39,11 @@ public final class Digests {
     return atSameIndex(new HttpReplicas(nodes));
   }
 
-  /** Like {@link #afterTheSameEntry}, for any transport. */
+  /**
+   * Like {@link #afterTheSameEntry}, for any transport.
+   *
+   * @since release 3
+   */
   public static Optional<List<DigestView>> atSameIndex(Replicas replicas) {
     for (int ahead : AHEAD) {
       List<DigestView> digests = at(replicas, replicas.newestIndex() + ahead);

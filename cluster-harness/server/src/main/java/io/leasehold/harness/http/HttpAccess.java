@@ -67,6 +67,7 @@ public final class HttpAccess {
    * Returns rules that require the token for everything but probes and metrics.
    *
    * @throws IllegalStateException if there is no token
+   * @since release 4
    */
   public HttpAccess withProtectedReads() {
     if (token.isEmpty()) {
@@ -80,17 +81,26 @@ public final class HttpAccess {
    *
    * @param served started and closed by the caller
    * @hidden
+   * @since release 4
    */
   public HttpAccess withHttps(HttpsCertificate served) {
     return new HttpAccess(at, loopback, token, protectsReads, Optional.of(served));
   }
 
-  /** Returns {@code http} or {@code https}. */
+  /**
+   * Returns {@code http} or {@code https}.
+   *
+   * @since release 4
+   */
   public String scheme() {
     return certificate.isPresent() ? "https" : "http";
   }
 
-  /** Returns a warning if other hosts can read without the token. */
+  /**
+   * Returns a warning if other hosts can read without the token.
+   *
+   * @since release 4
+   */
   public Optional<String> warning() {
     return loopback || protectsReads
         ? Optional.empty()

@@ -63,7 +63,11 @@ public final class RequestFields {
     return text;
   }
 
-  /** Returns an optional string. */
+  /**
+   * Returns an optional string.
+   *
+   * @since release 2
+   */
   public String text(String field, String otherwise) {
     return object.hasNonNull(field) ? text(field) : otherwise;
   }

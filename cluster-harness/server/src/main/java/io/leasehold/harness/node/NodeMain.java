@@ -45,6 +45,7 @@ public final class NodeMain {
    *
    * @param settings may throw {@link IllegalArgumentException}
    * @return the exit code: 2 if a setting is invalid, otherwise 1
+   * @since release 3
    */
   public static int run(
       ProcessSettings process, Supplier<NodeSettings> settings, PrintWriter out, PrintWriter err) {

@@ -25,7 +25,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** Acquires a lease, runs a command, and releases the lease once all its processes are gone. */
+/**
+ * Acquires a lease, runs a command, and releases the lease once all its processes are gone.
+ *
+ * @since release 2
+ */
 public final class GuardedCommand {
 
   private static final int NOT_ACQUIRED = 75;
@@ -59,7 +63,11 @@ public final class GuardedCommand {
     this(command, killAfter, NOT_ACQUIRED, messages);
   }
 
-  /** Creates a command with a separate exit code for a lease that another owner holds. */
+  /**
+   * Creates a command with a separate exit code for a lease that another owner holds.
+   *
+   * @since release 3
+   */
   public GuardedCommand(
       List<String> command, Duration killAfter, int conflictExitCode, Consumer<String> messages) {
     this(command, killAfter, conflictExitCode, messages, OptionalInt.empty());
@@ -81,6 +89,8 @@ public final class GuardedCommand {
   /**
    * Returns a command that holds a permit of a {@link io.leasehold.lock.LeaseSemaphore} instead of
    * the lease. Running it throws if the semaphore rejects the count or the settings.
+   *
+   * @since release 3
    */
   public GuardedCommand withPermits(int count) {
     return new GuardedCommand(
@@ -98,6 +108,8 @@ public final class GuardedCommand {
   /**
    * Like {@link #run}, but gives the JVM's signals, stdout and inherited descriptors to the
    * command. The caller must then exit with the returned code.
+   *
+   * @since release 3
    */
   public int runAsMain(RemoteLeasesConfig config, LeaseSettings settings, Duration maxWait) {
     Wrapper wrapper = Wrapper.takeOverJvm();

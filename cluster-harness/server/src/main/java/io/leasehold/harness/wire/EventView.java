@@ -95,12 +95,20 @@ public record EventView(
     return new EventView("leader", null, null, null, null, null, null, leader, term, null);
   }
 
-  /** A leader change whose term is unknown, as on the client port. */
+  /**
+   * A leader change whose term is unknown, as on the client port.
+   *
+   * @since release 3
+   */
   public static EventView leader(@Nullable String leader) {
     return new EventView("leader", null, null, null, null, null, null, leader, null, null);
   }
 
-  /** A watch has resumed from the current state, and may have missed events. */
+  /**
+   * A watch has resumed from the current state, and may have missed events.
+   *
+   * @since release 3
+   */
   public static EventView resumed() {
     return new EventView("resumed", null, null, null, null, null, null, null, null, null);
   }
