@@ -23,7 +23,7 @@ final class TokenFileTest {
     assertThat(error(folder))
         .isEqualTo("the token in " + folder + " cannot be read: it is a directory");
     assertThat(error(binary))
-        .isEqualTo("the token in " + binary + " cannot be read: it is not a text file");
+        .isEqualTo("the token in " + binary + " cannot be read: it is not a text file in UTF-8");
     assertThat(error(shorter)).contains("must be 16 to 512 printable characters");
   }
 
