@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Who gets a lease, and with which token. */
+/** Rules for acquiring leases, and for fencing tokens. */
 public interface AcquireRules {
 
   Scene scene();
@@ -39,16 +39,16 @@ public interface AcquireRules {
     assertThat(lease.settings()).isEqualTo(scene.settings("a"));
   }
 
-  /** If both are granted, look at what the store does between reading and writing. */
+  /** If several succeed, check that the store's read and write are atomic. */
   @Test
   @DisplayName("R2 Exactly one of several concurrent acquires succeeds")
   default void oneOfConcurrentAcquiresIsGranted() {
     Scene scene = scene();
     List<Lease> leases = List.of(scene.lease(N1), scene.lease(N2), scene.lease(N3));
 
-    List<CompletionStage<Boolean>> answers = leases.stream().map(Lease::acquire).toList();
+    List<CompletionStage<Boolean>> results = leases.stream().map(Lease::acquire).toList();
     long granted =
-        answers.stream().filter(answer -> scene.await("each contender's answer", answer)).count();
+        results.stream().filter(result -> scene.await("each contender's result", result)).count();
 
     assertThat(granted).isEqualTo(1);
     assertThat(leases.stream().filter(Lease::checkAlive)).hasSize(1);
@@ -144,7 +144,7 @@ public interface AcquireRules {
     Losses losses = Losses.of(lease);
 
     assertThat(scene.acquired(lease)).isTrue();
-    assertThat(scene.await("the waiting form", lease.acquire(scene.ttl()))).isTrue();
+    assertThat(scene.await("the waiting acquire", lease.acquire(scene.ttl()))).isTrue();
 
     assertThat(lease.checkAlive()).isTrue();
     assertThat(lease.fencingToken()).hasValue(token);
@@ -158,17 +158,17 @@ public interface AcquireRules {
     Scene scene = scene();
     Lease holder = scene.held(N1);
     Duration delay = scene.ttls(0.2);
-    LeaseSettings patient = scene.settings(N2).withAcquireRetries(3).withAcquireRetryDelay(delay);
-    Lease contender = scene.cluster().node(N2).lease(patient);
+    LeaseSettings retrying = scene.settings(N2).withAcquireRetries(3).withAcquireRetryDelay(delay);
+    Lease contender = scene.cluster().node(N2).lease(retrying);
 
     long start = scene.cluster().time().nanos();
     assertThat(scene.acquired(contender)).isFalse();
-    Duration refusedAfter = scene.since(start);
+    Duration rejectedAfter = scene.since(start);
     CompletableFuture<Boolean> second = contender.acquire().toCompletableFuture();
     scene.advance(delay.dividedBy(2));
     scene.release(holder);
 
-    assertThat(refusedAfter).isGreaterThanOrEqualTo(delay.multipliedBy(2));
+    assertThat(rejectedAfter).isGreaterThanOrEqualTo(delay.multipliedBy(2));
     assertThat(scene.await("the second attempt", second)).isTrue();
   }
 
@@ -181,13 +181,13 @@ public interface AcquireRules {
     Lease sameHold = scene.lease(N1, "a");
     Lease after = scene.lease(N1, "b");
 
-    List<CompletionStage<Boolean>> answers =
+    List<CompletionStage<Boolean>> results =
         List.of(lease.acquire(), lease.acquire(), sameHold.acquire());
-    answers.forEach(answer -> assertThat(scene.await("a shared answer", answer)).isTrue());
+    results.forEach(result -> assertThat(scene.await("the shared result", result)).isTrue());
 
     assertThat(sameHold.fencingToken()).isEqualTo(lease.fencingToken());
     scene.release(lease);
-    assertThat(scene.acquired(after)).as("one release frees it").isTrue();
+    assertThat(scene.acquired(after)).as("one release frees the lease").isTrue();
   }
 
   /** cases.md, 101. */

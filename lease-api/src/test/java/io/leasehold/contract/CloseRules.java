@@ -19,12 +19,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The end of a provider. */
+/** Rules for closing a provider. */
 public interface CloseRules {
 
   Scene scene();
 
-  /** cases.md, 11: exactly one of released and lost. */
+  /** cases.md, 11: a hold is either released or reported lost, never both. */
   @Test
   @DisplayName("R64 Closing a provider frees its leases without reporting losses")
   default void closeFreesAllLeases() {
@@ -54,28 +54,28 @@ public interface CloseRules {
     Scene scene = scene();
     Lease lease = scene.held(N3);
     LeaseProvider provider = scene.cluster().node(N3);
-    List<Boolean> aliveWhenToldToStop = new CopyOnWriteArrayList<>();
+    List<Boolean> aliveWhenStopped = new CopyOnWriteArrayList<>();
     var unusedWork =
         provider.beforeClose(
             () -> {
-              aliveWhenToldToStop.add(lease.checkAlive());
+              aliveWhenStopped.add(lease.checkAlive());
               return CompletableFuture.completedFuture(null);
             });
-    Subscription overBefore =
+    Subscription finishedWork =
         provider.beforeClose(
             () -> {
-              throw new AssertionError("this work is over");
+              throw new AssertionError("an unsubscribed stop action ran");
             });
-    overBefore.close();
+    finishedWork.close();
 
     scene.cluster().close(N3);
     provider.close();
 
-    assertThat(aliveWhenToldToStop).as("told once, and then held").containsExactly(true);
+    assertThat(aliveWhenStopped).as("stopped once, while still held").containsExactly(true);
     assertThat(lease.checkAlive()).isFalse();
   }
 
-  /** A worker that is told to end by an interrupt closes with the interrupt still pending. */
+  /** A worker that is stopped by an interrupt calls close with its interrupt flag still set. */
   @Test
   @DisplayName("R94 Closing works on an interrupted thread")
   default void closeOnAnInterruptedThreadFreesAllLeases() {
@@ -88,7 +88,7 @@ public interface CloseRules {
 
     assertThat(stillInterrupted).isTrue();
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(scene.acquired(scene.lease(N1))).as("free at once").isTrue();
+    assertThat(scene.acquired(scene.lease(N1))).as("free immediately").isTrue();
   }
 
   @Test
@@ -135,13 +135,13 @@ public interface CloseRules {
     Lease holder = scene.held(N1);
     Lease waiter = scene.lease(N3);
     Losses losses = Losses.of(waiter);
-    CompletableFuture<Boolean> answer = scene.queued(waiter, 1);
+    CompletableFuture<Boolean> result = scene.queued(waiter, 1);
     // Until the waiter's node has the store's response, the outcome would be indeterminate.
     scene.hold(scene.cluster().node(N3).lease(scene.settings(N3).withName(scene.name() + "/next")));
 
     scene.cluster().close(N3);
 
-    assertThat(scene.awaitFailure("the acquire", answer))
+    assertThat(scene.awaitFailure("the acquire", result))
         .isInstanceOf(LeaseUnavailableException.class);
     scene.until("the queue is empty", () -> scene.waiters() == 0);
     scene.release(holder);
@@ -149,7 +149,7 @@ public interface CloseRules {
     losses.assertNone();
   }
 
-  /** cases.md, 65: bounded, and the handlers learn that the hold was not given back. */
+  /** cases.md, 65: closing takes bounded time, and handlers learn that the release failed. */
   @Test
   @DisplayName("R68 Closing during a partition reports the holds as lost, and they expire")
   default void closeWhileCutOffLosesTheHolds() {
@@ -170,7 +170,7 @@ public interface CloseRules {
     losses.assertOnce(lease, token, LeaseLost.Reason.CLOSED, LeaseLost.Reason.UNREACHABLE);
   }
 
-  /** cases.md, 79: an orderly restart costs no ttl. */
+  /** cases.md, 79: a graceful restart does not wait for the TTL. */
   @Test
   @DisplayName("R69 After a close and restart, the same owner need not wait")
   default void restartedOwnerNeedNotWait() {

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Contenders that crash, stand still, or are cut off while they ask for a lease or wait for it. */
+/** Rules for contenders that crash, pause or are partitioned during an acquire. */
 public interface ContenderFaultRules {
 
   Scene scene();
@@ -34,7 +34,9 @@ public interface ContenderFaultRules {
 
     assertThat(failure).isInstanceOf(LeaseException.class);
     scene.always(
-        scene.ttls(0.3), "the other one holds", () -> !lease.checkAlive() && other.checkAlive());
+        scene.ttls(0.3),
+        "only the other node holds",
+        () -> !lease.checkAlive() && other.checkAlive());
     losses.assertNone();
   }
 
@@ -45,38 +47,40 @@ public interface ContenderFaultRules {
     Scene scene = scene();
     scene.require(Capability.DISCONNECT);
     Lease holder = scene.held(N1);
-    Lease cutOff = scene.lease(N2);
-    CompletableFuture<Boolean> answer = scene.queued(cutOff, 1);
+    Lease partitioned = scene.lease(N2);
+    CompletableFuture<Boolean> result = scene.queued(partitioned, 1);
     Lease next = scene.lease(N3);
-    CompletableFuture<Boolean> nextAnswer = scene.queued(next, 2);
+    CompletableFuture<Boolean> nextResult = scene.queued(next, 2);
 
     scene.cluster().disconnect(N2);
     scene.advance(scene.ttls(1.3));
     scene.release(holder);
-    boolean nextGranted = scene.await("the next in the queue", nextAnswer);
+    boolean nextGranted = scene.await("the next waiter's grant", nextResult);
 
     assertThat(nextGranted).isTrue();
-    scene.assertNotGranted(answer);
+    scene.assertNotGranted(result);
     scene.cluster().reconnect(N2);
     scene.always(
-        scene.ttls(0.5), "the next one holds", () -> next.checkAlive() && !cutOff.checkAlive());
+        scene.ttls(0.5),
+        "only the next waiter holds",
+        () -> next.checkAlive() && !partitioned.checkAlive());
   }
 
-  /** cases.md, 68: a dead waiter does not block the queue for ever. */
+  /** cases.md, 68: a dead waiter does not block the queue forever. */
   @Test
   @DisplayName("R60 A crashed waiter blocks the queue for at most its TTL")
   default void crashedWaiterIsSkipped() {
     Scene scene = scene();
     scene.require(Capability.CRASH);
     Lease holder = scene.held(N1);
-    CompletableFuture<Boolean> unusedForItIsNeverAnswered = scene.queued(scene.lease(N2), 1);
+    CompletableFuture<Boolean> unusedAcquire = scene.queued(scene.lease(N2), 1);
     Lease next = scene.lease(N3);
-    CompletableFuture<Boolean> nextAnswer = scene.queued(next, 2);
+    CompletableFuture<Boolean> nextResult = scene.queued(next, 2);
 
     scene.cluster().crash(N2);
     scene.release(holder);
 
-    assertThat(scene.await("the next in the queue", nextAnswer)).isTrue();
+    assertThat(scene.await("the next waiter's grant", nextResult)).isTrue();
     assertThat(next.checkAlive()).isTrue();
   }
 
@@ -89,18 +93,18 @@ public interface ContenderFaultRules {
     scene.require(Capability.QUEUE_PLACES);
     Lease holder = scene.held(N1);
     Lease paused = scene.lease(N2);
-    CompletableFuture<Boolean> answer = scene.queued(paused, 1);
+    CompletableFuture<Boolean> result = scene.queued(paused, 1);
     Lease next = scene.lease(N3);
-    CompletableFuture<Boolean> nextAnswer = scene.queued(next, 2);
+    CompletableFuture<Boolean> nextResult = scene.queued(next, 2);
 
     scene.cluster().pause(N2);
     scene.advance(scene.ttls(1.3));
     scene.release(holder);
-    boolean nextGranted = scene.await("the next in the queue", nextAnswer);
+    boolean nextGranted = scene.await("the next waiter's grant", nextResult);
     scene.cluster().resume(N2);
 
     assertThat(nextGranted).isTrue();
-    scene.assertNotGranted(answer);
+    scene.assertNotGranted(result);
     assertThat(paused.checkAlive()).isFalse();
     assertThat(next.checkAlive()).isTrue();
   }
@@ -112,15 +116,15 @@ public interface ContenderFaultRules {
     scene.require(Capability.DISCONNECT);
     Lease holder = scene.held(N1);
     Lease waiter = scene.lease(N2);
-    CompletableFuture<Boolean> answer = scene.queued(waiter, 1);
+    CompletableFuture<Boolean> result = scene.queued(waiter, 1);
 
     scene.cluster().disconnect(N2);
     scene.release(holder);
     scene.settle();
     scene.cluster().reconnect(N2);
 
-    assertThat(scene.await("the grant", answer)).isTrue();
-    scene.always(scene.ttls(1.2), "it is held", waiter::checkAlive);
+    assertThat(scene.await("the grant", result)).isTrue();
+    scene.always(scene.ttls(1.2), "the lease is held", waiter::checkAlive);
   }
 
   /** cases.md, 2, 62. */
@@ -129,29 +133,29 @@ public interface ContenderFaultRules {
   default void lateGrantIsNone() {
     Scene scene = scene();
     scene.require(Capability.DEAFEN);
-    Lease lease = scene.held(N2); // so that its node has nothing else to ask for
+    Lease lease = scene.held(N2); // completes the node's setup requests before the fault
     scene.release(lease);
     Losses losses = Losses.of(lease);
 
     scene.cluster().deafen(N2);
     long start = scene.cluster().time().nanos();
-    CompletableFuture<Boolean> answer = lease.acquire(scene.ttls(4)).toCompletableFuture();
-    scene.until("the store has granted it", () -> scene.find(N1).isPresent());
+    CompletableFuture<Boolean> result = lease.acquire(scene.ttls(4)).toCompletableFuture();
+    scene.until("the store has granted the lease", () -> scene.find(N1).isPresent());
     Lease next = scene.lease(N3);
-    CompletableFuture<Boolean> nextAnswer = scene.queued(next, 1);
-    // Past the deadline, and before the call is given up for want of an answer.
+    CompletableFuture<Boolean> nextResult = scene.queued(next, 1);
+    // Reconnect after the local deadline, but before the acquire times out.
     scene.until("the deadline passes", () -> scene.since(start).compareTo(scene.ttls(0.85)) > 0);
     scene.cluster().reconnect(N2);
     scene.until(
-        "it is given back, and granted to the next",
+        "the late grant is released and handed over",
         () -> {
           assertThat(lease.checkAlive()).isFalse();
-          return nextAnswer.isDone();
+          return nextResult.isDone();
         });
 
-    assertThat(nextAnswer.join()).isTrue();
+    assertThat(nextResult.join()).isTrue();
     assertThat(next.checkAlive()).isTrue();
-    scene.assertNotGranted(answer);
+    scene.assertNotGranted(result);
     losses.assertNone();
   }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Holders' values, and reads by name prefix. */
+/** Rules for holders' values, and for reads by name prefix. */
 public interface ElectionRules {
 
   Scene scene();

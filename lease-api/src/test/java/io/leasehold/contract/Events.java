@@ -8,7 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** An observer that writes down what it sees. Safe for many threads. */
+/** Records the events of a watch. Thread-safe. */
 public final class Events implements AutoCloseable {
 
   private final List<LeaseEvent> seen = new CopyOnWriteArrayList<>();
@@ -18,12 +18,12 @@ public final class Events implements AutoCloseable {
     this.watch = subscribe.apply(seen::add);
   }
 
-  /** Begins to write down what happens to one lease. */
+  /** Records the events of one lease. */
   public static Events of(LeaseInspector inspector, String name) {
     return new Events(observer -> inspector.watch(name, observer));
   }
 
-  /** Begins to write down what happens to all leases. */
+  /** Records the events of all leases. */
   public static Events ofAll(LeaseInspector inspector) {
     return new Events(inspector::watchAll);
   }
@@ -33,22 +33,22 @@ public final class Events implements AutoCloseable {
     return new Events(observer -> inspector.watchPrefix(prefix, observer));
   }
 
-  /** Returns how much was seen. */
+  /** Returns the number of recorded events. */
   public int count() {
     return seen.size();
   }
 
-  /** Returns what was seen, in order. */
+  /** Returns the recorded events, in order. */
   public List<LeaseEvent> seen() {
     return List.copyOf(seen);
   }
 
-  /** Returns what was seen last. */
+  /** Returns the latest event. */
   public LeaseEvent last() {
     return seen.get(seen.size() - 1);
   }
 
-  /** Returns whether something of this kind was seen of a lease. */
+  /** Returns whether an event of this kind was recorded for a lease. */
   public boolean has(LeaseEvent.Kind kind, String name) {
     return seen.stream().anyMatch(event -> event.kind() == kind && event.name().equals(name));
   }

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
- * Holders that crash, stand still, or are cut off. {@link ContenderFaultRules} has those to whom it
- * happens before they hold.
+ * Rules for holders that crash, pause or are partitioned. {@link ContenderFaultRules} covers the
+ * same faults during an acquire.
  */
 public interface FaultRules {
 
@@ -35,18 +35,18 @@ public interface FaultRules {
     long start = scene.cluster().time().nanos();
     assertThat(scene.acquired(holder)).as("confirmed, so renewed after the start").isTrue();
     scene.cluster().crash(N1);
-    boolean atOnce = scene.acquired(contender);
+    boolean immediate = scene.acquired(contender);
     boolean later = scene.await("the takeover", contender.acquire(scene.ttls(20)));
 
-    assertThat(atOnce).isFalse();
+    assertThat(immediate).isFalse();
     assertThat(later).isTrue();
     assertThat(scene.since(start)).isGreaterThanOrEqualTo(scene.ttl());
     assertThat(scene.token(contender)).isGreaterThan(token);
   }
 
   /**
-   * cases.md, 4, 5, 7, 8, 17, 19, 20. If both are alive, see from when the holder's deadline
-   * counts.
+   * cases.md, 4, 5, 7, 8, 17, 19, 20. If both handles are alive, check that the holder's deadline
+   * counts from when its request was sent.
    */
   @Test
   @DisplayName("R50 A partitioned holder stops being alive before the next grant")
@@ -61,25 +61,25 @@ public interface FaultRules {
     long start = scene.cluster().time().nanos();
     assertThat(scene.acquired(holder)).as("confirmed, so renewed after the start").isTrue();
     scene.cluster().disconnect(N1);
-    CompletableFuture<Boolean> answer = contender.acquire(scene.ttls(20)).toCompletableFuture();
+    CompletableFuture<Boolean> result = contender.acquire(scene.ttls(20)).toCompletableFuture();
     scene.until(
         "the contender is granted",
         () -> {
           assertThat(Scene.notBoth(contender, holder)).isTrue();
-          return answer.isDone();
+          return result.isDone();
         });
 
-    assertThat(answer.join()).isTrue();
+    assertThat(result.join()).isTrue();
     assertThat(scene.since(start)).isGreaterThanOrEqualTo(scene.ttl());
     scene.always(
         scene.ttls(1.2),
-        "both sides go on, and one holds",
+        "only the contender holds during the partition",
         () -> contender.checkAlive() && !holder.checkAlive());
 
     scene.cluster().reconnect(N1);
     scene.always(
         scene.ttls(0.5),
-        "the former holder has come back, and the other one holds",
+        "only the contender holds after the former holder reconnects",
         () -> contender.checkAlive() && !holder.checkAlive());
     losses.assertOnce(
         holder,
@@ -105,7 +105,7 @@ public interface FaultRules {
     boolean firstCheck = holder.checkAlive();
     assertThat(scene.await("the takeover", contender.acquire(scene.ttls(20)))).isTrue();
     scene.cluster().resume(N1);
-    scene.until("the former holder is told", () -> losses.count() > 0);
+    scene.until("the former holder is notified", () -> losses.count() > 0);
     scene.settle();
 
     assertThat(firstCheck).isFalse();
@@ -120,7 +120,7 @@ public interface FaultRules {
     assertThat(contender.checkAlive()).isTrue();
   }
 
-  /** cases.md, 44, 49: one lost renewal is repeated in time. */
+  /** cases.md, 44, 49: a lost renewal is retried before the deadline. */
   @Test
   @DisplayName("R52 A short partition loses no lease")
   default void shortDisconnectionLosesNothing() {
@@ -131,10 +131,10 @@ public interface FaultRules {
     assertThat(scene.acquired(holder)).as("confirmed").isTrue();
 
     scene.cluster().disconnect(N1);
-    scene.always(scene.ttls(0.4), "it is held", holder::checkAlive);
+    scene.always(scene.ttls(0.4), "the lease is held", holder::checkAlive);
     scene.cluster().reconnect(N1);
 
-    scene.always(scene.ttls(1.5), "it is held", holder::checkAlive);
+    scene.always(scene.ttls(1.5), "the lease is held", holder::checkAlive);
     losses.assertNone();
   }
 
@@ -151,7 +151,7 @@ public interface FaultRules {
     scene.advance(scene.ttls(0.4));
     scene.cluster().resume(N1);
 
-    scene.always(scene.ttls(1.5), "it is held", holder::checkAlive);
+    scene.always(scene.ttls(1.5), "the lease is held", holder::checkAlive);
     losses.assertNone();
   }
 
@@ -168,17 +168,15 @@ public interface FaultRules {
     scene.cluster().disconnect(N1);
     scene.until("the local deadline passes", () -> !lease.checkAlive());
     scene.cluster().reconnect(N1);
-    scene.always(scene.ttls(0.5), "it stays lost", () -> !lease.checkAlive());
-    scene.until("it can be acquired again", () -> scene.acquired(lease));
+    scene.always(scene.ttls(0.5), "the lease stays lost", () -> !lease.checkAlive());
+    scene.until("the lease is acquired again", () -> scene.acquired(lease));
 
     assertThat(scene.token(lease)).isGreaterThan(token);
-    scene.always(scene.ttls(1.2), "late news does not touch it", lease::checkAlive);
+    scene.always(scene.ttls(1.2), "late responses do not end the new hold", lease::checkAlive);
     assertThat(losses.count()).isEqualTo(1);
   }
 
-  /**
-   * cases.md, 47: the session is renewed on behalf of the other lease, and must not keep this one.
-   */
+  /** cases.md, 47: renewing the session for another lease must not keep the lost lease held. */
   @Test
   @DisplayName("R92 A node releases a lost lease even if its session continues")
   default void lostHoldIsGivenBack() {
@@ -195,15 +193,15 @@ public interface FaultRules {
     scene.hold(kept);
 
     scene.cluster().disconnect(N1);
-    scene.until("the shorter one is lost", () -> !lost.checkAlive());
+    scene.until("the short lease is lost", () -> !lost.checkAlive());
     scene.cluster().reconnect(N1);
-    scene.until("it is given back", () -> !scene.isHeld(N2));
+    scene.until("the lost lease is released", () -> !scene.isHeld(N2));
 
     assertThat(kept.checkAlive()).isTrue();
     scene.release(kept);
   }
 
-  /** cases.md, 7, 8, 17: within the ttl, not when TCP gives up. */
+  /** cases.md, 7, 8, 17: detecting the loss must not depend on a TCP timeout. */
   @Test
   @DisplayName("R55 A partitioned holder is notified within the TTL")
   default void cutOffHolderIsToldInTime() {
@@ -215,9 +213,9 @@ public interface FaultRules {
 
     scene.cluster().disconnect(N1);
     long start = scene.cluster().time().nanos();
-    scene.until("it is lost", () -> !lease.checkAlive());
+    scene.until("the lease is lost", () -> !lease.checkAlive());
     boolean inTime = scene.since(start).compareTo(scene.ttl()) < 0;
-    scene.until("its handler is told", () -> losses.count() > 0);
+    scene.until("the handler is notified", () -> losses.count() > 0);
     scene.settle();
 
     assertThat(inTime).isTrue();
@@ -239,12 +237,12 @@ public interface FaultRules {
     scene.held(N1);
 
     scene.cluster().crash(N1);
-    boolean granted = scene.await("the short one", scene.lease(N2).acquire(scene.ttls(5)));
+    boolean granted = scene.await("the short lease", scene.lease(N2).acquire(scene.ttls(5)));
     Lease contender =
         scene.cluster().node(N2).lease(longLease.settings().withOwner(N2).withTtl(scene.ttl()));
 
     assertThat(granted).isTrue();
-    assertThat(scene.acquired(contender)).as("the long one").isFalse();
+    assertThat(scene.acquired(contender)).as("the long lease").isFalse();
   }
 
   /** cases.md, 73, 74. */

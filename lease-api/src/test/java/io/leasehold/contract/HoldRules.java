@@ -11,12 +11,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Keeping a lease while nothing is wrong. */
+/** Rules for renewal in the absence of faults. */
 public interface HoldRules {
 
   Scene scene();
 
-  /** How long "for ever" is: enough for several renewals. */
+  /** Returns a number of TTLs that spans several renewals. */
   private static double manyTtls(Scene scene) {
     return Math.max(2, scene.cluster().rounds() / 25.0);
   }
@@ -30,7 +30,7 @@ public interface HoldRules {
     long token = scene.token(lease);
     Losses losses = Losses.of(lease);
 
-    scene.always(scene.ttls(manyTtls(scene)), "it is held", lease::checkAlive);
+    scene.always(scene.ttls(manyTtls(scene)), "the lease is held", lease::checkAlive);
 
     assertThat(lease.fencingToken()).hasValue(token);
     assertThat(scene.acquired(scene.lease(N2))).isFalse();
@@ -46,9 +46,9 @@ public interface HoldRules {
     long first = scene.token(lease);
 
     scene.revoke(N2, lease);
-    scene.until("it can be acquired again", () -> scene.acquired(lease));
+    scene.until("the lease is acquired again", () -> scene.acquired(lease));
     long second = scene.token(lease);
-    scene.always(scene.ttls(1.5), "it is held", lease::checkAlive);
+    scene.always(scene.ttls(1.5), "the lease is held", lease::checkAlive);
 
     assertThat(second).isGreaterThan(first);
     assertThat(lease.fencingToken()).hasValue(second);
@@ -69,7 +69,7 @@ public interface HoldRules {
         });
   }
 
-  /** One renewal, at the smallest interval, serves all. */
+  /** One renewal, sent at the shortest interval, covers all leases of a node. */
   @Test
   @DisplayName("R48 A node renews leases with different TTLs and intervals")
   default void leasesOfDifferentTtlsAreKept() {
@@ -87,7 +87,7 @@ public interface HoldRules {
     leases.forEach(scene::hold);
 
     scene.always(
-        scene.ttls(1.5), "all are held", () -> leases.stream().allMatch(Lease::checkAlive));
+        scene.ttls(1.5), "all leases are held", () -> leases.stream().allMatch(Lease::checkAlive));
 
     scene.release(leases.get(0));
     assertThat(leases.subList(1, 5)).allMatch(Lease::checkAlive);

@@ -18,25 +18,25 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What is accepted, and what is refused before anything is sent. */
-@SuppressWarnings("NullAway") // Passes null where it must not be.
+/** Rules for validating input before any request is sent. */
+@SuppressWarnings("NullAway") // Passes null to test validation.
 public interface InputRules {
 
   Scene scene();
 
-  private static void assertRefused(String field, String what, ThrowingCallable call) {
+  private static void assertRejected(String field, String description, ThrowingCallable call) {
     assertThatThrownBy(call)
-        .as(what)
+        .as(description)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(field);
   }
 
-  private static void assertAllRefused(
+  private static void assertAllRejected(
       String field, LeaseSettings base, Map<String, UnaryOperator<LeaseSettings>> rows) {
     rows.forEach(
-        (what, change) -> {
+        (description, change) -> {
           ThrowingCallable call = () -> change.apply(base);
-          assertRefused(field, what, call);
+          assertRejected(field, description, call);
           assertThatThrownBy(call)
               .asInstanceOf(
                   org.assertj.core.api.InstanceOfAssertFactories.type(
@@ -46,13 +46,13 @@ public interface InputRules {
         });
   }
 
-  /** cases.md, 91, 92, 94: each just past its limit. */
+  /** cases.md, 91, 92, 94: the values include those just beyond each limit. */
   @Test
   @DisplayName("R87 Settings beyond a limit are rejected with the field's name")
   default void badSettingsAreRefused() {
     LeaseSettings base = LeaseSettings.of("printer", "a", Duration.ofSeconds(10));
 
-    assertAllRefused(
+    assertAllRejected(
         "name",
         base,
         Map.of(
@@ -60,11 +60,11 @@ public interface InputRules {
             "empty", settings -> settings.withName(""),
             "blank", settings -> settings.withName(" \t "),
             "a control character", settings -> settings.withName("a\u0000b"),
-            "a line end", settings -> settings.withName("printer\n"),
-            "a half of a surrogate pair", settings -> settings.withName("a\ud83d"),
+            "a newline", settings -> settings.withName("printer\n"),
+            "an unpaired surrogate", settings -> settings.withName("a\ud83d"),
             "513 bytes", settings -> settings.withName("n".repeat(513)),
             "513 bytes in 257 characters", settings -> settings.withName("é".repeat(256) + "n")));
-    assertAllRefused(
+    assertAllRejected(
         "owner",
         base,
         Map.of(
@@ -73,7 +73,7 @@ public interface InputRules {
             "a control character", settings -> settings.withOwner("a\u007f"),
             "257 bytes", settings -> settings.withOwner("o".repeat(257)),
             "258 bytes in 86 characters", settings -> settings.withOwner("€".repeat(86))));
-    assertAllRefused(
+    assertAllRejected(
         "ttl",
         base,
         Map.of(
@@ -85,7 +85,7 @@ public interface InputRules {
             "24 h and 1 ns", settings -> settings.withTtl(Duration.ofHours(24).plusNanos(1)),
             "292 years", settings -> settings.withTtl(Duration.ofDays(292 * 365)),
             "endless", settings -> settings.withTtl(Duration.ofSeconds(Long.MAX_VALUE))));
-    assertAllRefused(
+    assertAllRejected(
         "renewalInterval",
         base,
         Map.of(
@@ -95,13 +95,13 @@ public interface InputRules {
             "under 10 ms", settings -> settings.withRenewalInterval(Duration.ofNanos(9_999_999)),
             "over half the ttl",
                 settings -> settings.withRenewalInterval(Duration.ofSeconds(5).plusNanos(1))));
-    assertAllRefused(
+    assertAllRejected(
         "acquireRetries",
         base,
         Map.of(
             "zero", settings -> settings.withAcquireRetries(0),
             "negative", settings -> settings.withAcquireRetries(-1)));
-    assertAllRefused(
+    assertAllRejected(
         "acquireRetryDelay",
         base,
         Map.of(
@@ -120,20 +120,21 @@ public interface InputRules {
     Lease lease = scene.lease(N1);
     LeaseInspector inspector = scene.inspector(N1);
 
-    assertRefused("settings", "no settings", () -> scene.cluster().node(N1).lease(null));
-    assertRefused("maxWait", "no wait", () -> lease.acquire(null));
-    assertRefused("maxWait", "a negative wait", () -> lease.acquire(Duration.ofNanos(-1)));
-    assertRefused("handler", "no handler", () -> lease.onLost(null));
-    assertRefused("name", "no name", () -> inspector.find(null));
-    assertRefused("name", "a blank name", () -> inspector.find(" "));
-    assertRefused("name", "a long name", () -> inspector.watch("n".repeat(513), event -> {}));
-    assertRefused("observer", "no observer", () -> inspector.watch("printer", null));
-    assertRefused("observer", "no observer", () -> inspector.watchAll(null));
-    assertRefused("name", "no name", () -> inspector.revoke(null, 1, "why"));
-    assertRefused("reason", "no reason", () -> inspector.revoke("printer", 1, null));
-    assertRefused("reason", "no reason", () -> inspector.revokeUnsafely("printer", 1, null));
-    assertRefused("reason", "a long one", () -> inspector.revoke("printer", 1, "r".repeat(1_001)));
-    assertRefused("reason", "a line end", () -> inspector.revoke("printer", 1, "why\nERROR"));
+    assertRejected("settings", "no settings", () -> scene.cluster().node(N1).lease(null));
+    assertRejected("maxWait", "no wait", () -> lease.acquire(null));
+    assertRejected("maxWait", "a negative wait", () -> lease.acquire(Duration.ofNanos(-1)));
+    assertRejected("handler", "no handler", () -> lease.onLost(null));
+    assertRejected("name", "no name", () -> inspector.find(null));
+    assertRejected("name", "a blank name", () -> inspector.find(" "));
+    assertRejected("name", "a long name", () -> inspector.watch("n".repeat(513), event -> {}));
+    assertRejected("observer", "no observer", () -> inspector.watch("printer", null));
+    assertRejected("observer", "no observer", () -> inspector.watchAll(null));
+    assertRejected("name", "no name", () -> inspector.revoke(null, 1, "why"));
+    assertRejected("reason", "no reason", () -> inspector.revoke("printer", 1, null));
+    assertRejected("reason", "no reason", () -> inspector.revokeUnsafely("printer", 1, null));
+    assertRejected(
+        "reason", "a long reason", () -> inspector.revoke("printer", 1, "r".repeat(1_001)));
+    assertRejected("reason", "a newline", () -> inspector.revoke("printer", 1, "why\nERROR"));
   }
 
   @Test
@@ -153,7 +154,7 @@ public interface InputRules {
 
     assertThat(bytes(longest)).isEqualTo(512);
     assertThat(bytes(settings.owner())).isEqualTo(256);
-    assertThat(scene.await("an answer", scene.inspector(N2).find(longest)).orElseThrow().owner())
+    assertThat(scene.await("the response", scene.inspector(N2).find(longest)).orElseThrow().owner())
         .isEqualTo(settings.owner());
     scene.release(lease);
   }
@@ -183,24 +184,24 @@ public interface InputRules {
 
     assertThat(leases).allMatch(Lease::checkAlive);
     for (String name : names) {
-      assertThat(scene.await("an answer", scene.inspector(N2).find(name)).orElseThrow().name())
+      assertThat(scene.await("the response", scene.inspector(N2).find(name)).orElseThrow().name())
           .isEqualTo(name);
     }
   }
 
-  /** cases.md, 91: no sum of now and a wait overflows. */
+  /** cases.md, 91: adding the wait to the current time must not overflow. */
   @Test
   @DisplayName("R91 A wait may be unbounded")
   default void waitMayBeEndless() {
     Scene scene = scene();
     Lease holder = scene.held(N1);
     Lease waiter = scene.lease(N2);
-    CompletableFuture<Boolean> answer =
+    CompletableFuture<Boolean> result =
         waiter.acquire(Duration.ofSeconds(Long.MAX_VALUE)).toCompletableFuture();
-    scene.until("it has its place", () -> scene.waiters() == 1);
+    scene.until("the waiter is queued", () -> scene.waiters() == 1);
 
     scene.release(holder);
 
-    assertThat(scene.await("the hand-over", answer)).isTrue();
+    assertThat(scene.await("the hand-over", result)).isTrue();
   }
 }

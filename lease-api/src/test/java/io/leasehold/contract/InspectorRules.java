@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What observers see. */
+/** Rules for reads and watches through an inspector. */
 public interface InspectorRules {
 
   Scene scene();
@@ -71,7 +71,7 @@ public interface InspectorRules {
       Lease lease = scene.held(writer);
       for (String reader : List.of(N3, N1, N2)) {
         assertThat(scene.find(reader).map(LeaseStatus::fencingToken))
-            .as("what %s reads after %s acquired", reader, writer)
+            .as("token read by %s after %s acquired", reader, writer)
             .contains(scene.token(lease));
       }
       scene.release(lease);
@@ -87,14 +87,14 @@ public interface InspectorRules {
     Scene scene = scene();
     String name = scene.name();
     try (Events events = Events.of(scene.inspector(N3), name)) {
-      scene.until("the state is told", () -> events.count() == 1);
+      scene.until("the initial state", () -> events.count() == 1);
       Lease first = scene.held(N1, "a");
       long firstToken = scene.token(first);
       scene.release(first);
       Lease second = scene.held(N2, "b");
       long secondToken = scene.token(second);
       scene.revoke(N1, second);
-      scene.until("the changes are told", () -> events.count() >= 5);
+      scene.until("all change events", () -> events.count() >= 5);
 
       assertThat(events.seen().subList(0, 5))
           .containsExactly(
@@ -121,11 +121,11 @@ public interface InspectorRules {
 
     try (Events one = Events.of(scene.inspector(N2), name);
         Events all = Events.ofAll(scene.inspector(N2))) {
-      scene.until("one is told", () -> one.count() == 1);
-      scene.until("all are told", () -> all.has(Kind.CURRENT, name));
+      scene.until("the single watch's initial state", () -> one.count() == 1);
+      scene.until("the global watch's initial state", () -> all.has(Kind.CURRENT, name));
       scene.release(lease);
-      scene.until("one sees the release", () -> one.has(Kind.RELEASED, name));
-      scene.until("all see the release", () -> all.has(Kind.RELEASED, name));
+      scene.until("the single watch's release event", () -> one.has(Kind.RELEASED, name));
+      scene.until("the global watch's release event", () -> all.has(Kind.RELEASED, name));
 
       assertThat(one.seen()).hasSize(2).startsWith(current);
       assertThat(all.seen()).contains(current);
@@ -147,12 +147,12 @@ public interface InspectorRules {
                   throw new IllegalStateException("an observer of the contract kit throws");
                 });
     Events events = Events.of(scene.inspector(N2), scene.name());
-    scene.until("the state is told", () -> closed.count() == 1 && events.count() == 1);
+    scene.until("the initial state", () -> closed.count() == 1 && events.count() == 1);
 
     closed.close();
     closed.close();
     scene.held(N1);
-    scene.until("the grant is told", () -> events.count() == 2);
+    scene.until("the grant event", () -> events.count() == 2);
     scene.settle();
     thrower.close();
     events.close();
@@ -168,7 +168,7 @@ public interface InspectorRules {
     scene.require(Capability.DISCONNECT);
     Lease lease = scene.held(N1, "a");
     try (Events events = Events.of(scene.inspector(N3), scene.name())) {
-      scene.until("the state is told", () -> events.count() == 1);
+      scene.until("the initial state", () -> events.count() == 1);
 
       scene.cluster().disconnect(N3);
       scene.release(lease);

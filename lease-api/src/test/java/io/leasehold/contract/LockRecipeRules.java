@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Semaphores, read-write leases and scopes of several names. */
+/** Rules for semaphores, read-write leases and scopes of several names. */
 public interface LockRecipeRules {
 
   Scene scene();

@@ -111,7 +111,7 @@ final class LockRecipes {
             stored(suffix).stream().filter(lease -> !lease.name().endsWith("-")).count() == count);
   }
 
-  /** Revokes a lease and waits until its holder has given it up. */
+  /** Revokes a lease and waits until its holder has released it. */
   void revoke(String suffix) {
     LeaseStatus held = stored(suffix).get(0);
     var revoked = scene.inspector(N3).revoke(held.name(), held.fencingToken(), "contract test");

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the handlers of {@link Lease#onLost} are told, and what they may do. Losses are caused by
- * revocation here, since every subject can be asked for that.
+ * Rules for {@link Lease#onLost} handlers: when they are called and what they may do. These rules
+ * cause losses by revocation, which needs no fault injection.
  */
 public interface LossRules {
 
@@ -35,7 +35,7 @@ public interface LossRules {
     Losses second = Losses.of(lease);
 
     scene.revoke(N2, lease);
-    scene.until("both are told", () -> first.count() > 0 && second.count() > 0);
+    scene.until("both handlers are notified", () -> first.count() > 0 && second.count() > 0);
     scene.settle();
 
     first.assertOnce(lease, token, LeaseLost.Reason.REVOKED);
@@ -73,11 +73,11 @@ public interface LossRules {
     Losses losses = Losses.of(lease);
 
     scene.revoke(N2, lease);
-    scene.until("the first loss is told", () -> losses.count() == 1 && thrown.get() == 1);
-    scene.until("it is free", () -> scene.acquired(lease));
+    scene.until("the first loss is reported", () -> losses.count() == 1 && thrown.get() == 1);
+    scene.until("the lease is free", () -> scene.acquired(lease));
     scene.revoke(N2, lease);
 
-    scene.until("the second loss is told", () -> losses.count() == 2 && thrown.get() == 2);
+    scene.until("the second loss is reported", () -> losses.count() == 2 && thrown.get() == 2);
   }
 
   /** cases.md, 34: the set of handlers changes while they are called. */
@@ -86,15 +86,15 @@ public interface LossRules {
   default void handlerMayChangeTheHandlers() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
-    AtomicInteger itself = new AtomicInteger();
+    AtomicInteger calls = new AtomicInteger();
     Losses other = Losses.of(lease);
     List<Losses> added = new CopyOnWriteArrayList<>();
-    List<Subscription> itsOwn = new CopyOnWriteArrayList<>();
-    itsOwn.add(
+    List<Subscription> ownSubscription = new CopyOnWriteArrayList<>();
+    ownSubscription.add(
         lease.onLost(
             lost -> {
-              itself.incrementAndGet();
-              itsOwn.forEach(Subscription::close);
+              calls.incrementAndGet();
+              ownSubscription.forEach(Subscription::close);
               other.unsubscribe();
               added.add(Losses.of(lease));
             }));
@@ -103,7 +103,7 @@ public interface LossRules {
     scene.until("the handler ran", () -> added.size() == 1);
     scene.settle();
 
-    assertThat(itself).hasValue(1);
+    assertThat(calls).hasValue(1);
     assertThat(other.count()).isLessThanOrEqualTo(1);
     added.get(0).assertNone();
   }
@@ -146,7 +146,7 @@ public interface LossRules {
     assertThat(released).hasSize(1);
   }
 
-  /** cases.md, 37. If it hangs, handlers run on a thread that the answer needs. */
+  /** cases.md, 37. If this hangs, handlers run on a thread that must deliver the response. */
   @Test
   @DisplayName("R27 A handler may block on an acquire")
   default void handlerMayBlock() {
@@ -155,18 +155,20 @@ public interface LossRules {
     Lease lease = scene.held(N1);
     Lease other =
         scene.cluster().node(N1).lease(scene.settings(N1).withName(scene.name() + "/other"));
-    List<Boolean> answers = new CopyOnWriteArrayList<>();
+    List<Boolean> results = new CopyOnWriteArrayList<>();
     Subscription unusedBlocker =
-        lease.onLost(lost -> answers.add(other.acquire().toCompletableFuture().join()));
+        lease.onLost(lost -> results.add(other.acquire().toCompletableFuture().join()));
 
     scene.revoke(N2, lease);
 
-    scene.until("the handler has waited", () -> answers.size() == 1);
-    assertThat(answers).containsExactly(true);
+    scene.until("the handler has waited", () -> results.size() == 1);
+    assertThat(results).containsExactly(true);
     assertThat(other.checkAlive()).isTrue();
   }
 
-  /** cases.md, 37. If it hangs, stages complete on a thread that the next answer needs. */
+  /**
+   * cases.md, 37. If this hangs, stages complete on a thread that must deliver the next response.
+   */
   @Test
   @DisplayName("R28 A dependent stage may block on another acquire")
   default void completionMayBlock() {
@@ -184,7 +186,7 @@ public interface LossRules {
     assertThat(other.checkAlive()).isTrue();
   }
 
-  /** cases.md, 32: whoever comes late asks {@link Lease#checkAlive}. */
+  /** cases.md, 32: a caller that registers late must check {@link Lease#checkAlive}. */
   @Test
   @DisplayName("R29 A handler is not notified of earlier losses")
   default void lateHandlerIsNotTold() {
@@ -193,7 +195,7 @@ public interface LossRules {
     Losses early = Losses.of(lease);
 
     scene.revoke(N2, lease);
-    scene.until("the loss is told", () -> early.count() == 1);
+    scene.until("the loss is reported", () -> early.count() == 1);
     Losses late = Losses.of(lease);
     scene.settle();
 
@@ -206,16 +208,16 @@ public interface LossRules {
   default void unsubscribedHandlerIsNotTold() {
     Scene scene = scene();
     Lease lease = scene.held(N1);
-    Losses gone = Losses.of(lease);
-    Losses there = Losses.of(lease);
+    Losses removed = Losses.of(lease);
+    Losses remaining = Losses.of(lease);
 
-    gone.unsubscribe();
-    gone.unsubscribe();
+    removed.unsubscribe();
+    removed.unsubscribe();
     scene.revoke(N2, lease);
-    scene.until("the other one is told", () -> there.count() == 1);
+    scene.until("the remaining handler is notified", () -> remaining.count() == 1);
     scene.settle();
 
-    gone.assertNone();
+    removed.assertNone();
   }
 
   @Test
@@ -227,11 +229,11 @@ public interface LossRules {
     Losses losses = Losses.of(lease);
 
     scene.revoke(N2, lease);
-    scene.until("the first loss is told", () -> losses.count() == 1);
-    scene.until("it is free", () -> scene.acquired(lease));
+    scene.until("the first loss is reported", () -> losses.count() == 1);
+    scene.until("the lease is free", () -> scene.acquired(lease));
     long second = scene.token(lease);
     scene.revoke(N2, lease);
-    scene.until("the second loss is told", () -> losses.count() == 2);
+    scene.until("the second loss is reported", () -> losses.count() == 2);
     scene.settle();
 
     assertThat(losses.seen())
@@ -252,7 +254,7 @@ public interface LossRules {
     Losses otherNode = Losses.of(scene.lease(N2, "a"));
 
     scene.revoke(N2, lease);
-    scene.until("the other handle's handler is told", () -> sameHold.count() == 1);
+    scene.until("the other handle's handler is notified", () -> sameHold.count() == 1);
     scene.settle();
 
     sameHold.assertOnce(lease, token, LeaseLost.Reason.REVOKED);
@@ -275,7 +277,7 @@ public interface LossRules {
                   CompletableFuture.supplyAsync(
                       () -> {
                         lease.onLost(ignored -> {}).close();
-                        CompletionStage<Boolean> unusedAnswer = lease.acquire();
+                        CompletionStage<Boolean> unusedResult = lease.acquire();
                         CompletionStage<Void> unusedEnd = lease.release();
                         return lease.remaining().isZero();
                       });

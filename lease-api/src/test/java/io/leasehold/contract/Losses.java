@@ -8,10 +8,7 @@ import io.leasehold.Subscription;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/**
- * A handler that writes down what it is told, and whether the lease still looked alive then. Safe
- * for many threads.
- */
+/** Records a lease's losses, and the result of {@code checkAlive} at each. Thread-safe. */
 public final class Losses {
 
   private final List<LeaseLost> seen = new CopyOnWriteArrayList<>();
@@ -27,27 +24,27 @@ public final class Losses {
             });
   }
 
-  /** Begins to write down the losses of a lease. */
+  /** Starts recording the losses of a lease. */
   public static Losses of(Lease lease) {
     return new Losses(lease);
   }
 
-  /** Returns how many losses were told. */
+  /** Returns the number of recorded losses. */
   public int count() {
     return seen.size();
   }
 
-  /** Returns what was told, in order. */
+  /** Returns the recorded losses, in order. */
   public List<LeaseLost> seen() {
     return List.copyOf(seen);
   }
 
-  /** Ends the registration. */
+  /** Removes the loss handler. */
   public void unsubscribe() {
     subscription.close();
   }
 
-  /** Asserts that one loss was told, of this hold, with one of these reasons. */
+  /** Asserts that exactly one loss was reported, with this token and one of these reasons. */
   public void assertOnce(Lease lease, long token, LeaseLost.Reason... reasons) {
     assertThat(seen).as("losses of %s", lease.settings().name()).hasSize(1);
     LeaseLost lost = seen.get(0);
@@ -59,7 +56,7 @@ public final class Losses {
     assertThat(aliveInside).as("checkAlive inside the handler").containsExactly(false);
   }
 
-  /** Asserts that nothing was told. */
+  /** Asserts that no loss was reported. */
   public void assertNone() {
     assertThat(seen).as("losses").isEmpty();
   }

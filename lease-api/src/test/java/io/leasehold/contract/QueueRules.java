@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Waiting for a lease. */
+/** Rules for waiting in a lease's queue. */
 public interface QueueRules {
 
   Scene scene();
@@ -37,17 +37,17 @@ public interface QueueRules {
     Lease holder = scene.held(N1);
     long before = scene.token(holder);
     Lease waiter = scene.lease(N2);
-    CompletableFuture<Boolean> answer = scene.queued(waiter, 1);
+    CompletableFuture<Boolean> result = scene.queued(waiter, 1);
 
     long start = scene.cluster().time().nanos();
     scene.release(holder);
-    boolean granted = scene.await("the hand-over", answer);
+    boolean granted = scene.await("the hand-over", result);
     Duration handedOverAfter = scene.since(start);
 
     assertThat(granted).isTrue();
     assertThat(handedOverAfter).as("not by expiry").isLessThan(scene.ttl());
     assertThat(scene.token(waiter)).isGreaterThan(before);
-    scene.always(scene.ttls(1.5), "the waiter keeps it", waiter::checkAlive);
+    scene.always(scene.ttls(1.5), "the waiter keeps the lease", waiter::checkAlive);
   }
 
   @Test
@@ -56,7 +56,7 @@ public interface QueueRules {
     Scene scene = scene();
     Lease holder = scene.held(N1);
     List<Lease> waiters = List.of(scene.lease(N2, "b"), scene.lease(N3, "c"), scene.lease(N2, "d"));
-    List<CompletableFuture<Boolean>> answers =
+    List<CompletableFuture<Boolean>> results =
         List.of(
             scene.queued(waiters.get(0), 1),
             scene.queued(waiters.get(1), 2),
@@ -65,11 +65,11 @@ public interface QueueRules {
     Lease current = holder;
     for (int place = 0; place < waiters.size(); place++) {
       scene.release(current);
-      assertThat(scene.await("the next in the queue", answers.get(place))).isTrue();
+      assertThat(scene.await("the next waiter's grant", results.get(place))).isTrue();
       current = waiters.get(place);
 
       assertThat(current.checkAlive()).isTrue();
-      assertThat(answers.subList(place + 1, answers.size())).noneMatch(CompletableFuture::isDone);
+      assertThat(results.subList(place + 1, results.size())).noneMatch(CompletableFuture::isDone);
     }
   }
 
@@ -98,7 +98,7 @@ public interface QueueRules {
     Scene scene = scene();
     Lease holder = scene.held(N1);
 
-    boolean granted = scene.await("the answer", scene.lease(N2).acquire(Duration.ZERO));
+    boolean granted = scene.await("the acquire", scene.lease(N2).acquire(Duration.ZERO));
 
     assertThat(granted).isFalse();
     assertThat(scene.waiters()).isZero();
@@ -111,18 +111,18 @@ public interface QueueRules {
     Scene scene = scene();
     Lease holder = scene.held(N1);
     Lease waiter = scene.lease(N2);
-    CompletableFuture<Boolean> answer = scene.queued(waiter, 1);
+    CompletableFuture<Boolean> result = scene.queued(waiter, 1);
 
-    answer.cancel(true);
-    scene.until("the queue is left", () -> scene.waiters() == 0);
+    result.cancel(true);
+    scene.until("the queue is empty", () -> scene.waiters() == 0);
     scene.release(holder);
 
     assertThat(scene.isHeld(N1)).isFalse();
     assertThat(waiter.checkAlive()).isFalse();
-    assertThat(scene.acquired(waiter)).as("the handle is as good as new").isTrue();
+    assertThat(scene.acquired(waiter)).as("the handle is reusable").isTrue();
   }
 
-  /** cases.md, 41, 57: whichever comes first, the grant or the cancellation. */
+  /** cases.md, 41, 57: the grant and the cancellation may occur in either order. */
   @Test
   @DisplayName("R40 A grant to a cancelled acquire is released")
   default void cancelledGrantIsGivenBack() {
@@ -130,8 +130,8 @@ public interface QueueRules {
     Lease lease = scene.lease(N1);
 
     for (int round = 0; round < Math.min(20, scene.cluster().rounds()); round++) {
-      CompletableFuture<Boolean> answer = lease.acquire().toCompletableFuture();
-      boolean cancelled = answer.cancel(true);
+      CompletableFuture<Boolean> result = lease.acquire().toCompletableFuture();
+      boolean cancelled = result.cancel(true);
       if (cancelled) {
         scene.until("nothing stays held", () -> !scene.isHeld(N2));
       }
@@ -141,7 +141,9 @@ public interface QueueRules {
     }
   }
 
-  /** cases.md, 59: a second acquire confirms what the first has left, and may be left as well. */
+  /**
+   * cases.md, 59: a second acquire confirms the grant of a cancelled one, and may be cancelled too.
+   */
   @Test
   @DisplayName("R96 A shared grant is released only after all its callers have cancelled")
   default void grantIsGivenBackOnceAllHaveLeft() {
@@ -149,17 +151,17 @@ public interface QueueRules {
     Lease lease = scene.lease(N1);
 
     for (int round = 0; round < Math.min(20, scene.cluster().rounds()); round++) {
-      boolean firstLeft = lease.acquire().toCompletableFuture().cancel(true);
-      boolean secondLeft = lease.acquire().toCompletableFuture().cancel(true);
-      if (firstLeft && secondLeft) {
+      boolean firstCancelled = lease.acquire().toCompletableFuture().cancel(true);
+      boolean secondCancelled = lease.acquire().toCompletableFuture().cancel(true);
+      if (firstCancelled && secondCancelled) {
         scene.until("nothing stays held", () -> !scene.isHeld(N2));
       }
-      assertThat(lease.checkAlive()).isEqualTo(!(firstLeft && secondLeft));
+      assertThat(lease.checkAlive()).isEqualTo(!(firstCancelled && secondCancelled));
       scene.release(lease);
 
-      boolean unusedLeft = lease.acquire().toCompletableFuture().cancel(true);
+      boolean unusedCancelled = lease.acquire().toCompletableFuture().cancel(true);
       assertThat(scene.acquired(lease)).isTrue();
-      assertThat(scene.isHeld(N2)).as("after it was told so").isTrue();
+      assertThat(scene.isHeld(N2)).as("held after a successful acquire").isTrue();
       assertThat(lease.checkAlive()).isTrue();
       scene.release(lease);
     }
@@ -180,10 +182,10 @@ public interface QueueRules {
     first.cancel(true);
     leaving.cancel(true);
     leavingToo.cancel(true);
-    scene.until("only one waits", () -> scene.waiters() == 1);
+    scene.until("one waiter remains", () -> scene.waiters() == 1);
     scene.release(holder);
 
-    assertThat(scene.await("the caller that stayed", second)).isTrue();
+    assertThat(scene.await("the remaining caller's grant", second)).isTrue();
     assertThat(waiter.checkAlive()).isTrue();
     assertThat(behind.checkAlive()).isFalse();
   }
@@ -194,11 +196,11 @@ public interface QueueRules {
     Scene scene = scene();
     Lease holder = scene.held(N1);
     Lease waiter = scene.lease(N2);
-    CompletableFuture<Boolean> answer = scene.queued(waiter, 1);
+    CompletableFuture<Boolean> result = scene.queued(waiter, 1);
 
     scene.release(waiter);
 
-    assertThat(scene.await("the acquire", answer)).isFalse();
+    assertThat(scene.await("the acquire", result)).isFalse();
     assertThat(scene.waiters()).isZero();
     assertThat(holder.checkAlive()).isTrue();
     scene.release(holder);
@@ -211,16 +213,16 @@ public interface QueueRules {
     Scene scene = scene();
     Lease holder = scene.held(N1);
     Lease waiter = scene.lease(N2);
-    CompletableFuture<Boolean> answer = scene.queued(waiter, 1);
+    CompletableFuture<Boolean> result = scene.queued(waiter, 1);
 
     scene.revoke(N3, holder);
 
-    assertThat(scene.await("the hand-over", answer)).isTrue();
+    assertThat(scene.await("the hand-over", result)).isTrue();
     assertThat(waiter.checkAlive()).isTrue();
     assertThat(holder.checkAlive()).isFalse();
   }
 
-  /** cases.md, 67, 109: what was given up leaves nothing behind. */
+  /** cases.md, 67, 109. */
   @Test
   @DisplayName("R44 Abandoned waits leave no state in the store")
   default void givenUpWaitsLeaveNothing() {
@@ -230,14 +232,14 @@ public interface QueueRules {
 
     for (int round = 0; round < scene.cluster().rounds(); round++) {
       if (round % 2 == 0) {
-        CompletionStage<Boolean> answer = waiter.acquire(Duration.ofMillis(1));
-        assertThat(scene.await("the end of the wait", answer)).isFalse();
+        CompletionStage<Boolean> result = waiter.acquire(Duration.ofMillis(1));
+        assertThat(scene.await("the end of the wait", result)).isFalse();
       } else {
         waiter.acquire(scene.ttl()).toCompletableFuture().cancel(true);
       }
     }
 
-    scene.until("nobody waits", () -> scene.waiters() == 0);
+    scene.until("the queue is empty", () -> scene.waiters() == 0);
     assertThat(holder.checkAlive()).isTrue();
     scene.release(holder);
     scene.until("the lease is free", () -> !scene.isHeld(N1));

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The same owner in a newer process. */
+/** Rules for reclaim, in which a newer process of the same owner takes over a lease. */
 public interface ReclaimRules {
 
   Scene scene();
@@ -34,16 +34,16 @@ public interface ReclaimRules {
     assertThat(scene.acquired(former)).as("confirmed, so renewed after the start").isTrue();
     scene.cluster().crash(N1);
     Lease again = scene.lease(N1, "a");
-    boolean atOnce = scene.acquired(again);
+    boolean immediate = scene.acquired(again);
     boolean later = scene.await("the takeover", again.acquire(scene.ttls(20)));
 
-    assertThat(atOnce).isFalse();
+    assertThat(immediate).isFalse();
     assertThat(later).isTrue();
     assertThat(scene.since(start)).isGreaterThanOrEqualTo(scene.ttl());
     assertThat(scene.token(again)).isGreaterThan(before);
   }
 
-  /** cases.md, 31: the new incarnation gets a new token, and the old one is told. */
+  /** cases.md, 31: the new process gets a new token, and the old process is notified. */
   @Test
   @DisplayName("R71 With reclaim, a restarted owner takes over immediately")
   default void reclaimTakesOverAtOnce() {
@@ -56,7 +56,7 @@ public interface ReclaimRules {
     Lease newer = reclaiming(scene, N2, "a");
 
     boolean granted = scene.acquired(newer);
-    scene.until("the older process is told", () -> losses.count() > 0);
+    scene.until("the older process is notified", () -> losses.count() > 0);
     scene.settle();
 
     assertThat(granted).isTrue();
@@ -104,15 +104,15 @@ public interface ReclaimRules {
     scene.held(N1, "a");
     scene.restart(N2);
     Lease waiter = scene.lease(N3, "b");
-    CompletableFuture<Boolean> answer = scene.queued(waiter, 1);
+    CompletableFuture<Boolean> result = scene.queued(waiter, 1);
     Lease newer = reclaiming(scene, N2, "a");
 
     assertThat(scene.acquired(newer)).isTrue();
     scene.settle();
-    assertThat(answer).isNotDone();
+    assertThat(result).isNotDone();
     scene.release(newer);
 
-    assertThat(scene.await("the waiter's turn", answer)).isTrue();
+    assertThat(scene.await("the waiter's turn", result)).isTrue();
     assertThat(waiter.checkAlive()).isTrue();
   }
 }

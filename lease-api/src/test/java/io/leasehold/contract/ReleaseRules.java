@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Giving a lease up. */
+/** Rules for releasing leases. */
 public interface ReleaseRules {
 
   Scene scene();
@@ -131,8 +131,8 @@ public interface ReleaseRules {
     CompletionStage<Boolean> first = lease.acquire();
     CompletionStage<Void> released = lease.release();
     CompletionStage<Boolean> second = lease.acquire();
-    CompletableFuture<Boolean> firstAnswer = first.toCompletableFuture();
-    scene.until("the first acquire ends", firstAnswer::isDone);
+    CompletableFuture<Boolean> firstResult = first.toCompletableFuture();
+    scene.until("the first acquire ends", firstResult::isDone);
     scene.await("the release", released);
     boolean granted = scene.await("the second acquire", second);
     scene.settle();
@@ -162,7 +162,7 @@ public interface ReleaseRules {
     assertThat(scene.isHeld(N2)).isFalse();
   }
 
-  /** cases.md, 38, 41, 59: at whichever step a call is cancelled. If it fails, replay the seed. */
+  /** cases.md, 38, 41, 59: a call may be cancelled at any step. Replay a failure with its seed. */
   @Test
   @DisplayName("R20 No order of acquires, releases and cancellations leaks a grant")
   default void nothingStaysHeldAfterRandomCalls() {
@@ -170,17 +170,17 @@ public interface ReleaseRules {
     long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     List<Lease> leases = List.of(scene.lease(N1), scene.lease(N2));
-    List<CompletableFuture<Boolean>> answers = new ArrayList<>();
+    List<CompletableFuture<Boolean>> results = new ArrayList<>();
 
     for (int round = 0; round < scene.cluster().rounds(); round++) {
       Lease lease = leases.get(random.nextInt(leases.size()));
       switch (random.nextInt(5)) {
-        case 0 -> answers.add(lease.acquire().toCompletableFuture());
-        case 1 -> answers.add(lease.acquire(scene.ttls(0.1)).toCompletableFuture());
+        case 0 -> results.add(lease.acquire().toCompletableFuture());
+        case 1 -> results.add(lease.acquire(scene.ttls(0.1)).toCompletableFuture());
         case 2 -> {
-          CompletionStage<Void> unusedForItIsAwaitedInTheEnd = lease.release();
+          CompletionStage<Void> unusedRelease = lease.release();
         }
-        case 3 -> answers.forEach(answer -> answer.cancel(true));
+        case 3 -> results.forEach(result -> result.cancel(true));
         default -> scene.advance(Duration.ofMillis(random.nextInt(5)));
       }
       assertThat(leases.stream().filter(Lease::checkAlive).count())
@@ -189,7 +189,7 @@ public interface ReleaseRules {
     }
     leases.forEach(scene::release);
 
-    scene.until("every acquire ends", () -> answers.stream().allMatch(CompletableFuture::isDone));
+    scene.until("every acquire ends", () -> results.stream().allMatch(CompletableFuture::isDone));
     assertThat(leases).noneMatch(Lease::checkAlive);
     scene.until("the lease is free", () -> !scene.isHeld(N1));
   }

@@ -15,12 +15,12 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What operators may do. */
+/** Rules for revocation by an operator. */
 public interface RevokeRules {
 
   Scene scene();
 
-  /** cases.md, 14, 53, 104: no silent re-creation by a renewal. */
+  /** cases.md, 14, 53, 104: a renewal must not re-create a revoked lease. */
   @Test
   @DisplayName("R82 A revoked holder is notified and releases the lease")
   default void revokedHolderIsTold() {
@@ -33,8 +33,8 @@ public interface RevokeRules {
     scene.revoke(N2, holder);
     scene.until("the lease is free", () -> scene.find(N3).isEmpty());
     Duration freeAfter = scene.since(start);
-    scene.until("the handler is told", () -> losses.count() > 0);
-    scene.always(scene.ttls(0.5), "it stays free", () -> scene.find(N3).isEmpty());
+    scene.until("the handler is notified", () -> losses.count() > 0);
+    scene.always(scene.ttls(0.5), "the lease stays free", () -> scene.find(N3).isEmpty());
 
     assertThat(freeAfter).as("not by expiry").isLessThan(scene.ttl());
     losses.assertOnce(holder, token, LeaseLost.Reason.REVOKED);
@@ -49,7 +49,7 @@ public interface RevokeRules {
     long token = scene.token(holder);
 
     scene.revoke(N2, holder);
-    scene.until("it can be acquired", () -> scene.acquired(holder));
+    scene.until("the lease is acquired again", () -> scene.acquired(holder));
 
     assertThat(scene.token(holder)).isGreaterThan(token);
   }
@@ -64,12 +64,13 @@ public interface RevokeRules {
     Losses losses = Losses.of(holder);
 
     boolean safely =
-        scene.await("an answer", scene.inspector(N2).revoke(scene.name(), token + 1, "wrong"));
+        scene.await("the response", scene.inspector(N2).revoke(scene.name(), token + 1, "wrong"));
     boolean unsafely =
         scene.await(
-            "an answer", scene.inspector(N2).revokeUnsafely(scene.name(), token - 1, "wrong"));
+            "the response", scene.inspector(N2).revokeUnsafely(scene.name(), token - 1, "wrong"));
     boolean nothing =
-        scene.await("an answer", scene.inspector(N2).revoke(scene.name() + "/no", token, "free"));
+        scene.await(
+            "the response", scene.inspector(N2).revoke(scene.name() + "/no", token, "free"));
     scene.settle();
 
     assertThat(safely).isFalse();
@@ -92,21 +93,21 @@ public interface RevokeRules {
 
     scene.cluster().disconnect(N1);
     CompletionStage<Boolean> revoked =
-        scene.inspector(N2).revoke(scene.name(), token, "to see whether it is safe");
+        scene.inspector(N2).revoke(scene.name(), token, "contract test");
     assertThat(scene.await("the revocation", revoked)).isTrue();
     assertThat(scene.find(N3).map(LeaseStatus::revoked)).contains(true);
-    CompletableFuture<Boolean> answer = contender.acquire(scene.ttls(20)).toCompletableFuture();
+    CompletableFuture<Boolean> result = contender.acquire(scene.ttls(20)).toCompletableFuture();
     scene.until(
         "the contender is granted",
         () -> {
           assertThat(Scene.notBoth(contender, holder)).isTrue();
-          return answer.isDone();
+          return result.isDone();
         });
     scene.cluster().reconnect(N1);
-    scene.until("the handler is told", () -> losses.count() > 0);
+    scene.until("the handler is notified", () -> losses.count() > 0);
     scene.settle();
 
-    assertThat(answer.join()).isTrue();
+    assertThat(result.join()).isTrue();
     assertThat(contender.checkAlive()).isTrue();
     losses.assertOnce(holder, token, LeaseLost.Reason.UNREACHABLE, LeaseLost.Reason.REVOKED);
   }
@@ -121,10 +122,10 @@ public interface RevokeRules {
     Lease contender = scene.lease(N2);
 
     CompletionStage<Boolean> revoked =
-        scene.inspector(N2).revokeUnsafely(scene.name(), token, "to see whether it is fast");
+        scene.inspector(N2).revokeUnsafely(scene.name(), token, "contract test");
     assertThat(scene.await("the revocation", revoked)).isTrue();
     assertThat(scene.acquired(contender)).isTrue();
-    scene.until("the handler is told", () -> losses.count() > 0);
+    scene.until("the handler is notified", () -> losses.count() > 0);
     scene.settle();
 
     assertThat(scene.token(contender)).isGreaterThan(token);

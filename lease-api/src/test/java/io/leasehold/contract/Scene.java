@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * What one rule plays on: a cluster, a lease name of its own, and waiting that works for virtual
- * and for real time. Confined to the test's thread.
+ * The fixture of one rule: a cluster, a unique lease name, and waits that work in virtual and real
+ * time. Confined to the test's thread.
  */
 public final class Scene {
 
-  /** The nodes. */
+  /** The node names. */
   public static final String N1 = "n1";
 
   public static final String N2 = "n2";
@@ -34,7 +34,7 @@ public final class Scene {
 
   private static final AtomicLong SCENES = new AtomicLong();
   private static final Duration FIRST_STEP = Duration.ofMillis(1);
-  private static final Duration PATIENCE_MIN = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT_MIN = Duration.ofSeconds(10);
 
   private final ContractCluster cluster;
   private final SceneTimer timer;
@@ -44,13 +44,13 @@ public final class Scene {
           + "-"
           + SCENES.incrementAndGet();
 
-  /** A rule's play on a cluster; for subjects that are put to a part of the rules only. */
+  /** Creates a fixture. Call this directly to test a backend against only some of the rules. */
   public Scene(ContractCluster cluster) {
     this.cluster = cluster;
     this.timer = new SceneTimer(() -> cluster.time().nanos());
   }
 
-  /** Returns the subject. */
+  /** Returns the backend under test. */
   public ContractCluster cluster() {
     return cluster;
   }
@@ -60,7 +60,7 @@ public final class Scene {
     return timer;
   }
 
-  /** Aborts the rule when the subject cannot do what it needs. */
+  /** Aborts the rule if the backend lacks the capability. */
   public void require(Capability capability) {
     Assumptions.assumeTrue(
         cluster.capabilities().contains(capability), "this subject has no " + capability);
@@ -71,7 +71,7 @@ public final class Scene {
     return name;
   }
 
-  /** Returns the time to live that {@link #settings} have. */
+  /** Returns the TTL used by {@link #settings}. */
   public Duration ttl() {
     return cluster.ttl();
   }
@@ -81,7 +81,7 @@ public final class Scene {
     return Duration.ofNanos((long) (ttl().toNanos() * factor));
   }
 
-  /** Returns settings for this rule's lease that are refused at once by another holder. */
+  /** Returns settings for this rule's lease, with a single attempt per acquire. */
   public LeaseSettings settings(String owner) {
     return LeaseSettings.of(name, owner, ttl()).withAcquireRetries(1);
   }
@@ -114,12 +114,12 @@ public final class Scene {
     return token(lease);
   }
 
-  /** Acquires without queueing and returns the answer. */
+  /** Acquires without queueing and returns whether the lease was granted. */
   public boolean acquired(Lease lease) {
-    return await("the answer to acquire", lease.acquire());
+    return await("the acquire", lease.acquire());
   }
 
-  /** Releases and waits for the end of it. */
+  /** Releases a lease and waits for completion. */
   public void release(Lease lease) {
     await("the release", lease.release());
   }
@@ -129,7 +129,7 @@ public final class Scene {
     return lease.fencingToken().orElseThrow(() -> new AssertionError("held without a token"));
   }
 
-  /** Returns a node's view of the store; aborts the rule when the subject has none. */
+  /** Returns a node's inspector; aborts the rule if the backend has none. */
   public LeaseInspector inspector(String node) {
     require(Capability.INSPECTOR);
     return cluster.node(node).inspector();
@@ -137,7 +137,7 @@ public final class Scene {
 
   /** Reads this rule's lease. */
   public Optional<LeaseStatus> find(String node) {
-    return await("the inspector's answer", inspector(node).find(name));
+    return await("the inspector's response", inspector(node).find(name));
   }
 
   /** Returns whether the store has a holder for this rule's lease. */
@@ -145,33 +145,33 @@ public final class Scene {
     return cluster.isHeldInStore(name).orElseGet(() -> find(node).isPresent());
   }
 
-  /** Returns how many wait for this rule's lease, as the store has it. */
+  /** Returns the number of waiters that the store reports for this rule's lease. */
   public int waiters() {
     return find(N1).map(LeaseStatus::waiters).orElse(0);
   }
 
-  /** Queues for this rule's lease, and waits until the store has it, so that the order is known. */
+  /** Queues for this rule's lease and waits until the store lists the waiter, to fix the order. */
   public CompletableFuture<Boolean> queued(Lease lease, int place) {
-    CompletableFuture<Boolean> answer = lease.acquire(ttls(20)).toCompletableFuture();
-    until(lease.settings().owner() + " has place " + place, () -> waiters() >= place);
-    return answer;
+    CompletableFuture<Boolean> result = lease.acquire(ttls(20)).toCompletableFuture();
+    until(lease.settings().owner() + " is queued at position " + place, () -> waiters() >= place);
+    return result;
   }
 
   /** Waits until an acquire has ended, and asserts that it did not succeed. */
-  public void assertNotGranted(CompletableFuture<Boolean> answer) {
-    until("the acquire ends", answer::isDone);
-    assertThat(answer.isCompletedExceptionally() || !answer.join()).as("not granted").isTrue();
+  public void assertNotGranted(CompletableFuture<Boolean> result) {
+    until("the acquire ends", result::isDone);
+    assertThat(result.isCompletedExceptionally() || !result.join()).as("not granted").isTrue();
   }
 
-  /** Starts a node again, so that its session is newer than every other. */
+  /** Restarts a node, so that its session is newer than all others. */
   public void restart(String node) {
     cluster.close(node);
-    LeaseProvider unusedYet = cluster.node(node);
+    LeaseProvider unusedProvider = cluster.node(node);
   }
 
   /**
-   * Whether at most one of two handles is alive. The later holder has to be read first: if both
-   * answers are true then, both were alive at the moment of the second reading.
+   * Returns whether at most one of two handles is alive. The later holder must be checked first:
+   * two positive checks then prove that both were alive at the time of the second check.
    */
   public static boolean notBoth(Lease later, Lease earlier) {
     boolean laterAlive = later.checkAlive();
@@ -179,57 +179,57 @@ public final class Scene {
     return !(laterAlive && earlierAlive);
   }
 
-  /** Ends the hold of a lease as an operator would, and waits until its handle says so. */
+  /** Revokes a lease and waits until its handle no longer holds the revoked token. */
   public void revoke(String operatorsNode, Lease lease) {
     long token = token(lease);
     CompletionStage<Boolean> revoked =
-        inspector(operatorsNode).revoke(lease.settings().name(), token, "the contract asks for it");
+        inspector(operatorsNode).revoke(lease.settings().name(), token, "contract test");
     assertThat(await("the revocation", revoked)).as("revoked").isTrue();
-    until("the holder hears of its revocation", () -> !holds(lease, token));
+    until("the holder detects the revocation", () -> !holds(lease, token));
   }
 
-  /** Returns whether a lease is alive with this very token. */
+  /** Returns whether a lease is alive with exactly this token. */
   public boolean holds(Lease lease, long token) {
     return lease.fencingToken().equals(OptionalLong.of(token));
   }
 
-  /** Lets time pass. */
+  /** Advances the cluster's time and runs the timer tasks that are due. */
   public void advance(Duration duration) {
     cluster.advance(duration);
     timer.runDue();
   }
 
-  /** Lets news and callbacks arrive: a tenth of the ttl. */
+  /** Advances time by a tenth of the TTL, so that events and callbacks are delivered. */
   public void settle() {
     advance(ttls(0.1));
   }
 
-  /** Waits for a stage and returns its result; fails with its failure. */
-  public <T> T await(String what, CompletionStage<T> stage) {
+  /** Waits for a stage and returns its result; throws if the stage failed. */
+  public <T> T await(String description, CompletionStage<T> stage) {
     CompletableFuture<T> future = stage.toCompletableFuture();
-    until(what, future::isDone);
+    until(description, future::isDone);
     return future.join();
   }
 
-  /** Waits for a stage that must fail, and returns why it did. */
-  public Throwable awaitFailure(String what, CompletionStage<?> stage) {
+  /** Waits for a stage that must fail, and returns the cause. */
+  public Throwable awaitFailure(String description, CompletionStage<?> stage) {
     CompletableFuture<?> future = stage.toCompletableFuture();
-    until(what, future::isDone);
+    until(description, future::isDone);
     try {
-      return Assertions.fail(what + " was to fail, but gave " + future.join());
+      return Assertions.fail(description + " should have failed, but returned " + future.join());
     } catch (CompletionException failed) {
       return failed.getCause() == null ? failed : failed.getCause();
     }
   }
 
-  /** Lets time pass, in growing steps, until something is so; fails when it takes too long. */
-  public void until(String what, BooleanSupplier condition) {
+  /** Advances time in growing steps until a condition holds; fails after a timeout. */
+  public void until(String description, BooleanSupplier condition) {
     long start = cluster.time().nanos();
-    long patience = Math.max(PATIENCE_MIN.toNanos(), ttls(6).toNanos());
+    long timeoutNanos = Math.max(TIMEOUT_MIN.toNanos(), ttls(6).toNanos());
     Duration step = FIRST_STEP;
     while (!condition.getAsBoolean()) {
-      if (cluster.time().nanos() - start > patience) {
-        Assertions.fail("waited " + Duration.ofNanos(patience) + " for " + what);
+      if (cluster.time().nanos() - start > timeoutNanos) {
+        Assertions.fail("waited " + Duration.ofNanos(timeoutNanos) + " for " + description);
       }
       advance(step);
       Duration doubled = step.multipliedBy(2);
@@ -237,14 +237,14 @@ public final class Scene {
     }
   }
 
-  /** Lets time pass in steps and asserts before and after each that something is so. */
-  public void always(Duration duration, String what, BooleanSupplier condition) {
+  /** Advances time in steps, and asserts a condition before and after each step. */
+  public void always(Duration duration, String description, BooleanSupplier condition) {
     long start = cluster.time().nanos();
     Duration step = ttls(0.02);
-    assertThat(condition.getAsBoolean()).as(what).isTrue();
+    assertThat(condition.getAsBoolean()).as(description).isTrue();
     while (cluster.time().nanos() - start < duration.toNanos()) {
       advance(step);
-      assertThat(condition.getAsBoolean()).as(what).isTrue();
+      assertThat(condition.getAsBoolean()).as(description).isTrue();
     }
   }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * A timer on a cluster's clock, whether virtual or real. Any thread may schedule tasks; they run on
- * the test's thread while it lets time pass.
+ * the test's thread while it advances time.
  */
 final class SceneTimer implements Timer {
 
