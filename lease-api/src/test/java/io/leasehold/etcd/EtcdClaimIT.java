@@ -30,20 +30,20 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is in a real etcd, and what an operator does there. */
+/** The keys that leases store in a real etcd, and the effects of an operator's changes. */
 @EnabledIf(value = EtcdProcess.IS_ON_THE_PATH, disabledReason = EtcdProcess.IS_MISSING)
 final class EtcdClaimIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static @Nullable EtcdProcess etcd;
   private static @Nullable Client client;
 
   @BeforeAll
   static void start() {
-    EtcdProcess started = EtcdProcess.start(folder);
+    EtcdProcess started = EtcdProcess.start(directory);
     etcd = started;
     client = Client.builder().endpoints("http://127.0.0.1:" + started.port()).build();
   }
@@ -80,12 +80,12 @@ final class EtcdClaimIT {
 
   private static <R> R await(CompletionStage<R> stage) {
     CompletableFuture<R> future = stage.toCompletableFuture();
-    Awaitility.await("an answer of etcd").atMost(PATIENCE).until(future::isDone);
+    Awaitility.await("etcd's response").atMost(TIMEOUT).until(future::isDone);
     return future.join();
   }
 
   @Test
-  void holdIsAKeyWithALeaseOfWholeSeconds(TestInfo test) {
+  void grantIsStoredAsAKeyWithItsTtlRoundedUpToSeconds(TestInfo test) {
     try (LeaseProvider leases = EtcdLeases.on(client())) {
       Lease lease = leases.lease(settings(test, Duration.ofMillis(3_001)));
 
@@ -105,7 +105,7 @@ final class EtcdClaimIT {
   }
 
   @Test
-  void keyThatAnOperatorDeletesIsARevocation(TestInfo test) {
+  void deletedKeyIsReportedAsRevoked(TestInfo test) {
     try (LeaseProvider leases = EtcdLeases.on(client())) {
       Lease lease = leases.lease(settings(test, Duration.ofSeconds(3)));
       assertThat(await(lease.acquire())).isTrue();
@@ -113,14 +113,14 @@ final class EtcdClaimIT {
       Losses losses = Losses.of(lease);
 
       assertThat(await(client().getKVClient().delete(key(lease))).getDeleted()).isEqualTo(1);
-      Awaitility.await("the loss").atMost(PATIENCE).until(() -> losses.count() > 0);
+      Awaitility.await("the loss").atMost(TIMEOUT).until(() -> losses.count() > 0);
 
       losses.assertOnce(lease, token, LeaseLost.Reason.REVOKED);
     }
   }
 
   @Test
-  void etcdLeaseThatIsGoneIsAnExpiry(TestInfo test) {
+  void missingEtcdLeaseIsReportedAsExpired(TestInfo test) {
     try (LeaseProvider leases = EtcdLeases.on(client())) {
       Lease lease = leases.lease(settings(test, Duration.ofSeconds(3)));
       assertThat(await(lease.acquire())).isTrue();
@@ -129,32 +129,32 @@ final class EtcdClaimIT {
 
       long etcdLease = found(key(lease)).get(0).getLease();
       assertThat(await(client().getLeaseClient().revoke(etcdLease))).isNotNull();
-      Awaitility.await("the loss").atMost(PATIENCE).until(() -> losses.count() > 0);
+      Awaitility.await("the loss").atMost(TIMEOUT).until(() -> losses.count() > 0);
 
       losses.assertOnce(lease, token, LeaseLost.Reason.EXPIRED);
     }
   }
 
-  /** Far sooner than a waiter asks without a hint, which is after 5 s. */
+  /** The grant must come from the watch: without an event, a waiter polls only after 5 s. */
   @Test
-  void waiterHearsOfARelease(TestInfo test) {
+  void waiterIsNotifiedOfARelease(TestInfo test) {
     try (LeaseProvider leases = EtcdLeases.on(client());
         LeaseProvider others = EtcdLeases.on(client())) {
       Lease holder = leases.lease(settings(test, Duration.ofMinutes(1)));
       Lease waiter = others.lease(settings(test, Duration.ofMinutes(1)));
       assertThat(await(holder.acquire())).isTrue();
-      CompletableFuture<Boolean> answer =
+      CompletableFuture<Boolean> result =
           waiter.acquire(Duration.ofMinutes(1)).toCompletableFuture();
       assertThat(await(others.lease(waiter.settings().withOwner("b")).acquire())).isFalse();
 
       await(holder.release());
 
-      assertThat(answer).succeedsWithin(Duration.ofSeconds(3)).isEqualTo(true);
+      assertThat(result).succeedsWithin(Duration.ofSeconds(3)).isEqualTo(true);
       assertThat(waiter.checkAlive()).isTrue();
     }
   }
 
-  /** On this rests that a claim which was given back gets nothing later. */
+  /** This etcd behaviour ensures that a delayed request cannot grant a released claim. */
   @Test
   void etcdWritesNothingForALeaseThatWasRevoked(TestInfo test) {
     ByteSequence key = bytes(test.getDisplayName());
@@ -164,18 +164,18 @@ final class EtcdClaimIT {
     PutOption withLease = PutOption.builder().withLeaseId(etcdLease).build();
     var late = client().getKVClient().txn().Then(Op.put(key, key, withLease)).commit();
 
-    assertThat(late).failsWithin(PATIENCE);
+    assertThat(late).failsWithin(TIMEOUT);
     assertThat(found(key)).isEmpty();
   }
 
   @Test
-  void claimThatWasGivenBackGetsNothing(TestInfo test) {
+  void releasedClaimCannotBeGranted(TestInfo test) {
     VirtualTime time = new VirtualTime();
     EtcdStore store = new EtcdStore(client(), "leasehold/", time, new VersionCheck(client(), time));
     EtcdClaim claim = (EtcdClaim) store.claim(settings(test, Duration.ofSeconds(10)));
     await(claim.giveBack());
 
-    assertThat(claim.ask().toCompletableFuture()).failsWithin(PATIENCE);
+    assertThat(claim.ask().toCompletableFuture()).failsWithin(TIMEOUT);
     assertThat(found(bytes("leasehold/" + test.getDisplayName()))).isEmpty();
   }
 }

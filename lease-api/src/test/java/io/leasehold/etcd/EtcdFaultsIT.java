@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledIf(value = EtcdProcess.IS_ON_THE_PATH, disabledReason = EtcdProcess.IS_MISSING)
 final class EtcdFaultsIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final LeaseSettings PRINTER =
       LeaseSettings.of("printer", "a", Duration.ofMinutes(5));
   private static final ByteSequence KEY = bytes("leasehold/printer");
@@ -46,7 +46,7 @@ final class EtcdFaultsIT {
   @TempDir Path directory;
 
   @Test
-  void silentFollowerCostsNoLease() {
+  void pausedFollowerCausesNoLeaseLoss() {
     Duration ttl = Duration.ofSeconds(10);
     List<EtcdProcess> members = EtcdProcess.startCluster(directory, 3);
     String[] urls = members.stream().map(EtcdProcess::url).toArray(String[]::new);
@@ -66,7 +66,7 @@ final class EtcdFaultsIT {
 
       await()
           .during(Duration.ofSeconds(14))
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .failFast("a lease was lost", () -> !held.stream().allMatch(Lease::checkAlive))
           .until(() -> held.stream().allMatch(Lease::checkAlive));
     } finally {
@@ -76,7 +76,7 @@ final class EtcdFaultsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"Range", "LeaseKeepAlive"})
-  void etcdLeaseThatEndsBeforeEitherCallOfARenewalHasExpired(String call) {
+  void etcdLeaseRemovedDuringARenewalIsReportedAsExpired(String call) {
     BeforeNextCall interceptor = new BeforeNextCall(call, new AtomicReference<>(() -> {}));
     try (EtcdProcess etcd = EtcdProcess.start(directory);
         Client operator = clientOf(etcd).build();
@@ -89,7 +89,7 @@ final class EtcdFaultsIT {
 
       interceptor.action().set(() -> operator.getLeaseClient().revoke(etcdLease).join());
 
-      await().atMost(PATIENCE).until(() -> losses.count() > 0);
+      await().atMost(TIMEOUT).until(() -> losses.count() > 0);
       losses.assertOnce(lease, token, LeaseLost.Reason.EXPIRED);
     }
   }
@@ -104,7 +104,7 @@ final class EtcdFaultsIT {
       assumeFalse(VersionCheck.isSupported(version), "the installed etcd is not outdated");
 
       hold(leases, PRINTER);
-      await().atMost(PATIENCE).until(() -> !warnings.messages().isEmpty());
+      await().atMost(TIMEOUT).until(() -> !warnings.messages().isEmpty());
       hold(leases, PRINTER.withName("scanner"));
 
       assertThat(warnings.messages()).singleElement().asString().contains(version, "3.5.13");
@@ -136,7 +136,7 @@ final class EtcdFaultsIT {
     try (Client client = builder.build();
         LeaseProvider leases = EtcdLeases.on(client)) {
       assertThat(leases.lease(PRINTER).acquire(Duration.ofHours(1)))
-          .failsWithin(PATIENCE)
+          .failsWithin(TIMEOUT)
           .withThrowableThat()
           .havingCause()
           .isInstanceOf(LeaseUnavailableException.class)
@@ -146,7 +146,7 @@ final class EtcdFaultsIT {
 
   private static Lease hold(LeaseProvider leases, LeaseSettings settings) {
     Lease lease = leases.lease(settings);
-    assertThat(lease.acquire()).succeedsWithin(PATIENCE).isEqualTo(true);
+    assertThat(lease.acquire()).succeedsWithin(TIMEOUT).isEqualTo(true);
     return lease;
   }
 

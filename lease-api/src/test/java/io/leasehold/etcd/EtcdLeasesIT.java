@@ -21,24 +21,21 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/**
- * The contract on a real etcd, in real time. The rules wait more than they work, so they wait side
- * by side.
- */
+/** The contract on a real etcd, in real time. The rules mostly wait, so they run concurrently. */
 @Execution(ExecutionMode.CONCURRENT)
 @EnabledIf(value = EtcdProcess.IS_ON_THE_PATH, disabledReason = EtcdProcess.IS_MISSING)
 final class EtcdLeasesIT extends LeaseContract {
 
   private static final Duration TTL = Duration.ofSeconds(2);
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static @Nullable EtcdProcess etcd;
   private static @Nullable LinkedClusters clusters;
 
   @BeforeAll
   static void start() {
-    EtcdProcess started = EtcdProcess.start(folder);
+    EtcdProcess started = EtcdProcess.start(directory);
     etcd = started;
     clusters =
         LinkedClusters.open(

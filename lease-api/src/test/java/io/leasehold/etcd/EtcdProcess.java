@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * One etcd member on loopback.
  *
- * @param port for clients
+ * @param port the client port
  */
 public record EtcdProcess(ServerProcess process, String name, int port) implements AutoCloseable {
 
@@ -58,10 +58,10 @@ public record EtcdProcess(ServerProcess process, String name, int port) implemen
             "--listen-peer-urls=" + urlFor(peerPort),
             "--initial-advertise-peer-urls=" + urlFor(peerPort),
             "--initial-cluster=" + cluster,
-            // A ttl has to be longer than the election timeout and a half.
+            // A TTL must exceed 1.5 election timeouts.
             "--heartbeat-interval=50",
             "--election-timeout=500",
-            // It is never restarted, and a busy disk would cost short leases their renewal.
+            // The member is never restarted, and slow fsyncs would make short leases expire.
             "--unsafe-no-fsync",
             "--log-level=error");
     return new EtcdProcess(process, name, port);

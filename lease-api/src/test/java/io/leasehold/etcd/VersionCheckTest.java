@@ -15,7 +15,7 @@ final class VersionCheckTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"2.4.40", "3.3.27", "3.4.4", "3.4.30", "3.5.0", "3.5.12", "", "unknown"})
-  void olderOrUnknownVersionIsNot(String version) {
+  void olderOrUnknownVersionIsUnsupported(String version) {
     assertThat(VersionCheck.isSupported(version)).isFalse();
   }
 }

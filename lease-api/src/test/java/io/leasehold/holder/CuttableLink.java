@@ -12,24 +12,24 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The one way from a client to a server on this machine, which can be made to stand still: what is
- * sent meanwhile arrives when it is mended. Safe for many threads.
+ * A TCP proxy to a loopback server. It can be stalled: data sent during a stall is delivered after
+ * {@link #mend}. Thread-safe.
  */
 public final class CuttableLink implements AutoCloseable {
 
   private final int target;
-  private final ServerSocket door;
+  private final ServerSocket listener;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final Set<Socket> silenced = ConcurrentHashMap.newKeySet();
   private final Gate toServer = new Gate();
   private final Gate toClient = new Gate();
 
-  private CuttableLink(int target, ServerSocket door) {
+  private CuttableLink(int target, ServerSocket listener) {
     this.target = target;
-    this.door = door;
+    this.listener = listener;
   }
 
-  /** Opens a way to a port. */
+  /** Starts a proxy to a loopback port. */
   public static CuttableLink to(int port) {
     try {
       CuttableLink link =
@@ -37,26 +37,26 @@ public final class CuttableLink implements AutoCloseable {
       start("link", link::acceptAll);
       return link;
     } catch (IOException e) {
-      throw new UncheckedIOException("no link to " + port, e);
+      throw new UncheckedIOException("cannot start a proxy to port " + port, e);
     }
   }
 
   /** Returns the address for the client. */
   public String url() {
-    return "http://127.0.0.1:" + door.getLocalPort();
+    return "http://127.0.0.1:" + listener.getLocalPort();
   }
 
   public int port() {
-    return door.getLocalPort();
+    return listener.getLocalPort();
   }
 
-  /** Nothing passes any more, in either direction. */
+  /** Stalls traffic in both directions. */
   public void cut() {
     toServer.set(false);
     toClient.set(false);
   }
 
-  /** Nothing passes to the client any more. */
+  /** Stalls traffic from the server to the client. */
   public void deafen() {
     toClient.set(false);
   }
@@ -68,10 +68,10 @@ public final class CuttableLink implements AutoCloseable {
 
   /** Closes the open connections; new connections work. */
   public void closeOpenConnections() {
-    sockets.forEach(CuttableLink::closed);
+    sockets.forEach(CuttableLink::closeUnchecked);
   }
 
-  /** All passes again. */
+  /** Resumes traffic in both directions. */
   public void mend() {
     toServer.set(true);
     toClient.set(true);
@@ -79,29 +79,29 @@ public final class CuttableLink implements AutoCloseable {
 
   @Override
   public void close() {
-    closed(door);
-    sockets.forEach(CuttableLink::closed);
+    closeUnchecked(listener);
+    sockets.forEach(CuttableLink::closeUnchecked);
     mend();
   }
 
   private void acceptAll() throws IOException {
     while (true) {
-      Socket client = kept(door.accept());
+      Socket client = track(listener.accept());
       try {
-        Socket server = kept(new Socket(InetAddress.getLoopbackAddress(), target));
+        Socket server = track(new Socket(InetAddress.getLoopbackAddress(), target));
         start("link-to-server", () -> pump(client, server, toServer));
         start("link-to-client", () -> pump(server, client, toClient));
       } catch (ConnectException serverIsDown) {
-        closed(client);
+        closeUnchecked(client);
       }
     }
   }
 
-  private Socket kept(Socket socket) throws IOException {
+  private Socket track(Socket socket) throws IOException {
     socket.setTcpNoDelay(true);
     sockets.add(socket);
-    if (door.isClosed()) {
-      closed(socket);
+    if (listener.isClosed()) {
+      closeUnchecked(socket);
     }
     return socket;
   }
@@ -119,16 +119,16 @@ public final class CuttableLink implements AutoCloseable {
       }
       gate.pass();
     } finally {
-      closed(from);
-      closed(to);
+      closeUnchecked(from);
+      closeUnchecked(to);
     }
   }
 
-  private static void closed(AutoCloseable closeable) {
+  private static void closeUnchecked(AutoCloseable closeable) {
     try {
       closeable.close();
     } catch (Exception e) {
-      throw new IllegalStateException("a socket does not close", e);
+      throw new IllegalStateException("cannot close a socket", e);
     }
   }
 
@@ -139,7 +139,7 @@ public final class CuttableLink implements AutoCloseable {
               try {
                 work.run();
               } catch (IOException | InterruptedException end) {
-                // One side is gone, and so is the way.
+                // A socket was closed, which ends this thread.
               }
             },
             name);

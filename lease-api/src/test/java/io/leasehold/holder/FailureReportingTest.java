@@ -32,11 +32,11 @@ final class FailureReportingTest {
       leases.lease(PRINTER).acquire(Duration.ofHours(1));
       leases.lease(PRINTER.withName("scanner")).acquire(Duration.ofHours(1));
 
-      forTwoMinutes(() -> store.asked.forEach(ask -> ask.completeExceptionally(failure)));
+      forTwoMinutes(() -> store.acquires.forEach(ask -> ask.completeExceptionally(failure)));
       assertThat(warnings.messages()).hasSize(1);
 
-      forTwoMinutes(() -> store.asked.forEach(ask -> ask.complete(OptionalLong.empty())));
-      forTwoMinutes(() -> store.asked.forEach(ask -> ask.completeExceptionally(failure)));
+      forTwoMinutes(() -> store.acquires.forEach(ask -> ask.complete(OptionalLong.empty())));
+      forTwoMinutes(() -> store.acquires.forEach(ask -> ask.completeExceptionally(failure)));
       assertThat(warnings.messages()).hasSize(2);
     }
   }
@@ -45,7 +45,7 @@ final class FailureReportingTest {
   void lossNamesTheLastRenewalFailure() {
     Losses losses = Losses.of(held());
 
-    forTwoMinutes(() -> store.renewed.forEach(renewal -> renewal.completeExceptionally(failure)));
+    forTwoMinutes(() -> store.renewals.forEach(renewal -> renewal.completeExceptionally(failure)));
 
     assertThat(losses.seen().get(0).message()).contains(CAUSE);
   }
@@ -54,7 +54,7 @@ final class FailureReportingTest {
   void failedReleaseNamesItsCause() {
     CompletionStage<Void> released = held().release();
 
-    forTwoMinutes(() -> store.givenBack.forEach(release -> release.completeExceptionally(failure)));
+    forTwoMinutes(() -> store.releases.forEach(release -> release.completeExceptionally(failure)));
 
     assertThat(released)
         .failsWithin(Duration.ZERO)
@@ -65,7 +65,7 @@ final class FailureReportingTest {
   private Lease held() {
     Lease lease = leases.lease(PRINTER);
     lease.acquire();
-    store.asked.get(0).complete(OptionalLong.of(1));
+    store.acquires.get(0).complete(OptionalLong.of(1));
     return lease;
   }
 

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Nodes on a {@link FakeStore} as the contract kit's subject, in virtual time. */
+/** Runs the contract kit on nodes that share a {@link FakeStore}, in virtual time. */
 final class FakeCluster implements ContractCluster {
 
   private final VirtualTime time = new VirtualTime();
@@ -103,7 +103,7 @@ final class FakeCluster implements ContractCluster {
     nodes.values().forEach(node -> node.leases().close());
   }
 
-  /** The leases, and what the store itself says of them. */
+  /** A provider with an added inspector that reads the store directly. */
   private record Inspected(LeaseProvider leases, LeaseInspector inspector)
       implements LeaseProvider {
 
@@ -155,17 +155,17 @@ final class FakeCluster implements ContractCluster {
 
     @Override
     public CompletionStage<List<LeaseStatus>> list() {
-      throw new UnsupportedOperationException("no rule asks for it");
+      throw new UnsupportedOperationException("not used by the selected rules");
     }
 
     @Override
     public Subscription watch(String name, Consumer<LeaseEvent> observer) {
-      throw new UnsupportedOperationException("no rule asks for it");
+      throw new UnsupportedOperationException("not used by the selected rules");
     }
 
     @Override
     public Subscription watchAll(Consumer<LeaseEvent> observer) {
-      throw new UnsupportedOperationException("no rule asks for it");
+      throw new UnsupportedOperationException("not used by the selected rules");
     }
   }
 }

@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 
 /**
- * A process on a {@link FakeStore}, and the faults it suffers. What cannot pass now is kept in
- * order, as a connection that stands still does. Safe for many threads.
+ * A client process of a {@link FakeStore}, with fault injection. Undeliverable messages are queued
+ * in order, as on a stalled connection. Thread-safe.
  */
 final class FakeNode implements ClaimStore {
 
@@ -25,10 +25,10 @@ final class FakeNode implements ClaimStore {
   private final VirtualTime time;
   private final StoreLeases leases;
   private final Queue<Runnable> unsent = new ConcurrentLinkedQueue<>();
-  private final Queue<Runnable> unheard = new ConcurrentLinkedQueue<>();
+  private final Queue<Runnable> undelivered = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> postponed = new ConcurrentLinkedQueue<>();
-  private volatile boolean silent;
-  private volatile boolean deaf;
+  private volatile boolean outboundBlocked;
+  private volatile boolean inboundBlocked;
   private volatile boolean paused;
   private volatile boolean ended;
 
@@ -57,17 +57,17 @@ final class FakeNode implements ClaimStore {
   // --- Faults ---------------------------------------------------------------------------------
 
   void disconnect() {
-    silent = true;
-    deaf = true;
+    outboundBlocked = true;
+    inboundBlocked = true;
   }
 
   void deafen() {
-    deaf = true;
+    inboundBlocked = true;
   }
 
   void reconnect() {
-    silent = false;
-    deaf = false;
+    outboundBlocked = false;
+    inboundBlocked = false;
     catchUp();
   }
 
@@ -82,18 +82,18 @@ final class FakeNode implements ClaimStore {
   }
 
   void crash() {
-    silent = true;
-    deaf = true;
+    outboundBlocked = true;
+    inboundBlocked = true;
     paused = true;
     ended = true;
   }
 
   private void catchUp() {
-    if (!silent) {
+    if (!outboundBlocked) {
       drain(unsent);
     }
-    if (!deaf && !paused) {
-      drain(unheard);
+    if (!inboundBlocked && !paused) {
+      drain(undelivered);
     }
   }
 
@@ -116,25 +116,25 @@ final class FakeNode implements ClaimStore {
   }
 
   private <R> CompletionStage<R> request(Supplier<R> onServer) {
-    CompletableFuture<R> answer = new CompletableFuture<>();
+    CompletableFuture<R> response = new CompletableFuture<>();
     Runnable request =
         () -> {
-          R result = onServer.get();
-          hear(() -> answer.complete(result));
+          R value = onServer.get();
+          deliver(() -> response.complete(value));
         };
-    if (silent) {
+    if (outboundBlocked) {
       unsent.add(request);
     } else {
       request.run();
     }
-    return answer;
+    return response;
   }
 
-  private void hear(Runnable news) {
-    if (deaf || paused) {
-      unheard.add(news);
+  private void deliver(Runnable message) {
+    if (inboundBlocked || paused) {
+      undelivered.add(message);
     } else {
-      news.run();
+      message.run();
     }
   }
 
@@ -147,8 +147,8 @@ final class FakeNode implements ClaimStore {
 
   @Override
   public Subscription watch(String lease, Runnable freed) {
-    Runnable hint = () -> hear(freed);
-    CompletionStage<Boolean> unusedAnswer =
+    Runnable hint = () -> deliver(freed);
+    CompletionStage<Boolean> unusedResult =
         request(
             () -> {
               store.watch(lease, hint);

@@ -11,10 +11,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** A store with one record for each lease, as a server would keep it. Safe for many threads. */
+/** A simulated server with one record per lease. Thread-safe. */
 final class FakeStore {
 
-  /** Who holds a lease: the claim is the identity. */
+  /** A lease's holder, identified by its claim object. */
   record Entry(Object claim, String owner, String node, long token, long expiryNanos) {}
 
   private final Ticker ticker;
@@ -59,18 +59,18 @@ final class FakeStore {
   }
 
   private boolean free(String name, @Nullable Entry entry) {
-    List<Runnable> told;
+    List<Runnable> toNotify;
     synchronized (this) {
       if (entry == null || !entries.remove(name, entry)) {
         return false;
       }
-      told = List.copyOf(watchers.getOrDefault(name, List.of()));
+      toNotify = List.copyOf(watchers.getOrDefault(name, List.of()));
     }
-    told.forEach(Runnable::run);
+    toNotify.forEach(Runnable::run);
     return true;
   }
 
-  /** Returns who has it, if its time to live has not passed. */
+  /** Returns the lease's holder, unless its TTL has passed. */
   synchronized Optional<Entry> find(String name) {
     Entry entry = entries.get(name);
     if (entry != null && ticker.nanos() - entry.expiryNanos() >= 0) {
@@ -88,7 +88,7 @@ final class FakeStore {
     watchers.getOrDefault(name, List.of()).remove(freed);
   }
 
-  /** How many wait: each has a watch. */
+  /** Counts waiters by their watches; each waiter has one. */
   synchronized int waiters(String name) {
     return watchers.getOrDefault(name, List.of()).size();
   }

@@ -17,26 +17,25 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nodes that are clients of one server, each by a link of its own, as the contract kit's subject in
- * real time. What can be done to them is what can be done to a link; a crash is a link that is
- * never mended.
+ * Runs the contract kit in real time on clients of one server, each behind its own proxy. Only
+ * network faults can be injected; a crash is simulated by a permanent partition.
  */
 final class LinkedCluster implements ContractCluster {
 
   private static final Duration WARM_UP_TTL = Duration.ofSeconds(30);
 
-  private final LinkedClusters all;
+  private final LinkedClusters pool;
   private final Map<String, Node> nodes = new HashMap<>();
 
-  LinkedCluster(LinkedClusters all) {
-    this.all = all;
+  LinkedCluster(LinkedClusters pool) {
+    this.pool = pool;
   }
 
-  /** The client and its link outlive the provider, for they are costly to open. */
+  /** The client and its link outlive the provider, because they are expensive to open. */
   private final class Node {
 
-    private final CuttableLink link = CuttableLink.to(all.port());
-    private final LinkedClusters.Client client = all.open(link.url());
+    private final CuttableLink link = CuttableLink.to(pool.port());
+    private final LinkedClusters.Client client = pool.open(link.url());
     private @Nullable LeaseProvider leases;
 
     LeaseProvider leases() {
@@ -74,13 +73,13 @@ final class LinkedCluster implements ContractCluster {
             Capability.DEAFEN,
             Capability.CRASH,
             Capability.BLOCKING_CALLBACKS);
-    capabilities.addAll(all.more());
+    capabilities.addAll(pool.extraCapabilities());
     return capabilities;
   }
 
   @Override
   public Optional<Boolean> isHeldInStore(String lease) {
-    return Optional.of(all.isHeld(lease));
+    return Optional.of(pool.isHeld(lease));
   }
 
   @Override
@@ -91,7 +90,7 @@ final class LinkedCluster implements ContractCluster {
   @Override
   public void advance(Duration duration) {
     try {
-      boolean unusedNever = new CountDownLatch(1).await(duration.toNanos(), TimeUnit.NANOSECONDS);
+      boolean unusedResult = new CountDownLatch(1).await(duration.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException interrupted) {
       throw new IllegalStateException("the test was interrupted", interrupted);
     }
@@ -104,7 +103,7 @@ final class LinkedCluster implements ContractCluster {
 
   @Override
   public Duration ttl() {
-    return all.ttl();
+    return pool.ttl();
   }
 
   @Override
@@ -137,23 +136,23 @@ final class LinkedCluster implements ContractCluster {
     Node node = running(name);
     node.link.cut();
     nodes.remove(name);
-    // It cannot release anything, which takes its time.
+    // Close in the background, because the partitioned node's releases have to time out.
     Thread end = new Thread(node::end, "crash");
     end.setDaemon(true);
     end.start();
   }
 
-  /** Mends the links, so that the cluster is ready for another rule. */
+  /** Heals all partitions, so that the cluster is ready for another rule. */
   @Override
   public void close() {
     for (Node node : nodes.values()) {
       node.link.mend();
       node.closeLeases();
     }
-    all.giveBack(this);
+    pool.returnToPool(this);
   }
 
-  /** Opens all nodes, and has each of them answered. */
+  /** Connects all nodes, and acquires and releases a lease on each. */
   void warmUp() {
     Scene scene = new Scene(this);
     for (String node : List.of(Scene.N1, Scene.N2, Scene.N3)) {

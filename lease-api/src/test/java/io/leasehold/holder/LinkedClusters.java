@@ -10,8 +10,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 
 /**
- * Clusters of clients of one server: one for each rule that runs, opened in advance and used again.
- * As many rules run side by side as there are clusters.
+ * A pool of clusters whose nodes are clients of one server. The clusters are opened in advance and
+ * reused. Each running rule takes one, so the pool size limits concurrency.
  */
 public final class LinkedClusters implements AutoCloseable {
 
@@ -19,7 +19,7 @@ public final class LinkedClusters implements AutoCloseable {
 
   private final int port;
   private final Duration ttl;
-  private final Set<Capability> more;
+  private final Set<Capability> extraCapabilities;
   private final Function<String, Client> opener;
   private final Client observer;
   private final BlockingQueue<LinkedCluster> idle = new LinkedBlockingQueue<>();
@@ -40,26 +40,26 @@ public final class LinkedClusters implements AutoCloseable {
   /**
    * Opens the clusters.
    *
-   * @param port of the server
-   * @param more what they can do besides what can be done to a link
+   * @param port the server's port
+   * @param extraCapabilities the capabilities beyond those that the proxy provides
    * @param opener opens a client, given a URL
    */
   public static LinkedClusters open(
-      int port, Duration ttl, Set<Capability> more, Function<String, Client> opener) {
-    LinkedClusters clusters = new LinkedClusters(port, ttl, more, opener);
+      int port, Duration ttl, Set<Capability> extraCapabilities, Function<String, Client> opener) {
+    LinkedClusters clusters = new LinkedClusters(port, ttl, extraCapabilities, opener);
     for (int i = 0; i < CLUSTERS; i++) {
       LinkedCluster cluster = new LinkedCluster(clusters);
       cluster.warmUp();
-      clusters.giveBack(cluster);
+      clusters.returnToPool(cluster);
     }
     return clusters;
   }
 
   private LinkedClusters(
-      int port, Duration ttl, Set<Capability> more, Function<String, Client> opener) {
+      int port, Duration ttl, Set<Capability> extraCapabilities, Function<String, Client> opener) {
     this.port = port;
     this.ttl = ttl;
-    this.more = Set.copyOf(more);
+    this.extraCapabilities = Set.copyOf(extraCapabilities);
     this.opener = opener;
     this.observer = opener.apply("http://127.0.0.1:" + port);
   }
@@ -72,8 +72,8 @@ public final class LinkedClusters implements AutoCloseable {
     return port;
   }
 
-  Set<Capability> more() {
-    return more;
+  Set<Capability> extraCapabilities() {
+    return extraCapabilities;
   }
 
   Duration ttl() {
@@ -84,7 +84,7 @@ public final class LinkedClusters implements AutoCloseable {
     return opener.apply(url);
   }
 
-  /** Returns a cluster that no other rule uses; closing it gives it back. */
+  /** Returns a cluster that no other rule uses; closing it returns it to the pool. */
   public ContractCluster take() {
     try {
       return idle.take();
@@ -93,7 +93,7 @@ public final class LinkedClusters implements AutoCloseable {
     }
   }
 
-  void giveBack(LinkedCluster cluster) {
+  void returnToPool(LinkedCluster cluster) {
     idle.add(cluster);
   }
 

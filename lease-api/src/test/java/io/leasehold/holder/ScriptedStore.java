@@ -9,34 +9,34 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A store whose every answer is given by the test. Confined to the test's thread. */
+/** A store whose responses are supplied by the test. Confined to the test's thread. */
 final class ScriptedStore implements ClaimStore {
 
-  final List<CompletableFuture<OptionalLong>> asked = new ArrayList<>();
-  final List<CompletableFuture<Optional<LeaseLost.Reason>>> renewed = new ArrayList<>();
-  final List<CompletableFuture<Void>> givenBack = new ArrayList<>();
+  final List<CompletableFuture<OptionalLong>> acquires = new ArrayList<>();
+  final List<CompletableFuture<Optional<LeaseLost.Reason>>> renewals = new ArrayList<>();
+  final List<CompletableFuture<Void>> releases = new ArrayList<>();
 
   @Override
   public Claim claim(LeaseSettings settings) {
     return new Claim() {
       @Override
       public CompletionStage<OptionalLong> ask() {
-        return unanswered(asked);
+        return addPending(acquires);
       }
 
       @Override
       public CompletionStage<Optional<LeaseLost.Reason>> renew() {
-        return unanswered(renewed);
+        return addPending(renewals);
       }
 
       @Override
       public CompletionStage<Void> giveBack() {
-        return unanswered(givenBack);
+        return addPending(releases);
       }
     };
   }
 
-  private static <R> CompletableFuture<R> unanswered(List<CompletableFuture<R>> requests) {
+  private static <R> CompletableFuture<R> addPending(List<CompletableFuture<R>> requests) {
     CompletableFuture<R> request = new CompletableFuture<>();
     requests.add(request);
     return request;

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The contract on a store that answers when the test lets it, in virtual time: the rules of the
- * holder's side, and not those of inspectors, revocation and reclaim.
+ * Runs the contract's client-side rules on a fake store in virtual time. Omits the rules for
+ * inspectors, revocation and reclaim.
  */
 final class StoreLeasesTest
     implements AcquireRules,

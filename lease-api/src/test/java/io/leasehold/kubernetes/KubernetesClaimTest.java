@@ -17,14 +17,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Claims on a mock of the API server, with an observer's clock that is turned by hand. */
+/** Claims on a mock API server. Contenders measure expiry in virtual time. */
 final class KubernetesClaimTest {
 
   private static final Duration NANO = Duration.ofNanos(1);
   private static final Duration TTL = Duration.ofMillis(9_500);
   private static final Duration WRITTEN_TTL = Duration.ofSeconds(10);
   private static final String NAMESPACE = "default";
-  private static final ZonedDateTime FAR_AWAY = ZonedDateTime.parse("2099-12-31T23:59:59Z");
+  private static final ZonedDateTime FAR_FUTURE = ZonedDateTime.parse("2099-12-31T23:59:59Z");
 
   private static final MockKubernetes KUBERNETES = MockKubernetes.start();
   private static final KubernetesClient CLIENT = KUBERNETES.client();
@@ -34,7 +34,7 @@ final class KubernetesClaimTest {
       new KubernetesStore(CLIENT, NAMESPACE, new Observations(time), Runnable::run);
 
   @BeforeEach
-  void forgetEverything() {
+  void resetServer() {
     KUBERNETES.server().reset();
   }
 
@@ -56,7 +56,7 @@ final class KubernetesClaimTest {
     assertThat(claim.ask().toCompletableFuture().join()).hasValue(token);
   }
 
-  private static void assertRefused(Claim claim) {
+  private static void assertRejected(Claim claim) {
     assertThat(claim.ask().toCompletableFuture().join()).isEmpty();
   }
 
@@ -73,7 +73,7 @@ final class KubernetesClaimTest {
   }
 
   @Test
-  void grantIsWrittenAsLeaderElectionWritesIt() {
+  void grantUsesTheKubernetesLeaderElectionFormat() {
     assertGranted(claim("a"), 1);
 
     var spec = object().get().getSpec();
@@ -84,14 +84,14 @@ final class KubernetesClaimTest {
   }
 
   @Test
-  void leaseThatWasSeenUnchangedForItsTimeToLiveIsTakenOver() {
+  void leaseObservedUnchangedForItsTtlIsTakenOver() {
     Claim a = claim("a");
     assertGranted(a, 1);
     time.advance(WRITTEN_TTL.multipliedBy(2));
-    assertRefused(claim("b"));
+    assertRejected(claim("b"));
 
     time.advance(WRITTEN_TTL.minus(NANO));
-    assertRefused(claim("b"));
+    assertRejected(claim("b"));
     time.advance(NANO);
     Claim b = claim("b");
     assertGranted(b, 2);
@@ -102,40 +102,40 @@ final class KubernetesClaimTest {
   }
 
   @Test
-  void renewalIsSeenAsAChange() {
+  void renewalRestartsAContendersExpiryTimer() {
     Claim a = claim("a");
     assertGranted(a, 1);
-    assertRefused(claim("b"));
+    assertRejected(claim("b"));
     time.advance(WRITTEN_TTL.minus(NANO));
     assertHeld(a);
 
     time.advance(NANO);
-    assertRefused(claim("b"));
+    assertRejected(claim("b"));
     time.advance(WRITTEN_TTL.minus(NANO));
-    assertRefused(claim("b"));
+    assertRejected(claim("b"));
 
     time.advance(NANO);
     assertGranted(claim("b"), 2);
   }
 
   @Test
-  void clocksOfOthersDoNotMatter() {
+  void renewTimeFromASkewedClockDoesNotAffectExpiry() {
     Claim a = claim("a");
     assertGranted(a, 1);
-    object().edit(lease -> lease.edit().editSpec().withRenewTime(FAR_AWAY).endSpec().build());
-    assertRefused(claim("b"));
+    object().edit(lease -> lease.edit().editSpec().withRenewTime(FAR_FUTURE).endSpec().build());
+    assertRejected(claim("b"));
 
     assertHeld(a);
 
-    assertThat(object().get().getSpec().getRenewTime()).isAfter(FAR_AWAY);
+    assertThat(object().get().getSpec().getRenewTime()).isAfter(FAR_FUTURE);
     time.advance(WRITTEN_TTL);
-    assertRefused(claim("b"));
+    assertRejected(claim("b"));
     time.advance(WRITTEN_TTL);
     assertGranted(claim("b"), 2);
   }
 
   @Test
-  void leaseThatWasGivenBackIsFreeAtOnceAndTheTokenGrows() {
+  void releasedLeaseIsGrantedImmediatelyWithAGreaterToken() {
     Claim a = claim("a");
     assertGranted(a, 1);
 
@@ -148,19 +148,19 @@ final class KubernetesClaimTest {
   }
 
   @Test
-  void otherClaimOfTheSameOwnerIsAnotherHolder() {
+  void claimsOfTheSameOwnerExcludeEachOther() {
     Claim first = claim("a");
     assertGranted(first, 1);
 
     Claim second = claim("a");
-    assertRefused(second);
+    assertRejected(second);
     giveBack(second);
 
     assertHeld(first);
   }
 
   @Test
-  void claimThatWasGivenBackGetsNothing() {
+  void releasedClaimCannotBeGranted() {
     Claim a = claim("a");
     giveBack(a);
 
@@ -172,7 +172,7 @@ final class KubernetesClaimTest {
   }
 
   @Test
-  void objectThatWasDeletedIsARevocation() {
+  void deletedObjectIsReportedAsRevoked() {
     Claim a = claim("a");
     assertGranted(a, 1);
 
@@ -184,7 +184,7 @@ final class KubernetesClaimTest {
   }
 
   @Test
-  void changeByAnotherHandDoesNotEndAHold() {
+  void externalLabelChangeDoesNotEndAHold() {
     Claim a = claim("a");
     assertGranted(a, 1);
 
@@ -198,7 +198,7 @@ final class KubernetesClaimTest {
   }
 
   @Test
-  void objectOfAnotherProgramIsRespected() {
+  void leaseHeldByAnotherProgramIsGrantedOnlyAfterExpiry() {
     Lease foreign =
         new LeaseBuilder()
             .withNewMetadata()
@@ -211,9 +211,9 @@ final class KubernetesClaimTest {
             .build();
     CLIENT.leases().inNamespace(NAMESPACE).resource(foreign).create();
 
-    assertRefused(claim("b"));
+    assertRejected(claim("b"));
     time.advance(Duration.ofSeconds(30).minus(NANO));
-    assertRefused(claim("b"));
+    assertRejected(claim("b"));
     time.advance(NANO);
     assertGranted(claim("b"), 1);
   }

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @EnabledIf(value = ApiServer.IS_INSTALLED, disabledReason = ApiServer.IS_MISSING)
 final class KubernetesFaultsIT {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final Duration TTL = Duration.ofSeconds(15);
 
   @TempDir static Path directory;
@@ -74,12 +74,12 @@ final class KubernetesFaultsIT {
         LeaseProvider leases = KubernetesLeases.on(client, NAMESPACE)) {
       Lease lease = hold(leases, "shared");
       CompletableFuture<?> elector = client.leaderElector().withConfig(config).build().start();
-      assertThat(observed).succeedsWithin(PATIENCE).asString().startsWith("a_");
+      assertThat(observed).succeedsWithin(TIMEOUT).asString().startsWith("a_");
 
-      assertThat(lease.release()).succeedsWithin(PATIENCE);
+      assertThat(lease.release()).succeedsWithin(TIMEOUT);
 
-      assertThat(leads).succeedsWithin(PATIENCE);
-      assertThat(lease.acquire()).succeedsWithin(PATIENCE).isEqualTo(false);
+      assertThat(leads).succeedsWithin(TIMEOUT);
+      assertThat(lease.acquire()).succeedsWithin(TIMEOUT).isEqualTo(false);
       elector.cancel(true);
     }
   }
@@ -99,7 +99,7 @@ final class KubernetesFaultsIT {
 
       for (Duration maxWait : new Duration[] {Duration.ZERO, Duration.ofHours(1)}) {
         assertThat(lease.acquire(maxWait))
-            .failsWithin(PATIENCE)
+            .failsWithin(TIMEOUT)
             .withThrowableThat()
             .havingCause()
             .isInstanceOf(LeaseUnavailableException.class)
@@ -124,7 +124,7 @@ final class KubernetesFaultsIT {
                     })
                 .start(context -> {})) {
       for (int i = 0; i < 3; i++) {
-        await().atMost(PATIENCE).until(() -> !retries.isEmpty());
+        await().atMost(TIMEOUT).until(() -> !retries.isEmpty());
         retries.remove().run();
       }
 
@@ -145,10 +145,10 @@ final class KubernetesFaultsIT {
 
       await()
           .during(lease.remaining().plusSeconds(1))
-          .atMost(TTL.plus(PATIENCE))
+          .atMost(TTL.plus(TIMEOUT))
           .failFast("the lease was lost", () -> !lease.checkAlive())
           .until(lease::checkAlive);
-      assertThat(lease.release()).succeedsWithin(PATIENCE);
+      assertThat(lease.release()).succeedsWithin(TIMEOUT);
     }
   }
 
@@ -172,14 +172,14 @@ final class KubernetesFaultsIT {
           .create();
       Lease lease = leases.lease(settings);
 
-      assertThat(lease.acquire()).succeedsWithin(PATIENCE).isEqualTo(false);
-      assertThat(lease.acquire(Duration.ofSeconds(2))).succeedsWithin(PATIENCE).isEqualTo(true);
+      assertThat(lease.acquire()).succeedsWithin(TIMEOUT).isEqualTo(false);
+      assertThat(lease.acquire(Duration.ofSeconds(2))).succeedsWithin(TIMEOUT).isEqualTo(true);
     }
   }
 
   private static Lease hold(LeaseProvider leases, String name) {
     Lease lease = leases.lease(LeaseSettings.of(name, "a", TTL));
-    assertThat(lease.acquire()).succeedsWithin(PATIENCE).isEqualTo(true);
+    assertThat(lease.acquire()).succeedsWithin(TIMEOUT).isEqualTo(true);
     return lease;
   }
 }

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * The contract on a real kube-apiserver, in real time. The rules wait more than they work, so they
- * wait side by side.
+ * The contract on a real kube-apiserver, in real time. The rules mostly wait, so they run
+ * concurrently.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @EnabledIf(value = ApiServer.IS_INSTALLED, disabledReason = ApiServer.IS_MISSING)

@@ -11,7 +11,7 @@ import io.fabric8.mockwebserver.MockWebServer;
 import java.net.InetAddress;
 import java.util.HashMap;
 
-/** An API server that keeps objects in memory, and minds their versions. */
+/** A mock API server that keeps objects in memory and checks their resource versions. */
 record MockKubernetes(KubernetesMockServer server) implements AutoCloseable {
 
   static MockKubernetes start() {

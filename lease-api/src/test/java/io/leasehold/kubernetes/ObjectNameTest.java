@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 final class ObjectNameTest {
 
   @Test
-  void nameThatKubernetesAllowsStays() {
+  void validKubernetesNameIsUnchanged() {
     assertThat(Stream.of("printer", "p", "printer-7.floor.2", "n".repeat(253)))
         .allSatisfy(name -> assertThat(ObjectName.of(name)).isEqualTo(name));
   }
 
   @Test
-  void anyOtherNameBecomesAHashThatKubernetesAllows() {
+  void invalidKubernetesNameIsHashed() {
     assertThat(
             Stream.of("Printer", "a/b", "-a", "a..b", "a.", "café", "😀", "n".repeat(254), "a b"))
         .allSatisfy(

@@ -21,11 +21,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What leases in memory have beyond the contract: exact times, determinism, faults. */
+/** Behaviour of the in-memory backend beyond the contract: exact timing, determinism and faults. */
 final class InMemoryClusterTest {
 
   private static final Duration TTL = Duration.ofSeconds(10);
-  private static final Duration TRUST = Duration.ofSeconds(8);
+  private static final Duration VALIDITY = Duration.ofSeconds(8);
   private static final Duration NANO = Duration.ofNanos(1);
   private static final LeaseSettings PRINTER =
       LeaseSettings.of("printer", "a", TTL).withAcquireRetries(1);
@@ -38,14 +38,14 @@ final class InMemoryClusterTest {
   }
 
   private static boolean acquired(Lease lease) {
-    CompletableFuture<Boolean> answer = lease.acquire().toCompletableFuture();
-    assertThat(answer).as("answered at once").isDone();
-    return answer.join();
+    CompletableFuture<Boolean> result = lease.acquire().toCompletableFuture();
+    assertThat(result).as("completed immediately").isDone();
+    return result.join();
   }
 
   private static Throwable failure(CompletableFuture<?> future) {
     try {
-      return new AssertionError("it gave " + future.join());
+      return new AssertionError("expected a failure, but got " + future.join());
     } catch (CompletionException failed) {
       return failed.getCause() == null ? failed : failed.getCause();
     }
@@ -68,27 +68,27 @@ final class InMemoryClusterTest {
   }
 
   @Test
-  void refusedAcquireIsAnsweredOnceTimeHasPassedForItsAttempts() {
+  void contendedAcquireReturnsFalseAfterItsRetryDelays() {
     LeaseSettings defaults = LeaseSettings.of("printer", "b", TTL);
     assertThat(acquired(printer("n1"))).isTrue();
 
-    CompletableFuture<Boolean> answer =
+    CompletableFuture<Boolean> result =
         cluster.node("n2").lease(defaults).acquire().toCompletableFuture();
     time.advance(defaults.acquireRetryDelay().multipliedBy(2).minus(NANO));
-    assertThat(answer).isNotDone();
+    assertThat(result).isNotDone();
     time.advance(NANO);
 
-    assertThat(answer).isCompletedWithValue(false);
+    assertThat(result).isCompletedWithValue(false);
     assertThat(acquired(printer("n3"))).as("with a single attempt").isFalse();
   }
 
   @Test
-  void localDeadlineIsAFifthBeforeTheTtlToTheNanosecond() {
+  void localDeadlineIsExactlyFourFifthsOfTheTtl() {
     Lease lease = printer("n1");
     assertThat(acquired(lease)).isTrue();
     cluster.disconnect("n1");
 
-    time.advance(TRUST.minus(NANO));
+    time.advance(VALIDITY.minus(NANO));
     assertThat(lease.checkAlive()).isTrue();
     assertThat(lease.remaining()).isEqualTo(NANO);
     time.advance(NANO);
@@ -98,7 +98,7 @@ final class InMemoryClusterTest {
   }
 
   @Test
-  void expiryInTheStoreIsTheTtlToTheNanosecond() {
+  void storeExpiresALeaseExactlyAtItsTtl() {
     assertThat(acquired(printer("n1"))).isTrue();
     cluster.crash("n1");
     Lease other = printer("n2");
@@ -111,7 +111,7 @@ final class InMemoryClusterTest {
   }
 
   @Test
-  void shortestTtlIsKeptAndRunsOut() {
+  void leaseWithTheMinimumTtlIsRenewedAndExpiresAfterACrash() {
     LeaseSettings shortest = PRINTER.withTtl(Duration.ofMillis(100));
     Lease lease = cluster.node("n1").lease(shortest);
     assertThat(acquired(lease)).isTrue();
@@ -136,7 +136,7 @@ final class InMemoryClusterTest {
     cluster.reconnect("n1");
     cluster.resume("n1");
     cluster.disconnect("n1");
-    time.advance(TTL.dividedBy(3).plus(TRUST).minusSeconds(5).minus(NANO));
+    time.advance(TTL.dividedBy(3).plus(VALIDITY).minusSeconds(5).minus(NANO));
     assertThat(lease.checkAlive()).isTrue();
     time.advance(NANO);
 
@@ -144,7 +144,7 @@ final class InMemoryClusterTest {
   }
 
   @Test
-  void everythingACallCausesHasHappenedWhenItReturns() {
+  void handOverCompletesSynchronouslyOnTheReleasingThread() {
     Lease holder = printer("n1");
     assertThat(acquired(holder)).isTrue();
     Lease waiter = printer("n2");
@@ -163,7 +163,7 @@ final class InMemoryClusterTest {
   }
 
   @Test
-  void equalRunsGiveEqualTokens() {
+  void tokensAreDeterministicOnVirtualTime() {
     assertThat(acquired(printer("n1"))).isTrue();
     assertThat(printer("n1").fencingToken()).hasValue(1);
     InMemoryCluster later = InMemoryCluster.onVirtualTime(new VirtualTime(), 1L << 50);
@@ -176,30 +176,30 @@ final class InMemoryClusterTest {
   }
 
   @Test
-  void grantThatAllHaveLeftIsGivenBack() {
+  void grantIsReleasedWhenAllCallersCancel() {
     Queue<Runnable> callbacks = new ArrayDeque<>();
     InMemoryCluster slow = InMemoryCluster.onVirtualTime(time, 0, callbacks::add);
     Lease lease = slow.node("n1").lease(PRINTER);
 
     lease.acquire().toCompletableFuture().cancel(true);
     lease.acquire().toCompletableFuture().cancel(true);
-    assertThat(lease.checkAlive()).as("before they would have been told").isTrue();
+    assertThat(lease.checkAlive()).as("alive before the callbacks run").isTrue();
     callbacks.forEach(Runnable::run);
 
     assertThat(lease.checkAlive()).isFalse();
   }
 
   @Test
-  void grantThatOneOfTwoHasLeftIsTheOthers() {
+  void grantIsKeptWhenOnlyOneOfTwoCallersCancels() {
     Queue<Runnable> callbacks = new ArrayDeque<>();
     InMemoryCluster slow = InMemoryCluster.onVirtualTime(time, 0, callbacks::add);
     Lease lease = slow.node("n1").lease(PRINTER);
 
     lease.acquire().toCompletableFuture().cancel(true);
-    CompletableFuture<Boolean> answer = lease.acquire().toCompletableFuture();
+    CompletableFuture<Boolean> result = lease.acquire().toCompletableFuture();
     callbacks.forEach(Runnable::run);
 
-    assertThat(answer).isCompletedWithValue(true);
+    assertThat(result).isCompletedWithValue(true);
     assertThat(lease.checkAlive()).isTrue();
   }
 
@@ -207,9 +207,9 @@ final class InMemoryClusterTest {
   void stageThatTimesOutLeavesTheQueueLikeACancelledOne() {
     assertThat(acquired(printer("n1"))).isTrue();
     Lease waiter = printer("n2");
-    CompletableFuture<Boolean> answer = waiter.acquire(TTL).toCompletableFuture();
+    CompletableFuture<Boolean> result = waiter.acquire(TTL).toCompletableFuture();
 
-    answer.completeExceptionally(new IllegalStateException("the caller has lost its patience"));
+    result.completeExceptionally(new IllegalStateException("simulated caller timeout"));
     printer("n1").release();
 
     assertThat(acquired(printer("n3"))).isTrue();
@@ -217,11 +217,11 @@ final class InMemoryClusterTest {
   }
 
   @Test
-  void queueHasALimit() {
+  void fullQueueRejectsAWaiter() {
     assertThat(acquired(printer("n1"))).isTrue();
     for (int i = 0; i < 1_000; i++) {
-      CompletableFuture<Boolean> answer = waiting("w" + i);
-      assertThat(answer).isNotDone();
+      CompletableFuture<Boolean> result = waiting("w" + i);
+      assertThat(result).isNotDone();
     }
 
     CompletableFuture<Boolean> tooMany = waiting("one too many");
@@ -234,20 +234,20 @@ final class InMemoryClusterTest {
   }
 
   @Test
-  void callerThatDoesNotWaitIsRefusedWhileAnotherOneOfTheSameHoldQueues() {
+  void nonWaitingAcquireReturnsFalseWhileTheSameHoldIsQueued() {
     assertThat(acquired(printer("n1"))).isTrue();
     Lease lease = printer("n2");
-    CompletableFuture<Boolean> patient = lease.acquire(TTL).toCompletableFuture();
+    CompletableFuture<Boolean> queued = lease.acquire(TTL).toCompletableFuture();
 
-    boolean impatient = acquired(lease);
+    boolean grantedWithoutWaiting = acquired(lease);
     printer("n1").release();
 
-    assertThat(impatient).isFalse();
-    assertThat(patient.join()).isTrue();
+    assertThat(grantedWithoutWaiting).isFalse();
+    assertThat(queued.join()).isTrue();
   }
 
   @Test
-  void cutOffCallsTakeEffectInTheirOrderAfterwards() {
+  void callsDuringAPartitionTakeEffectInOrderAfterReconnecting() {
     Lease lease = printer("n1");
     cluster.disconnect("n1");
     CompletableFuture<Boolean> first = lease.acquire().toCompletableFuture();
@@ -269,20 +269,20 @@ final class InMemoryClusterTest {
   }
 
   @Test
-  void cutOffAcquireEndsWhenItsGrantCouldNotBeTrustedAnyMore() {
+  void partitionedAcquireFailsAsIndeterminateAtTheLocalDeadline() {
     Lease lease = printer("n1");
     cluster.disconnect("n1");
-    CompletableFuture<Boolean> answer = lease.acquire().toCompletableFuture();
+    CompletableFuture<Boolean> result = lease.acquire().toCompletableFuture();
 
-    time.advance(TRUST.minus(NANO));
-    assertThat(answer).isNotDone();
+    time.advance(VALIDITY.minus(NANO));
+    assertThat(result).isNotDone();
     time.advance(NANO);
 
-    assertThat(failure(answer)).isInstanceOf(LeaseIndeterminateException.class);
+    assertThat(failure(result)).isInstanceOf(LeaseIndeterminateException.class);
   }
 
   @Test
-  void pausedNodeActsWhenItIsResumed() {
+  void pausedNodeReportsItsLossAfterResuming() {
     Lease lease = printer("n1");
     assertThat(acquired(lease)).isTrue();
     List<LeaseLost> losses = new ArrayList<>();
@@ -301,7 +301,7 @@ final class InMemoryClusterTest {
   }
 
   @Test
-  void crashedNodeIsSilent() {
+  void crashedNodeRunsNoCallbacks() {
     Lease lease = printer("n1");
     assertThat(acquired(lease)).isTrue();
     List<LeaseLost> losses = new ArrayList<>();
@@ -321,7 +321,7 @@ final class InMemoryClusterTest {
   }
 
   @Test
-  void faultsNeedANodeThatWasMentioned() {
+  void faultOnAnUnknownNodeIsRejected() {
     assertThatThrownBy(() -> cluster.disconnect("n9"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("n9");
@@ -360,7 +360,7 @@ final class InMemoryClusterTest {
   }
 
   @Test
-  void singleProcessInRealTimeEndsItsThreads() {
+  void realTimeProviderGrantsLeasesUntilClosed() {
     InMemoryLeases leases = InMemoryLeases.create();
     Lease lease = leases.lease(PRINTER);
     CompletableFuture<String> thread =

@@ -6,8 +6,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * The contract on leases in memory, in real time. The rules wait more than they work, so they wait
- * side by side.
+ * The contract on leases in memory, in real time. The rules mostly wait, so they run concurrently.
  */
 @Execution(ExecutionMode.CONCURRENT)
 final class InMemoryLeasesInRealTimeTest extends LeaseContract {

@@ -20,14 +20,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/**
- * The kit on a backend that can do the least: what it cannot be asked is aborted, nothing fails.
- */
+/** Runs the kit on a backend without capabilities: unsupported rules must abort, not fail. */
 final class LeasesWithoutInspectorTest extends LeaseContract {
 
   @Override
   protected ContractCluster newCluster() {
-    return new Blind(MemoryContractCluster.onVirtualTime());
+    return new MinimalCluster(MemoryContractCluster.onVirtualTime());
   }
 
   @Test
@@ -43,7 +41,7 @@ final class LeasesWithoutInspectorTest extends LeaseContract {
         .hasMessageStartingWith("ReadWriteLease needs an inspector");
   }
 
-  private record Blind(MemoryContractCluster cluster) implements ContractCluster {
+  private record MinimalCluster(MemoryContractCluster cluster) implements ContractCluster {
 
     @Override
     public Set<Capability> capabilities() {
@@ -52,7 +50,7 @@ final class LeasesWithoutInspectorTest extends LeaseContract {
 
     @Override
     public LeaseProvider node(String name) {
-      return new BlindLeases(cluster.node(name));
+      return new ProviderWithoutInspector(cluster.node(name));
     }
 
     @Override
@@ -76,7 +74,7 @@ final class LeasesWithoutInspectorTest extends LeaseContract {
     }
   }
 
-  private record BlindLeases(LeaseProvider leases) implements LeaseProvider {
+  private record ProviderWithoutInspector(LeaseProvider leases) implements LeaseProvider {
 
     @Override
     public Lease lease(LeaseSettings settings) {
@@ -85,7 +83,7 @@ final class LeasesWithoutInspectorTest extends LeaseContract {
 
     @Override
     public LeaseInspector inspector() {
-      throw new UnsupportedOperationException("these leases cannot be looked into");
+      throw new UnsupportedOperationException("this provider has no inspector");
     }
 
     @Override

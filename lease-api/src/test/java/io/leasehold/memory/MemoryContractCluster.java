@@ -11,20 +11,24 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A cluster in memory as the contract kit's subject. */
+/** Adapts an in-memory cluster to the contract kit. */
 final class MemoryContractCluster implements ContractCluster {
 
   private final InMemoryCluster cluster;
   private final Ticker time;
-  private final Consumer<Duration> passing;
+  private final Consumer<Duration> advanceTime;
   private final Duration ttl;
   private final int rounds;
 
   private MemoryContractCluster(
-      InMemoryCluster cluster, Ticker time, Consumer<Duration> passing, Duration ttl, int rounds) {
+      InMemoryCluster cluster,
+      Ticker time,
+      Consumer<Duration> advanceTime,
+      Duration ttl,
+      int rounds) {
     this.cluster = cluster;
     this.time = time;
-    this.passing = passing;
+    this.advanceTime = advanceTime;
     this.ttl = ttl;
     this.rounds = rounds;
   }
@@ -46,7 +50,7 @@ final class MemoryContractCluster implements ContractCluster {
 
   private static void waitFor(Duration duration) {
     try {
-      boolean unusedNever = new CountDownLatch(1).await(duration.toNanos(), TimeUnit.NANOSECONDS);
+      boolean unusedResult = new CountDownLatch(1).await(duration.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException interrupted) {
       throw new IllegalStateException("the test was interrupted", interrupted);
     }
@@ -64,7 +68,7 @@ final class MemoryContractCluster implements ContractCluster {
 
   @Override
   public void advance(Duration duration) {
-    passing.accept(duration);
+    advanceTime.accept(duration);
   }
 
   @Override

@@ -20,14 +20,14 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What the holder's side makes of each answer of a store, and of none. */
-final class StoreAnswersTest {
+/** How the client handles each response from a store, and a missing response. */
+final class StoreResponsesTest {
 
   private static final Duration NANO = Duration.ofNanos(1);
   private static final Duration TTL = Duration.ofSeconds(10);
-  private static final Duration TRUST = Duration.ofSeconds(8);
+  private static final Duration VALIDITY = Duration.ofSeconds(8);
   private static final Duration INTERVAL = Duration.ofSeconds(3);
-  private static final Duration REPEAT = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final Duration PAUSE = Duration.ofSeconds(2);
   private static final LeaseSettings PRINTER =
       LeaseSettings.of("printer", "a", TTL).withRenewalInterval(INTERVAL).withAcquireRetries(1);
@@ -42,9 +42,9 @@ final class StoreAnswersTest {
   private final Losses losses = Losses.of(lease);
 
   private void granted(long token) {
-    CompletableFuture<Boolean> answer = lease.acquire().toCompletableFuture();
-    last(store.asked).complete(OptionalLong.of(token));
-    assertThat(answer).isCompletedWithValue(true);
+    CompletableFuture<Boolean> result = lease.acquire().toCompletableFuture();
+    last(store.acquires).complete(OptionalLong.of(token));
+    assertThat(result).isCompletedWithValue(true);
   }
 
   private static <R> CompletableFuture<R> last(List<CompletableFuture<R>> requests) {
@@ -55,13 +55,13 @@ final class StoreAnswersTest {
 
   @Test
   void deadlineCountsFromTheSendingOfTheRequest() {
-    CompletableFuture<Boolean> answer = lease.acquire().toCompletableFuture();
+    CompletableFuture<Boolean> result = lease.acquire().toCompletableFuture();
     time.advance(Duration.ofSeconds(2));
-    last(store.asked).complete(OptionalLong.of(7));
+    last(store.acquires).complete(OptionalLong.of(7));
 
-    assertThat(answer).isCompletedWithValue(true);
+    assertThat(result).isCompletedWithValue(true);
     assertThat(lease.fencingToken()).hasValue(7);
-    assertThat(lease.remaining()).isEqualTo(TRUST.minusSeconds(2));
+    assertThat(lease.remaining()).isEqualTo(VALIDITY.minusSeconds(2));
     time.advance(lease.remaining().minus(NANO));
     assertThat(lease.checkAlive()).isTrue();
     time.advance(NANO);
@@ -69,117 +69,118 @@ final class StoreAnswersTest {
   }
 
   @Test
-  void unavailableStoreHasNothingToGiveBack() {
-    CompletableFuture<Boolean> answer = lease.acquire().toCompletableFuture();
+  void acquireThatFailsAsUnavailableSendsNoRelease() {
+    CompletableFuture<Boolean> result = lease.acquire().toCompletableFuture();
 
-    last(store.asked).completeExceptionally(new LeaseUnavailableException("no leader"));
+    last(store.acquires).completeExceptionally(new LeaseUnavailableException("no leader"));
 
-    assertThat(answer)
+    assertThat(result)
         .isCompletedExceptionally()
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withCauseInstanceOf(LeaseUnavailableException.class);
-    assertThat(store.givenBack).isEmpty();
+    assertThat(store.releases).isEmpty();
   }
 
   @Test
-  void anyOtherFailureIsUnknownAndGivenBack() {
-    CompletableFuture<Boolean> answer = lease.acquire().toCompletableFuture();
+  void unexpectedAcquireFailureIsIndeterminateAndSendsARelease() {
+    CompletableFuture<Boolean> result = lease.acquire().toCompletableFuture();
 
-    last(store.asked).completeExceptionally(broken);
+    last(store.acquires).completeExceptionally(broken);
 
-    assertThat(answer)
+    assertThat(result)
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withCauseInstanceOf(LeaseIndeterminateException.class);
-    assertThat(store.givenBack).hasSize(1);
+    assertThat(store.releases).hasSize(1);
     assertThat(lease.checkAlive()).isFalse();
   }
 
   @Test
-  void noAnswerIsUnknownAndGivenBackWhenAGrantCouldNotBeTrustedAnyMore() {
-    CompletableFuture<Boolean> answer = lease.acquire().toCompletableFuture();
+  void acquireWithoutAResponseByTheDeadlineIsIndeterminateAndSendsARelease() {
+    CompletableFuture<Boolean> result = lease.acquire().toCompletableFuture();
 
-    time.advance(TRUST.minus(NANO));
-    assertThat(answer).isNotDone();
+    time.advance(VALIDITY.minus(NANO));
+    assertThat(result).isNotDone();
     time.advance(NANO);
 
-    assertThat(answer)
+    assertThat(result)
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withCauseInstanceOf(LeaseIndeterminateException.class);
-    assertThat(store.givenBack).hasSize(1);
-    last(store.asked).complete(OptionalLong.of(7));
-    assertThat(lease.checkAlive()).as("an answer that comes too late").isFalse();
+    assertThat(store.releases).hasSize(1);
+    last(store.acquires).complete(OptionalLong.of(7));
+    assertThat(lease.checkAlive()).as("alive after a late response").isFalse();
     losses.assertNone();
   }
 
   @Test
-  void waitOutlastsAStoreThatIsUnavailableForAWhile() {
-    CompletableFuture<Boolean> answer = lease.acquire(PAUSE.plus(REPEAT)).toCompletableFuture();
-    last(store.asked).completeExceptionally(new LeaseUnavailableException("no leader"));
-    assertThat(answer).isNotDone();
+  void waitingAcquireRetriesWhileTheStoreIsUnavailable() {
+    CompletableFuture<Boolean> result =
+        lease.acquire(PAUSE.plus(RETRY_DELAY)).toCompletableFuture();
+    last(store.acquires).completeExceptionally(new LeaseUnavailableException("no leader"));
+    assertThat(result).isNotDone();
 
     time.advance(PAUSE);
-    assertThat(store.asked).hasSize(2);
-    last(store.asked).complete(OptionalLong.empty());
-    time.advance(REPEAT);
-    assertThat(store.asked).as("a last time at the end of the wait").hasSize(3);
-    last(store.asked).completeExceptionally(new LeaseUnavailableException("again no leader"));
+    assertThat(store.acquires).hasSize(2);
+    last(store.acquires).complete(OptionalLong.empty());
+    time.advance(RETRY_DELAY);
+    assertThat(store.acquires).as("a final attempt at the end of the wait").hasSize(3);
+    last(store.acquires).completeExceptionally(new LeaseUnavailableException("again no leader"));
 
-    assertThat(answer)
+    assertThat(result)
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withCauseInstanceOf(LeaseUnavailableException.class);
   }
 
   @Test
-  void nextAcquireWaitsForWhatIsGivenBack() {
+  void nextAcquireWaitsForAPendingRelease() {
     CompletableFuture<Boolean> first = lease.acquire().toCompletableFuture();
     first.cancel(true);
-    last(store.asked).complete(OptionalLong.of(7));
+    last(store.acquires).complete(OptionalLong.of(7));
     CompletableFuture<Boolean> second = lease.acquire().toCompletableFuture();
-    assertThat(store.asked).as("its own claim would refuse it").hasSize(1);
+    assertThat(store.acquires).as("no request while the old claim holds the lease").hasSize(1);
 
-    last(store.givenBack).complete(null);
-    last(store.asked).complete(OptionalLong.of(8));
+    last(store.releases).complete(null);
+    last(store.acquires).complete(OptionalLong.of(8));
 
     assertThat(second).isCompletedWithValue(true);
     assertThat(lease.fencingToken()).hasValue(8);
   }
 
-  /** The second is left before the store has confirmed to it what the first had left. */
+  /** The second acquire is cancelled while it is confirming the cancelled first one's grant. */
   @Test
-  void grantThatAllHaveLeftIsGivenBack() {
+  void grantIsReleasedWhenAllCallersCancel() {
     Lease slow = leaseWithSlowCallbacks();
     CompletableFuture<Boolean> first = slow.acquire().toCompletableFuture();
-    last(store.asked).complete(OptionalLong.of(7));
+    last(store.acquires).complete(OptionalLong.of(7));
     first.cancel(true);
     CompletableFuture<Boolean> second = slow.acquire().toCompletableFuture();
     callbacks.remove().run();
-    assertThat(store.givenBack).as("somebody may yet want it").isEmpty();
+    assertThat(store.releases).as("no release while an acquire is pending").isEmpty();
 
     second.cancel(true);
-    last(store.renewed).complete(Optional.empty());
+    last(store.renewals).complete(Optional.empty());
 
     assertThat(slow.checkAlive()).isFalse();
-    assertThat(store.givenBack).hasSize(1);
+    assertThat(store.releases).hasSize(1);
   }
 
   @Test
-  void grantThatOneOfTwoHasLeftIsTheOthers() {
+  void grantIsKeptWhenOnlyOneOfTwoCallersCancels() {
     Lease slow = leaseWithSlowCallbacks();
     CompletableFuture<Boolean> first = slow.acquire().toCompletableFuture();
-    last(store.asked).complete(OptionalLong.of(7));
+    last(store.acquires).complete(OptionalLong.of(7));
     first.cancel(true);
     CompletableFuture<Boolean> second = slow.acquire().toCompletableFuture();
-    last(store.renewed).complete(Optional.empty());
+    last(store.renewals).complete(Optional.empty());
 
     callbacks.forEach(Runnable::run);
 
     assertThat(second).isCompletedWithValue(true);
     assertThat(slow.fencingToken()).hasValue(7);
-    assertThat(store.givenBack).isEmpty();
+    assertThat(store.releases).isEmpty();
   }
 
   private Lease leaseWithSlowCallbacks() {
@@ -189,56 +190,56 @@ final class StoreAnswersTest {
   }
 
   @Test
-  void whatTheStoreCannotDoIsRefused() {
+  void unsupportedFeaturesAreRejected() {
     assertThatThrownBy(() -> leases.lease(PRINTER.withReclaim(true)))
         .isInstanceOf(InvalidLeaseArgumentException.class)
         .hasMessageContaining("reclaim");
     assertThatThrownBy(leases::inspector).isInstanceOf(UnsupportedOperationException.class);
   }
 
-  // --- Keeping --------------------------------------------------------------------------------
+  // --- Renewing -------------------------------------------------------------------------------
 
   @Test
-  void renewalThatIsNotAnsweredIsRepeatedUntilTheDeadline() {
+  void renewalWithoutAResponseIsRetriedUntilTheDeadline() {
     granted(7);
 
     time.advance(INTERVAL.minus(NANO));
-    assertThat(store.renewed).isEmpty();
+    assertThat(store.renewals).isEmpty();
     time.advance(NANO);
-    assertThat(store.renewed).hasSize(1);
-    time.advance(REPEAT);
-    assertThat(store.renewed).hasSize(2);
-    store.renewed.get(1).completeExceptionally(broken);
+    assertThat(store.renewals).hasSize(1);
+    time.advance(RETRY_DELAY);
+    assertThat(store.renewals).hasSize(2);
+    store.renewals.get(1).completeExceptionally(broken);
     time.advance(TTL);
 
-    assertThat(store.renewed).as("at 3, 4, 5, 6 and 7 s").hasSize(5);
+    assertThat(store.renewals).as("at 3, 4, 5, 6 and 7 s").hasSize(5);
     losses.assertOnce(lease, 7, LeaseLost.Reason.UNREACHABLE);
   }
 
   @Test
-  void acknowledgementExtendsTheDeadlineFromItsOwnSending() {
+  void acknowledgedRenewalExtendsTheDeadlineFromItsSendTime() {
     granted(7);
     time.advance(INTERVAL);
-    time.advance(REPEAT);
+    time.advance(RETRY_DELAY);
 
-    store.renewed.get(0).complete(Optional.empty());
+    store.renewals.get(0).complete(Optional.empty());
 
-    assertThat(lease.remaining()).isEqualTo(TRUST.minus(REPEAT));
+    assertThat(lease.remaining()).isEqualTo(VALIDITY.minus(RETRY_DELAY));
   }
 
   @Test
   void lateAcknowledgementDoesNotReviveAHold() {
     granted(7);
-    time.advance(TRUST);
+    time.advance(VALIDITY);
 
-    store.renewed.forEach(renewal -> renewal.complete(Optional.empty()));
+    store.renewals.forEach(renewal -> renewal.complete(Optional.empty()));
 
     assertThat(lease.checkAlive()).isFalse();
     losses.assertOnce(lease, 7, LeaseLost.Reason.UNREACHABLE);
-    assertThat(store.givenBack).hasSize(1);
+    assertThat(store.releases).hasSize(1);
   }
 
-  /** As after a pause, when the answer is read before any timer has run. */
+  /** Simulates a pause after which the response is handled before any timer fires. */
   @Test
   void lateAcknowledgementDoesNotReviveAHoldWhoseTimerIsLate() {
     StoreLeases withoutTimer =
@@ -250,53 +251,53 @@ final class StoreAnswersTest {
             Duration.ZERO,
             () -> {});
     Lease paused = withoutTimer.lease(PRINTER);
-    Losses itsLosses = Losses.of(paused);
-    CompletableFuture<Boolean> answer = paused.acquire().toCompletableFuture();
-    last(store.asked).complete(OptionalLong.of(7));
-    assertThat(answer).isCompletedWithValue(true);
+    Losses pausedLosses = Losses.of(paused);
+    CompletableFuture<Boolean> result = paused.acquire().toCompletableFuture();
+    last(store.acquires).complete(OptionalLong.of(7));
+    assertThat(result).isCompletedWithValue(true);
     CompletableFuture<Boolean> again = paused.acquire().toCompletableFuture();
 
-    time.advance(TRUST);
-    last(store.renewed).complete(Optional.empty());
+    time.advance(VALIDITY);
+    last(store.renewals).complete(Optional.empty());
 
     assertThat(paused.checkAlive()).isFalse();
     assertThat(again).isCompletedExceptionally();
-    itsLosses.assertOnce(paused, 7, LeaseLost.Reason.UNREACHABLE);
+    pausedLosses.assertOnce(paused, 7, LeaseLost.Reason.UNREACHABLE);
   }
 
   @Test
-  void lossThatTheStoreTellsOfIsToldOnceWithItsReason() {
+  void lossDetectedByTheStoreIsReportedOnceWithItsReason() {
     granted(7);
-    time.advance(INTERVAL.plus(REPEAT));
+    time.advance(INTERVAL.plus(RETRY_DELAY));
 
-    store.renewed.get(0).complete(Optional.of(LeaseLost.Reason.TAKEN_OVER));
-    store.renewed.get(1).complete(Optional.of(LeaseLost.Reason.TAKEN_OVER));
+    store.renewals.get(0).complete(Optional.of(LeaseLost.Reason.TAKEN_OVER));
+    store.renewals.get(1).complete(Optional.of(LeaseLost.Reason.TAKEN_OVER));
     time.advance(TTL);
 
     losses.assertOnce(lease, 7, LeaseLost.Reason.TAKEN_OVER);
   }
 
   @Test
-  void newsOfAnOlderHoldDoesNotTouchANewerOne() {
+  void lateResponseForAnOlderHoldDoesNotAffectANewerOne() {
     granted(7);
     time.advance(INTERVAL);
     CompletableFuture<Void> released = lease.release().toCompletableFuture();
-    last(store.givenBack).complete(null);
+    last(store.releases).complete(null);
     assertThat(released).isCompleted();
     granted(8);
 
-    store.renewed.get(0).complete(Optional.of(LeaseLost.Reason.EXPIRED));
+    store.renewals.get(0).complete(Optional.of(LeaseLost.Reason.EXPIRED));
 
     assertThat(lease.fencingToken()).hasValue(8);
     losses.assertNone();
   }
 
   @Test
-  void confirmationThatFailsIsUnknownAndKeepsTheHold() {
+  void failedConfirmationIsIndeterminateAndKeepsTheHold() {
     granted(7);
     CompletableFuture<Boolean> again = lease.acquire().toCompletableFuture();
 
-    last(store.renewed).completeExceptionally(broken);
+    last(store.renewals).completeExceptionally(broken);
 
     assertThat(again)
         .failsWithin(Duration.ZERO)
@@ -306,48 +307,48 @@ final class StoreAnswersTest {
   }
 
   @Test
-  void confirmationThatComesTooLateIsUnknown() {
+  void confirmationAfterTheDeadlineIsIndeterminate() {
     granted(7);
-    time.advance(REPEAT);
+    time.advance(RETRY_DELAY);
     CompletableFuture<Boolean> again = lease.acquire().toCompletableFuture();
-    time.advance(TRUST.minus(REPEAT));
+    time.advance(VALIDITY.minus(RETRY_DELAY));
 
-    store.renewed.get(0).complete(Optional.empty());
+    store.renewals.get(0).complete(Optional.empty());
 
     assertThat(again)
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withCauseInstanceOf(LeaseIndeterminateException.class);
-    assertThat(store.asked).hasSize(1);
+    assertThat(store.acquires).hasSize(1);
     losses.assertOnce(lease, 7, LeaseLost.Reason.UNREACHABLE);
   }
 
   @Test
-  void answerIsNotWaitedForAsLongAsALongTimeToLive() {
+  void acquireWithALongTtlTimesOutWithin30Seconds() {
     Lease longLease = leases.lease(PRINTER.withOwner("b").withTtl(Duration.ofHours(24)));
-    CompletableFuture<Boolean> answer = longLease.acquire().toCompletableFuture();
+    CompletableFuture<Boolean> result = longLease.acquire().toCompletableFuture();
 
     time.advance(Duration.ofSeconds(30));
 
-    assertThat(answer)
+    assertThat(result)
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withCauseInstanceOf(LeaseIndeterminateException.class);
   }
 
-  // --- Giving up ------------------------------------------------------------------------------
+  // --- Releasing ------------------------------------------------------------------------------
 
   @Test
-  void releaseIsRepeatedUntilTheTimeToLiveHasPassed() {
+  void failedReleaseIsRetriedUntilTheTtlHasPassed() {
     granted(7);
     CompletableFuture<Void> released = lease.release().toCompletableFuture();
     assertThat(lease.checkAlive()).isFalse();
 
     for (int second = 0; second < TTL.toSeconds(); second++) {
       assertThat(released).isNotDone();
-      assertThat(store.givenBack).hasSize(second + 1);
-      last(store.givenBack).completeExceptionally(broken);
-      time.advance(REPEAT);
+      assertThat(store.releases).hasSize(second + 1);
+      last(store.releases).completeExceptionally(broken);
+      time.advance(RETRY_DELAY);
     }
 
     assertThat(released)
@@ -355,33 +356,33 @@ final class StoreAnswersTest {
         .withThrowableThat()
         .withCauseInstanceOf(LeaseIndeterminateException.class);
     time.advance(TTL);
-    assertThat(store.givenBack).hasSize((int) TTL.toSeconds());
+    assertThat(store.releases).hasSize((int) TTL.toSeconds());
     losses.assertNone();
   }
 
   @Test
-  void closeThatCannotReleaseIsALoss() {
+  void closeWithAnUnconfirmedReleaseReportsALoss() {
     granted(7);
 
     leases.close();
     leases.close();
 
     losses.assertOnce(lease, 7, LeaseLost.Reason.CLOSED);
-    assertThat(store.givenBack).hasSize(1);
+    assertThat(store.releases).hasSize(1);
   }
 
   @Test
-  void closeDuringAnAcquireGivesItBack() {
-    CompletableFuture<Boolean> answer = lease.acquire().toCompletableFuture();
+  void closeDuringAnAcquireReleasesTheClaim() {
+    CompletableFuture<Boolean> result = lease.acquire().toCompletableFuture();
 
     leases.close();
 
-    assertThat(answer)
+    assertThat(result)
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withCauseInstanceOf(LeaseUnavailableException.class);
-    assertThat(store.givenBack).hasSize(1);
-    last(store.asked).complete(OptionalLong.of(7));
+    assertThat(store.releases).hasSize(1);
+    last(store.acquires).complete(OptionalLong.of(7));
     assertThat(lease.checkAlive()).isFalse();
   }
 }
