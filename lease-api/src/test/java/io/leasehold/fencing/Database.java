@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A database in memory, there until it is closed: a table of tokens, a log of what was written in
- * transactions, and an account of one row that keeps its token itself.
+ * An in-memory database that exists until it is closed. It has a fencing table, a log of
+ * transactional writes, and a single-row account table with its own token column.
  */
 record Database(String url, Connection keptOpen) implements AutoCloseable {
 
@@ -51,7 +51,7 @@ record Database(String url, Connection keptOpen) implements AutoCloseable {
     }
   }
 
-  /** Returns the tokens of what was written, in the order of writing. */
+  /** Returns the tokens of all writes, in write order. */
   List<Long> tokens() throws SQLException {
     List<Long> tokens = new ArrayList<>();
     try (Statement select = keptOpen.createStatement();

@@ -18,21 +18,21 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is peculiar to a file. */
+/** Fencing behaviour specific to {@link FencedFile}. */
 final class FencedFileTest {
 
   private static final byte[] DATA = {1, 2, 3};
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private Path path = Path.of("");
 
   @BeforeEach
   void choosePath() {
-    path = folder.resolve("report");
+    path = directory.resolve("report");
   }
 
   @Test
-  void tokenOutlivesTheProcess() throws IOException {
+  void tokenSurvivesReopeningTheFile() throws IOException {
     new FencedFile(path).write(5, DATA);
 
     FencedFile reopened = new FencedFile(path);
@@ -44,7 +44,7 @@ final class FencedFileTest {
   }
 
   @Test
-  void unwrittenIsEmptyAndEmptyDataIsNot() throws IOException {
+  void missingFileIsDistinguishedFromEmptyData() throws IOException {
     FencedFile file = new FencedFile(path);
     assertThat(file.read()).isEmpty();
 
@@ -54,23 +54,25 @@ final class FencedFileTest {
   }
 
   @Test
-  void remainsOfAWriterThatDiedAreOverwritten() throws IOException {
+  void temporaryFileOfACrashedWriterIsOverwritten() throws IOException {
     FencedFile file = new FencedFile(path);
     file.write(1, DATA);
-    Files.write(folder.resolve("report.new"), new byte[100]);
+    Files.write(directory.resolve("report.new"), new byte[100]);
 
     file.write(1, new byte[] {9});
 
     assertThat(file.read()).hasValue(new byte[] {9});
-    assertThat(folder.resolve("report.new")).doesNotExist();
+    assertThat(directory.resolve("report.new")).doesNotExist();
   }
 
   @Test
-  void isWrittenOnlyUnderTheLockBesideIt() throws IOException {
+  void writeRequiresTheLockFile() throws IOException {
     FencedFile file = new FencedFile(path);
     try (FileChannel lock =
         FileChannel.open(
-            folder.resolve("report.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            directory.resolve("report.lock"),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE)) {
       FileLock unusedHeld = lock.lock();
 
       assertThatThrownBy(() -> file.write(1, DATA))
@@ -82,7 +84,7 @@ final class FencedFileTest {
   }
 
   @Test
-  void fileOfAnotherKindIsNotOverwritten() throws IOException {
+  void fileInAnotherFormatIsNotOverwritten() throws IOException {
     Files.write(path, DATA);
 
     assertThatThrownBy(() -> new FencedFile(path).write(1, DATA))
@@ -93,7 +95,7 @@ final class FencedFileTest {
   }
 
   @Test
-  void objectsOfOnePathWaitForEachOther() {
+  void instancesForTheSamePathSerializeTheirWrites() {
     List<CompletableFuture<Void>> writers = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       FencedFile own = new FencedFile(path.resolveSibling(".").resolve(path.getFileName()));

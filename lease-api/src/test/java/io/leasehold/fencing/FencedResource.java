@@ -2,10 +2,10 @@ package io.leasehold.fencing;
 
 import java.sql.SQLException;
 
-/** What the tests know of a resource that compares tokens. */
+/** A resource under test that checks fencing tokens. */
 interface FencedResource extends AutoCloseable {
 
-  /** Writes a word, or throws. */
+  /** Writes a word; throws if the token is stale. */
   void write(long token, String word) throws Exception;
 
   /** Returns the word that was written last; empty before the first. */

@@ -18,10 +18,10 @@ final class FencedResources {
 
   private FencedResources() {}
 
-  static List<FencedResource> all(Path folder) throws SQLException {
+  static List<FencedResource> all(Path directory) throws SQLException {
     return List.of(
         new Memory(new FencingGate(), new AtomicReference<>("")),
-        new OneFile(new FencedFile(folder.resolve("printer"))),
+        new OneFile(new FencedFile(directory.resolve("printer"))),
         new Transactions(Database.create()),
         new OneRow(Database.create()));
   }
@@ -68,7 +68,7 @@ final class FencedResources {
     }
   }
 
-  /** As the package's documentation has it. */
+  /** Follows the example in the package documentation. */
   private record Transactions(Database database) implements FencedResource {
 
     private static final FencingTable FENCING = new FencingTable("fencing");
@@ -104,7 +104,7 @@ final class FencedResources {
     }
   }
 
-  /** The row keeps the token itself, and one statement does it all. */
+  /** Stores the token in the data row, so that one statement both checks and writes. */
   private record OneRow(Database database) implements FencedResource {
 
     @Override

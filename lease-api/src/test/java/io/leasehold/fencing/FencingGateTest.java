@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is peculiar to the gate in memory. */
+/** Fencing behaviour specific to the in-memory {@link FencingGate}. */
 final class FencingGateTest {
 
   private final FencingGate gate = new FencingGate();
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3})
-  void acceptedTokensNeverFallHoweverManyThreadsCome(long seed) {
+  void acceptedTokensNeverDecreaseUnderConcurrentWrites(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     AtomicLong granted = new AtomicLong();
     List<Long> accepted = new CopyOnWriteArrayList<>();
@@ -37,8 +37,8 @@ final class FencingGateTest {
                 for (int i = 0; i < 500; i++) {
                   token = own.nextInt(10) == 0 ? granted.incrementAndGet() : token;
                   try {
-                    long its = token;
-                    gate.admit(its, () -> accepted.add(its));
+                    long current = token;
+                    gate.admit(current, () -> accepted.add(current));
                   } catch (StaleTokenException stale) {
                     assertThat(stale.refused()).isLessThan(stale.seen());
                   }
@@ -71,7 +71,7 @@ final class FencingGateTest {
     older.start();
     assertThat(begun.await(10, TimeUnit.SECONDS)).isTrue();
     newer.start();
-    await("it waits at the gate").until(() -> newer.getState() != Thread.State.RUNNABLE);
+    await("the newer write blocks").until(() -> newer.getState() != Thread.State.RUNNABLE);
     mayEnd.countDown();
     newer.join(10_000);
 
@@ -87,7 +87,7 @@ final class FencingGateTest {
   }
 
   @Test
-  void writeThatThrowsLeavesItsToken() {
+  void failedWriteStillRecordsItsToken() {
     assertThatThrownBy(
             () ->
                 gate.admit(
@@ -102,7 +102,7 @@ final class FencingGateTest {
   }
 
   @Test
-  void beginsWithWhatWasSeenBefore() {
+  void gateWithAnInitialTokenRejectsOlderTokens() {
     FencingGate restarted = new FencingGate(7);
 
     assertThatThrownBy(() -> restarted.admit(6, () -> {})).isInstanceOf(StaleTokenException.class);
@@ -110,7 +110,7 @@ final class FencingGateTest {
   }
 
   @Test
-  void tokenOfNobodyIsNone() {
+  void tokenZeroIsRejected() {
     assertThatThrownBy(() -> gate.admit(0, () -> {}))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("token");

@@ -100,7 +100,7 @@ abstract class FencingTableContract {
   @ParameterizedTest
   @ValueSource(
       ints = {TRANSACTION_READ_COMMITTED, TRANSACTION_REPEATABLE_READ, TRANSACTION_SERIALIZABLE})
-  void admittedTokensNeverFall(int isolation) throws Exception {
+  void admittedTokensNeverDecrease(int isolation) throws Exception {
     List<List<Integer>> admitted =
         Stream.<List<Integer>>generate(CopyOnWriteArrayList::new).limit(ROUNDS).toList();
 

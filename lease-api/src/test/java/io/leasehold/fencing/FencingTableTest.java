@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is peculiar to transactions. */
+/** Fencing behaviour specific to database transactions. */
 final class FencingTableTest {
 
   private final FencingTable fencing = new FencingTable("fencing");
@@ -56,7 +56,7 @@ final class FencingTableTest {
   }
 
   @Test
-  void olderTransactionWaitsForTheNewerOneAndIsRefused() throws Exception {
+  void olderTransactionWaitsForTheNewerOneAndIsRejected() throws Exception {
     write(1);
     try (Connection newer = begin()) {
       fencing.admit(newer, "printer", 2);
@@ -69,7 +69,7 @@ final class FencingTableTest {
                   throw new IllegalStateException(failed);
                 }
               });
-      await("the older one waits for the row").until(database::hasBlockedSession);
+      await("the older transaction waits for the row lock").until(database::hasBlockedSession);
       assertThat(older).isNotDone();
 
       Database.append(newer, 2, "newer");
@@ -95,7 +95,7 @@ final class FencingTableTest {
   }
 
   @Test
-  void leasesAreFencedApart() throws SQLException {
+  void leasesAreFencedIndependently() throws SQLException {
     write(9);
     try (Connection transaction = begin()) {
       fencing.admit(transaction, "scanner", 1);
@@ -107,7 +107,7 @@ final class FencingTableTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3})
-  void committedTokensNeverFallHoweverManyConnectionsCome(long seed) throws SQLException {
+  void committedTokensNeverDecreaseUnderConcurrentTransactions(long seed) throws SQLException {
     write(1);
     SplittableRandom random = new SplittableRandom(seed);
     AtomicLong granted = new AtomicLong(1);
@@ -139,7 +139,7 @@ final class FencingTableTest {
   }
 
   @Test
-  void connectionThatCommitsByItselfIsRefused() throws SQLException {
+  void autoCommitConnectionIsRejected() throws SQLException {
     try (Connection connection = database.connect()) {
       assertThatThrownBy(() -> fencing.admit(connection, "printer", 1))
           .isInstanceOf(IllegalStateException.class)
@@ -148,7 +148,7 @@ final class FencingTableTest {
   }
 
   @Test
-  void tableHasAName() {
+  void tableNameMustBeAnSqlIdentifier() {
     FencingTable unusedQualified = new FencingTable("shop.fencing");
 
     assertThatThrownBy(() -> new FencingTable("fencing; drop table account"))

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What every resource that compares tokens has to do. */
+/** Behaviour common to all resources that check fencing tokens. */
 final class FencingTest {
 
   private static final LeaseSettings PRINTER =
       LeaseSettings.of("printer", "a", Duration.ofSeconds(10)).withAcquireRetries(1);
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static long acquire(Lease lease) {
     assertThat(lease.acquire().toCompletableFuture().join()).isTrue();
@@ -29,15 +29,15 @@ final class FencingTest {
   }
 
   @Test
-  void writeOfAHolderThatWasPausedPastItsTtlIsRefused() throws Exception {
-    for (FencedResource resource : FencedResources.all(folder)) {
+  void writeOfAHolderThatWasPausedPastItsTtlIsRejected() throws Exception {
+    for (FencedResource resource : FencedResources.all(directory)) {
       try (resource) {
         VirtualTime time = new VirtualTime();
         InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time);
         Lease older = cluster.node("n1").lease(PRINTER);
         long token = acquire(older);
         assertThat(older.checkAlive()).isTrue();
-        // Here, between the check and the write, the older holder stands still.
+        // The older holder pauses between its check and its write.
         cluster.pause("n1");
         time.advance(PRINTER.ttl().multipliedBy(2));
         long newer = acquire(cluster.node("n2").lease(PRINTER));
@@ -65,8 +65,8 @@ final class FencingTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3})
-  void acceptedTokensNeverFall(long seed) throws Exception {
-    for (FencedResource resource : FencedResources.all(folder)) {
+  void acceptedTokensNeverDecrease(long seed) throws Exception {
+    for (FencedResource resource : FencedResources.all(directory)) {
       try (resource) {
         SplittableRandom random = new SplittableRandom(seed);
         long greatest = 0;

@@ -159,7 +159,7 @@ final class AcquisitionTest {
 
   @ParameterizedTest
   @EnumSource
-  void zeroWaitIsRefusedWithoutATrace(Recipe recipe) {
+  void contendedZeroWaitTimesOutAndLeavesTheStoreUnchanged(Recipe recipe) {
     Runnable unused = recipe.block(fixture);
     List<LeaseStatus> before = fixture.stored();
 

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 
-/** Something that is done on a thread of its own, which may be interrupted. */
+/** An action that runs on its own thread, so that a test can interrupt it. */
 record Attempt(Thread thread, CompletableFuture<Void> end) {
 
   private static final Duration POLL = Duration.ofMillis(2);
@@ -34,9 +34,9 @@ record Attempt(Thread thread, CompletableFuture<Void> end) {
     return new Attempt(thread, end);
   }
 
-  /** Waits until it waits for the lock. */
+  /** Waits until the thread blocks. */
   void awaitBlocked() {
-    Awaitility.await("it waits for the lock")
+    Awaitility.await("the thread blocks on the lock")
         .pollInterval(POLL)
         .until(
             () ->
@@ -44,17 +44,17 @@ record Attempt(Thread thread, CompletableFuture<Void> end) {
                     || thread.getState() == Thread.State.TIMED_WAITING);
   }
 
-  /** Waits for its end, which has to be a good one. */
+  /** Waits for the action to finish, and asserts that it succeeded. */
   void await() {
     assertThat(end).succeedsWithin(Duration.ofSeconds(10));
   }
 
-  /** Waits for its end, and returns what it threw. */
+  /** Waits for the action to finish, and returns its exception. */
   Throwable failure() {
-    Awaitility.await("its end").pollInterval(POLL).until(end::isDone);
+    Awaitility.await("the action finishes").pollInterval(POLL).until(end::isDone);
     return end.handle(
             (nothing, failure) ->
-                requireNonNullElse(failure, new AssertionError("it threw nothing")))
+                requireNonNullElse(failure, new AssertionError("the action did not throw")))
         .join();
   }
 }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A lease whose waiting acquires are interrupted in the very moment in which they are granted. */
+/** A lease whose waiting acquires are interrupted just as they are granted. */
 record InterruptedLease(Lease lease) implements Lease {
 
   @Override
@@ -20,7 +20,7 @@ record InterruptedLease(Lease lease) implements Lease {
         new CompletableFuture<>() {
           @Override
           public Boolean get(long timeout, TimeUnit unit) throws InterruptedException {
-            throw new InterruptedException("in the moment of the grant");
+            throw new InterruptedException("injected together with the grant");
           }
         };
     interrupted.complete(lease.acquire(maxWait).toCompletableFuture().join());

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Many threads at once, of two processes, in real time. */
+/** Contention between the threads of two nodes, in real time. */
 @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
-@SuppressWarnings("LockNotBeforeTry") // The lock is what is tested, not what protects the test.
+@SuppressWarnings("LockNotBeforeTry") // The lock itself is under test.
 final class LeaseLockContentionTest {
 
   private static final LeaseSettings PRINTER =
@@ -31,7 +31,7 @@ final class LeaseLockContentionTest {
   private final LeaseLock lock = new LeaseLock(cluster.node("n1").lease(PRINTER));
   private final LeaseLock other = new LeaseLock(cluster.node("n2").lease(PRINTER));
 
-  /** Written without any other protection than the lock. */
+  /** Guarded only by the lock under test. */
   private int count;
 
   @AfterEach
@@ -50,21 +50,21 @@ final class LeaseLockContentionTest {
   }
 
   @Test
-  void twoThreadsAreNeverBothInside() {
+  void threadsNeverOverlapInTheCriticalSection() {
     int rounds = 100;
     List<Attempt> attempts = new ArrayList<>();
-    for (LeaseLock itsLock : List.of(lock, lock, lock, other, other)) {
+    for (LeaseLock chosenLock : List.of(lock, lock, lock, other, other)) {
       attempts.add(
           Attempt.of(
               () -> {
                 for (int i = 0; i < rounds; i++) {
-                  itsLock.lock();
+                  chosenLock.lock();
                   try {
                     int before = count;
                     pause(1_000);
                     count = before + 1;
                   } finally {
-                    itsLock.unlock();
+                    chosenLock.unlock();
                   }
                 }
               }));
@@ -76,13 +76,13 @@ final class LeaseLockContentionTest {
     assertThat(isFree()).isTrue();
   }
 
-  /** Case 59, at whatever step the interrupts happen to come. */
+  /** cases.md, 59: the interrupt may arrive at any step. */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3})
-  void interruptsLeaveNothingLockedThatNobodyHas(long seed) {
+  void randomInterruptsDoNotLeakTheLock(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 60; round++) {
-      LeaseLock itsLock = random.nextBoolean() ? lock : other;
+      LeaseLock chosenLock = random.nextBoolean() ? lock : other;
       Attempt steady =
           Attempt.of(
               () -> {
@@ -93,11 +93,11 @@ final class LeaseLockContentionTest {
           Attempt.of(
               () -> {
                 try {
-                  itsLock.lockInterruptibly();
+                  chosenLock.lockInterruptibly();
                 } catch (InterruptedException expected) {
                   return;
                 }
-                itsLock.unlock();
+                chosenLock.unlock();
               });
 
       pause(random.nextInt(20_000));
@@ -106,13 +106,13 @@ final class LeaseLockContentionTest {
       interrupted.await();
     }
 
-    await("what was interrupted is given back").until(this::isFree);
+    await("grants to interrupted threads are released").until(this::isFree);
     assertThat(lock.tryLock()).isTrue();
     lock.unlock();
     assertThat(other.tryLock()).isTrue();
   }
 
-  /** Case 100. */
+  /** cases.md, 100. */
   @Test
   void virtualThreadsThatWaitHoldNoCarrierThread() throws Exception {
     int threads = 4 * Runtime.getRuntime().availableProcessors();
@@ -138,10 +138,10 @@ final class LeaseLockContentionTest {
     assertThat(count).isEqualTo(threads);
   }
 
-  /** Java 21 has them; this is compiled for 17. */
+  /** Uses reflection, because virtual threads need Java 21 and this class is compiled for 17. */
   private static void startVirtual(Runnable work) throws ReflectiveOperationException {
     Assumptions.assumeTrue(
-        Runtime.version().feature() >= 21, "this JVM has no virtual threads; Java 21 has");
+        Runtime.version().feature() >= 21, "this JVM has no virtual threads; use Java 21");
     Object unusedThread =
         Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, work);
   }

@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One lock, step by step; time stands still, but for the waits of threads. */
+/** Locking, unlocking and failures. Leases use virtual time; threads wait in real time. */
 @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
-@SuppressWarnings("LockNotBeforeTry") // The lock is what is tested, not what protects the test.
+@SuppressWarnings("LockNotBeforeTry") // The lock itself is under test.
 final class LeaseLockTest {
 
   private final SharedPrinter printer = new SharedPrinter();
@@ -31,10 +31,10 @@ final class LeaseLockTest {
   private final LeaseLock lock = printer.lockOf("n1");
   private final LeaseLock other = printer.lockOf("n2");
 
-  /** As the package's documentation has it. */
+  /** Follows the example in the package documentation. */
   @Test
-  void lockGuardsAFileThatComparesItsTokens(@TempDir Path folder) throws IOException {
-    FencedFile report = new FencedFile(folder.resolve("report"));
+  void lockTokenIsAcceptedByAFencedFile(@TempDir Path directory) throws IOException {
+    FencedFile report = new FencedFile(directory.resolve("report"));
 
     lock.lock();
     try {
@@ -50,7 +50,7 @@ final class LeaseLockTest {
   // --- Exclusion ------------------------------------------------------------------------------
 
   @Test
-  void lockedIsHeldAndUnlockedIsFree() {
+  void lockAcquiresTheLeaseAndUnlockReleasesIt() {
     lock.lock();
     assertThat(printer.stored())
         .hasValueSatisfying(held -> assertThat(held.node()).isEqualTo("n1"));
@@ -93,7 +93,7 @@ final class LeaseLockTest {
 
     attempt.await();
     assertThat(inside).isTrue();
-    assertThat(lock.fencingToken()).as("a hold of its own").isEqualTo(2);
+    assertThat(lock.fencingToken()).as("the second thread has a new token").isEqualTo(2);
   }
 
   @Test
@@ -116,7 +116,7 @@ final class LeaseLockTest {
   // --- Unlocking ------------------------------------------------------------------------------
 
   @Test
-  void unlockOfWhatIsNotLockedIsRefused() {
+  void unlockWithoutALockThrows() {
     assertThatThrownBy(lock::unlock)
         .isExactlyInstanceOf(IllegalMonitorStateException.class)
         .hasMessageContaining("printer");
@@ -130,12 +130,12 @@ final class LeaseLockTest {
   }
 
   @Test
-  void unlockAfterALossSaysSoAndFreesTheLock() {
+  void unlockAfterALossThrowsAndFreesTheLock() {
     lock.lock();
     cluster.disconnect("n1");
     time.advance(TTL);
     assertThat(lock.checkAlive()).isFalse();
-    assertThat(lock.fencingToken()).as("for the resource to refuse").isEqualTo(1);
+    assertThat(lock.fencingToken()).as("the stale token stays readable").isEqualTo(1);
 
     assertThatThrownBy(lock::unlock)
         .isInstanceOf(LockLostException.class)
@@ -165,27 +165,27 @@ final class LeaseLockTest {
   }
 
   @Test
-  void lossIsToldThoughTheLeaseIsHeldAgain() {
+  void lossIsReportedEvenIfTheLeaseWasReacquired() {
     Lease lease = printer.lease("n1");
-    LeaseLock itsLock = new LeaseLock(lease);
-    itsLock.lock();
+    LeaseLock leaseLock = new LeaseLock(lease);
+    leaseLock.lock();
     cluster.disconnect("n1");
     time.advance(TTL);
     cluster.reconnect("n1");
-    assertThat(lease.acquire().toCompletableFuture().join()).as("behind its back").isTrue();
+    assertThat(lease.acquire().toCompletableFuture().join()).as("reacquired directly").isTrue();
 
-    assertThat(itsLock.checkAlive()).isFalse();
-    assertThatThrownBy(itsLock::unlock).isInstanceOf(LockLostException.class);
+    assertThat(leaseLock.checkAlive()).isFalse();
+    assertThatThrownBy(leaseLock::unlock).isInstanceOf(LockLostException.class);
     assertThat(lease.checkAlive()).isTrue();
   }
 
   @Test
-  void unlockWithoutAnAnswerSaysSoAndFreesTheLock() {
+  void unlockWithoutAResponseThrowsAndFreesTheLock() {
     lock.lock();
     cluster.disconnect("n1");
     Attempt unlock = Attempt.of(lock::unlock);
     unlock.awaitBlocked();
-    assertThat(lock.tryLock()).as("it comes after the release").isFalse();
+    assertThat(lock.tryLock()).as("tryLock during the pending release").isFalse();
 
     time.advance(TTL);
 
@@ -196,9 +196,9 @@ final class LeaseLockTest {
 
   // --- Failing --------------------------------------------------------------------------------
 
-  /** Case 61. */
+  /** cases.md, 61. */
   @Test
-  void lockThatCannotAskTheStoreThrowsAndLocksNothing() {
+  void lockOnAClosedProviderThrowsAndLocksNothing() {
     other.lock();
     Attempt waiting = Attempt.of(lock::lock);
     printer.awaitWaiters(1);
@@ -216,7 +216,7 @@ final class LeaseLockTest {
   }
 
   @Test
-  void lockWithoutAnAnswerThrowsAndLocksNothing() {
+  void lockWithoutAResponseThrowsAndLocksNothing() {
     cluster.disconnect("n1");
     Attempt attempt = Attempt.of(lock::lock);
     attempt.awaitBlocked();
@@ -230,7 +230,7 @@ final class LeaseLockTest {
   }
 
   @Test
-  void thereAreNoConditions() {
+  void newConditionIsUnsupported() {
     Lock anyLock = lock;
 
     assertThatThrownBy(anyLock::newCondition).isInstanceOf(UnsupportedOperationException.class);

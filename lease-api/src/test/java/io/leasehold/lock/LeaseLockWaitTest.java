@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 
-/** Waiting for a lock, and giving up: by an interrupt, or because the time has run out. */
+/** Waiting for a lock, including interrupts and timeouts. */
 @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
-@SuppressWarnings("LockNotBeforeTry") // The lock is what is tested, not what protects the test.
+@SuppressWarnings("LockNotBeforeTry") // The lock itself is under test.
 final class LeaseLockWaitTest {
 
   private final SharedPrinter printer = new SharedPrinter();
@@ -23,7 +23,7 @@ final class LeaseLockWaitTest {
   private final LeaseLock other = printer.lockOf("n2");
 
   @Test
-  void waitersOfSeveralProcessesAreServedFirstComeFirstServed() {
+  void waitersOfSeveralProcessesAreServedInFifoOrder() {
     lock.lock();
     Attempt second = Attempt.of(other::lock);
     printer.awaitWaiters(1);
@@ -41,20 +41,20 @@ final class LeaseLockWaitTest {
   }
 
   @Test
-  void interruptBeforehandKeepsItFromAsking() {
+  void alreadyInterruptedThreadThrowsWithoutAcquiring() {
     Thread.currentThread().interrupt();
     assertThatThrownBy(lock::lockInterruptibly).isInstanceOf(InterruptedException.class);
     Thread.currentThread().interrupt();
     assertThatThrownBy(() -> lock.tryLock(0, TimeUnit.SECONDS))
         .isInstanceOf(InterruptedException.class);
 
-    assertThat(Thread.interrupted()).as("was consumed").isFalse();
+    assertThat(Thread.interrupted()).as("the interrupt flag is cleared").isFalse();
     assertThat(printer.stored()).isEmpty();
     assertThat(lock.tryLock()).isTrue();
   }
 
   @Test
-  void interruptWhileAnotherThreadHasItEndsTheWait() {
+  void interruptEndsTheWaitForALocalHolder() {
     lock.lock();
     Attempt attempt = Attempt.of(lock::lockInterruptibly);
     attempt.awaitBlocked();
@@ -66,9 +66,9 @@ final class LeaseLockWaitTest {
     assertThat(lock.tryLock()).isTrue();
   }
 
-  /** Cases 41 and 59. */
+  /** cases.md, 41, 59. */
   @Test
-  void interruptInTheQueueLeavesIt() {
+  void interruptedWaiterLeavesTheQueue() {
     other.lock();
     Attempt attempt = Attempt.of(lock::lockInterruptibly);
     printer.awaitWaiters(1);
@@ -78,13 +78,13 @@ final class LeaseLockWaitTest {
     assertThat(attempt.failure()).isInstanceOf(InterruptedException.class);
     printer.awaitWaiters(0);
     other.unlock();
-    assertThat(printer.stored()).as("nobody is granted what nobody waits for").isEmpty();
+    assertThat(printer.stored()).as("no grant to the interrupted waiter").isEmpty();
     assertThat(lock.tryLock()).isTrue();
   }
 
-  /** Cases 41 and 57. */
+  /** cases.md, 41, 57. */
   @Test
-  void interruptBeforeTheGrantUndoesIt() {
+  void grantAfterAnInterruptIsReleased() {
     cluster.disconnect("n1");
     Attempt attempt = Attempt.of(lock::lockInterruptibly);
     attempt.awaitBlocked();
@@ -97,22 +97,22 @@ final class LeaseLockWaitTest {
     assertThat(lock.tryLock()).isTrue();
   }
 
-  /** Cases 41 and 59. */
+  /** cases.md, 41, 59. */
   @Test
-  void interruptThatCrossesTheGrantUndoesIt() {
-    LeaseLock crossed = new LeaseLock(new InterruptedLease(printer.lease("n1")));
+  void grantThatRacesWithAnInterruptIsReleased() {
+    LeaseLock racing = new LeaseLock(new InterruptedLease(printer.lease("n1")));
 
-    assertThatThrownBy(crossed::lockInterruptibly).isInstanceOf(InterruptedException.class);
+    assertThatThrownBy(racing::lockInterruptibly).isInstanceOf(InterruptedException.class);
     assertThat(printer.stored()).isEmpty();
-    assertThatThrownBy(() -> crossed.tryLock(1, TimeUnit.MINUTES))
+    assertThatThrownBy(() -> racing.tryLock(1, TimeUnit.MINUTES))
         .isInstanceOf(InterruptedException.class);
 
     assertThat(printer.stored()).isEmpty();
-    assertThat(crossed.tryLock()).isTrue();
+    assertThat(racing.tryLock()).isTrue();
   }
 
   @Test
-  void timeThatRunsOutInTheQueueLeavesIt() throws InterruptedException {
+  void timedOutWaiterLeavesTheQueue() throws InterruptedException {
     other.lock();
 
     assertThat(lock.tryLock(20, TimeUnit.MILLISECONDS)).isFalse();
@@ -123,9 +123,9 @@ final class LeaseLockWaitTest {
     assertThat(lock.tryLock(1, TimeUnit.MINUTES)).isTrue();
   }
 
-  /** Case 57. */
+  /** cases.md, 57. */
   @Test
-  void timeThatRunsOutBeforeTheGrantUndoesIt() throws InterruptedException {
+  void grantAfterATimeoutIsReleased() throws InterruptedException {
     cluster.disconnect("n1");
 
     assertThat(lock.tryLock(20, TimeUnit.MILLISECONDS)).isFalse();
@@ -136,7 +136,7 @@ final class LeaseLockWaitTest {
   }
 
   @Test
-  void interruptDoesNotEndALockThatCannotBeInterruptedAndIsKept() {
+  void interruptedLockCallKeepsWaitingAndPreservesTheFlag() {
     other.lock();
     AtomicBoolean kept = new AtomicBoolean();
     Attempt attempt =
@@ -156,7 +156,7 @@ final class LeaseLockWaitTest {
   }
 
   @Test
-  void leaseThatIsReleasedBehindItsBackDoesNotEndAWait() {
+  void releaseThroughAnotherHandleDoesNotEndAWait() {
     other.lock();
     Attempt attempt = Attempt.of(lock::lock);
     printer.awaitWaiters(1);

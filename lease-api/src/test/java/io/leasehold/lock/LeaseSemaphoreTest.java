@@ -163,7 +163,7 @@ final class LeaseSemaphoreTest {
   }
 
   @Test
-  void greatestCountInUseIsTheBound() {
+  void withDifferentPermitCountsTheGreatestLimitsTheHolders() {
     assertThat(granted(fixture.permit(n1, 1, ZERO)).slot()).isZero();
     assertThat(granted(fixture.permit(n2, 2, ZERO)).slot()).isOne();
 

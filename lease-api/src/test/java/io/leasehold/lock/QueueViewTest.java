@@ -63,7 +63,7 @@ final class QueueViewTest {
   }
 
   @Test
-  void viewThatLagsBehindALocalTicketDivertsNobody() {
+  void viewThatLagsBehindALocalTicketDoesNotQueueNewCallers() {
     report(Kind.GRANTED, "#01a", 10);
     register(11);
     view.unregister(11);

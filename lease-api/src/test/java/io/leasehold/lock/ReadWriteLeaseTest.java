@@ -58,7 +58,7 @@ final class ReadWriteLeaseTest {
   }
 
   @Test
-  void askingToWriteWhileReadingTimesOutAndAdmitsTheReadersBehind() {
+  void upgradeFromReadToWriteTimesOutAndAdmitsQueuedReaders() {
     LeaseScope reader = granted(fixture.read(n1, ZERO));
     var upgrade = fixture.write(n1, TTL);
     var behind = fixture.read(n2, FOREVER);

@@ -70,7 +70,7 @@ final class RecipeContentionTest {
   }
 
   @Test
-  void writersAreAlone() {
+  void writerExcludesReadersAndOtherWriters() {
     ReadWriteLease lease = ReadWriteLease.of(leases, settings);
 
     contend(

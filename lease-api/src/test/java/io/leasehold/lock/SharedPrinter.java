@@ -10,7 +10,7 @@ import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What the nodes of a cluster lock; time stands still, but for the waits of threads. */
+/** One lease that all nodes contend for. It uses virtual time; threads wait in real time. */
 final class SharedPrinter {
 
   static final Duration TTL = Duration.ofSeconds(10);

@@ -50,7 +50,7 @@ final class AbsentWorkersTest {
 
   @ParameterizedTest
   @CsvSource({"a, b, c, 5", "same, same, same, 5", "a, b, c, 40"})
-  void crashLoopCostsOneShareAtFirstAndThenNothing(
+  void crashLoopingWorkerBlocksAtMostOneShareAndLaterNone(
       String first, String second, String crasher, int downSeconds) {
     Partitions a = join("a", first);
     Partitions b = join("b", second);

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A group tells a bad worker from a bad partition, and both from an outage of all workers. */
+/** A group distinguishes a failing worker, a failing partition and an outage of all workers. */
 final class FailingTasksTest {
 
   private static final Duration SOON = Duration.ofSeconds(3);
@@ -160,7 +160,7 @@ final class FailingTasksTest {
   }
 
   @Test
-  void badWorkerFillsTheRoomThatCappedWorkersHave() {
+  void failingWorkersPartitionsMoveToOthersUpToTheirCap() {
     group.leave(a);
     group.leave(b);
     Partitions capped = group.join("d", 12, it -> it.maxPerWorker(9));

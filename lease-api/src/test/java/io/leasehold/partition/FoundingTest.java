@@ -72,7 +72,7 @@ final class FoundingTest {
   }
 
   @Test
-  void tasksStartWithoutTheirEventsAndTheOwnersAreReadOnceInTurns() {
+  void tasksStartWithoutPartitionEventsAndWorkersStaggerOneReadOfTheOwners() {
     launchUntilFirstTask(WORKERS);
     advanceMillis(100);
     assertBalanced();
@@ -119,7 +119,7 @@ final class FoundingTest {
   }
 
   @Test
-  void founderWhoseTasksFailLeavesItsShare() {
+  void initialWorkerWhoseTasksFailGivesUpItsShare() {
     group.failAfter(Duration.ofMillis(10), run -> run.node().equals("n7"));
     launchUntilFirstTask(30);
     group.advance(25);

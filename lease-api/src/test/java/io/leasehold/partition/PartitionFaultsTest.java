@@ -53,7 +53,7 @@ final class PartitionFaultsTest {
   }
 
   @Test
-  void holderThatDiesDuringAMoveIsSucceeded() {
+  void successorTakesOverIfTheHolderCrashesDuringAMove() {
     group.join("a", 2);
     group.stuck = partition -> true;
     Partitions b = group.join("b", 2);

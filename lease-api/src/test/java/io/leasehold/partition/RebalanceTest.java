@@ -50,7 +50,7 @@ final class RebalanceTest {
   }
 
   @Test
-  void taskRunsUntilItsSuccessorHasQueuedAndStaysIfThatWorkerLeavesAtOnce() {
+  void taskRunsUntilItsSuccessorHasQueuedAndStaysIfThatWorkerLeavesImmediately() {
     Partitions a = group.join("a", 2);
     Partitions b =
         Partitions.builder(group.cluster.node("b"), Group.settings("b"), 2)

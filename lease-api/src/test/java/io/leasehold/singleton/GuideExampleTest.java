@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** How to test a task of one's own; the guide shows these lines. */
+/** The guide's example of testing a singleton task. */
 final class GuideExampleTest {
 
   @Test
@@ -26,7 +26,7 @@ final class GuideExampleTest {
     for (String node : List.of("a", "b")) {
       LeaseSettings settings = LeaseSettings.of("poller", node, Duration.ofSeconds(10));
       Singleton.builder(cluster.node(node), settings)
-          .timer(time) // its pauses pass with this time, too
+          .timer(time) // retry delays also use virtual time
           .startAsync(
               context -> { // on the test's thread: nothing to wait for
                 started.add(node);
@@ -45,7 +45,7 @@ final class GuideExampleTest {
   }
 
   @Test
-  void guideShowsIt() throws IOException {
+  void guideContainsThisExample() throws IOException {
     String source =
         Files.readString(
             Path.of(

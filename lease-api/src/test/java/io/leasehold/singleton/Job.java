@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A task that ends when the test says so, and remembers each of its runs. */
+/** A task that records its runs. Each run continues until the test ends it. */
 final class Job implements AsyncSingletonTask {
 
   private final List<Run> runs = new ArrayList<>();
 
-  /** One run: under which hold, whether it was told to end, and how it ended. */
+  /** One run, with its context, cancellation count and result. */
   static final class Run {
     final SingletonContext context;
     final CompletableFuture<Void> ended = new CompletableFuture<>();

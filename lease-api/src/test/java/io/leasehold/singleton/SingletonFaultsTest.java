@@ -173,7 +173,7 @@ final class SingletonFaultsTest {
   }
 
   @Test
-  void deniedSingletonPausesAndStartsOnceItHasTheRight() {
+  void deniedSingletonBacksOffAndStartsOnceAuthorized() {
     WithdrawnRights rights = new WithdrawnRights();
     rights.denying = true;
     var unused =

@@ -70,7 +70,7 @@ final class SingletonTest {
   }
 
   @Test
-  void taskRunsForManyTtlsAndNobodyElseDoes() {
+  void taskKeepsRunningOnOnlyOneNodeForManyTtls() {
     Singleton unusedFirst = start("n1", job1);
     Singleton second = start("n2", job2);
 
@@ -83,7 +83,7 @@ final class SingletonTest {
   }
 
   @Test
-  void nextNodeIsHandedOverToWithoutATurnOfTheClock() {
+  void shutdownHandsOverToTheNextNodeImmediately() {
     Singleton first = start("n1", job1);
     Singleton unusedSecond = start("n2", job2);
 
@@ -107,7 +107,7 @@ final class SingletonTest {
   }
 
   @Test
-  void lossCancelsTheTaskAtOnceAndNothingIsBegunUntilItHasEnded() {
+  void lossCancelsTheTaskImmediatelyAndTheRestartWaitsForItToEnd() {
     Singleton singleton = start("n1", job1);
     Job.Run run = job1.last();
 
@@ -119,7 +119,7 @@ final class SingletonTest {
     assertThat(run.context.remaining()).isZero();
     time.advance(TTL.multipliedBy(10));
     assertThat(singleton.state()).isEqualTo(State.STOPPING);
-    assertThat(held()).as("free for others while the old task lingers").isEmpty();
+    assertThat(held()).as("free while the old task is stopping").isEmpty();
     assertThat(job1.started()).isEqualTo(1);
 
     run.end();
@@ -130,7 +130,7 @@ final class SingletonTest {
   }
 
   @Test
-  void nodeThatIsCutOffStopsBeforeAnotherOneBegins() {
+  void partitionedNodesTaskIsCancelledBeforeAnotherStarts() {
     Singleton unusedFirst = start("n1", job1);
     Singleton unusedSecond = start("n2", job2);
 
@@ -158,8 +158,8 @@ final class SingletonTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // a user without it may return null
-  void taskThatCannotBeStartedReleasesTheLeaseAndIsTriedAgainAfterTheRetryInterval() {
+  @SuppressWarnings("NullAway") // code that NullAway does not check may return null
+  void failedTaskStartReleasesTheLeaseAndIsRetriedAfterTheInterval() {
     List<Long> startsNanos = new ArrayList<>();
     Singleton singleton =
         start(
@@ -167,7 +167,7 @@ final class SingletonTest {
             context -> {
               startsNanos.add(time.nanos());
               if (startsNanos.size() == 1) {
-                throw new IllegalStateException("it cannot be started");
+                throw new IllegalStateException("injected start failure");
               }
               return startsNanos.size() == 2 ? null : new CompletableFuture<>();
             });
@@ -182,19 +182,19 @@ final class SingletonTest {
   }
 
   @Test
-  void taskThatEndsGivesTheLeaseUpAndIsRunAgainLater() {
+  void completedTaskReleasesTheLeaseAndRestartsLater() {
     Singleton singleton = start("n1", job1);
 
     job1.last().end();
 
-    assertThat(held()).as("held with nobody working").isEmpty();
+    assertThat(held()).as("released after the task ends").isEmpty();
     assertThat(singleton.fencingToken()).isEmpty();
     time.advance(LONGEST_RETRY);
     assertThat(job1.started()).isEqualTo(2);
   }
 
   @Test
-  void storeThatCannotBeAskedIsTriedAgain() {
+  void unreachableStoreIsRetried() {
     cluster.node("n1");
     cluster.disconnect("n1");
     Singleton singleton = start("n1", job1);
@@ -208,13 +208,13 @@ final class SingletonTest {
   }
 
   @Test
-  void stepDownEndsTheTaskThenReleasesAndKeepsOutForTheCooldown() {
+  void stepDownStopsTheTaskThenReleasesAndWaitsForTheCooldown() {
     Singleton singleton = start("n1", job1);
 
     CompletableFuture<Void> done = singleton.stepDown(Duration.ofMinutes(1)).toCompletableFuture();
 
     assertThat(job1.last().context.isCancelled()).isTrue();
-    assertThat(held()).as("released while the task runs").isPresent();
+    assertThat(held()).as("held until the task ends").isPresent();
     assertThat(done).isNotDone();
     job1.last().end();
     assertThat(done).isCompleted();
@@ -227,7 +227,7 @@ final class SingletonTest {
   }
 
   @Test
-  void stepDownOfOneThatWaitsLeavesTheQueue() {
+  void stepDownOfAWaitingCandidateLeavesTheQueue() {
     Singleton first = start("n1", job1);
     Singleton second = start("n2", job2);
 
@@ -244,7 +244,7 @@ final class SingletonTest {
   }
 
   @Test
-  void secondStepDownCanOnlyProlongTheFirst() {
+  void secondStepDownCannotShortenTheCooldown() {
     Singleton singleton = start("n1", job1);
     var unusedLong = singleton.stepDown(Duration.ofMinutes(2));
     job1.last().end();
@@ -259,7 +259,7 @@ final class SingletonTest {
   }
 
   @Test
-  void stepDownWhileATaskThatHasLostItsLeaseLingersKeepsOutToo() {
+  void stepDownWhileStoppingAfterALossAppliesTheCooldown() {
     Singleton singleton = start("n1", job1);
     revoke();
     CompletableFuture<Void> done = singleton.stepDown(Duration.ofMinutes(1)).toCompletableFuture();
@@ -272,7 +272,7 @@ final class SingletonTest {
   }
 
   @Test
-  void endlessCooldownIsOne() {
+  void unboundedCooldownIsAccepted() {
     Singleton singleton = start("n1", job1);
     CompletableFuture<Void> done =
         singleton.stepDown(ChronoUnit.FOREVER.getDuration()).toCompletableFuture();
@@ -284,13 +284,13 @@ final class SingletonTest {
   }
 
   @Test
-  void cancellationThatFailsWithAnErrorKeepsNothingHeld() {
+  void errorInACancelHandlerStillReleasesTheLease() {
     Singleton unusedSingleton = start("n1", job1);
     job1.last()
         .context
         .onCancel(
             () -> {
-              throw new AssertionError("a test's");
+              throw new AssertionError("injected");
             });
 
     job1.last().end();
@@ -299,7 +299,7 @@ final class SingletonTest {
   }
 
   @Test
-  void badCooldownIsRefused() {
+  void negativeCooldownIsRejected() {
     Singleton singleton = start("n1", job1);
 
     assertThatIllegalArgumentException()
@@ -315,7 +315,7 @@ final class SingletonTest {
 
     time.advance(TTL.multipliedBy(10));
     assertThat(job1.last().context.isCancelled()).isTrue();
-    assertThat(held()).as("released before the task has ended").isPresent();
+    assertThat(held()).as("held until the task ends").isPresent();
     job1.last().end();
 
     assertThat(done).isCompleted();
@@ -326,7 +326,7 @@ final class SingletonTest {
   }
 
   @Test
-  void shutdownOfOneThatWaitsOrRestsEndsAtOnce() {
+  void shutdownWhileQueuedOrInCooldownCompletesImmediately() {
     Singleton unusedFirst = start("n1", job1);
     Singleton waiting = start("n2", job2);
     Singleton resting = start("n3", context -> CompletableFuture.completedFuture(null));
@@ -363,7 +363,7 @@ final class SingletonTest {
   }
 
   @Test
-  void candidateThatCannotReachTheStoreIsShutDownAtOnce() {
+  void candidateThatCannotReachTheStoreIsShutDownImmediately() {
     Singleton unusedFirst = start("n1", job1);
     Singleton waiting = start("n2", job2);
     cluster.disconnect("n2");
@@ -376,7 +376,7 @@ final class SingletonTest {
   }
 
   @Test
-  void providerThatIsClosedDoesNotWaitForAnythingButTheTask() {
+  void closingAPartitionedProviderWaitsOnlyForTheTask() {
     Singleton unusedSingleton = start("n1", job1);
     cluster.disconnect("n1");
     job1.last().context.onCancel(job1.last()::end);
@@ -401,7 +401,7 @@ final class SingletonTest {
   }
 
   @Test
-  void userMayBlockInWhatFollowsAStepDown() {
+  void dependentStageOfAStepDownMayBlock() {
     Singleton singleton = start("n1", job1);
     List<State> seen = new ArrayList<>();
     var unusedSteps =
@@ -419,18 +419,18 @@ final class SingletonTest {
   }
 
   @Test
-  void cancellationAfterTheFactIsToldAtOnce() {
+  void handlerAddedAfterCancellationRunsImmediately() {
     Singleton unusedSingleton = start("n1", job1);
     revoke();
-    List<String> told = new ArrayList<>();
+    List<String> calls = new ArrayList<>();
 
-    job1.last().context.onCancel(() -> told.add("late"));
+    job1.last().context.onCancel(() -> calls.add("late"));
 
-    assertThat(told).containsExactly("late");
+    assertThat(calls).containsExactly("late");
   }
 
   @Test
-  void observersLearnWhoLeads() {
+  void observersAreNotifiedOfEachLeader() {
     Singleton first = start("n1", job1);
     Singleton second = start("n2", job2);
     List<String> leaders = new ArrayList<>();

@@ -30,7 +30,7 @@ final class SlowStartTest {
 
   @ParameterizedTest
   @EnumSource
-  void failedFirstAttemptIsNoWarning(Recipe recipe) {
+  void failedFirstAttemptLogsNoWarning(Recipe recipe) {
     try (Warnings warnings = Warnings.about("slow-start")) {
       failFirstAttempt(recipe, "slow-start");
       cluster.reconnect("a");
@@ -44,7 +44,7 @@ final class SlowStartTest {
 
   @ParameterizedTest
   @EnumSource
-  void failedRetryIsAWarning(Recipe recipe) {
+  void failedRetryLogsAWarning(Recipe recipe) {
     try (Warnings warnings = Warnings.about("lasting-outage")) {
       failFirstAttempt(recipe, "lasting-outage");
       time.advance(RETRY.multipliedBy(2));

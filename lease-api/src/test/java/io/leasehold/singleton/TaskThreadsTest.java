@@ -14,7 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Singletons as they are used: blocking tasks, real threads, real time. */
+/** Singletons with blocking tasks, on real threads and in real time. */
 final class TaskThreadsTest {
 
   private static final LeaseSettings SETTINGS =
@@ -39,7 +39,7 @@ final class TaskThreadsTest {
   }
 
   @Test
-  void blockedTaskIsInterruptedByCloseWhichWaitsForIt() {
+  void closeInterruptsABlockedTaskAndWaitsForIt() {
     Singleton singleton = Singleton.builder(leases, SETTINGS).start(this::blockUntilInterrupted);
     await().until(() -> log.size() == 1);
 
@@ -77,7 +77,7 @@ final class TaskThreadsTest {
   }
 
   @Test
-  void noThreadIsLeftOfATaskOrItsTimer() {
+  void closeStopsTheTaskAndTimerThreads() {
     Singleton singleton = Singleton.builder(leases, SETTINGS).start(this::blockUntilInterrupted);
     await().until(() -> log.size() == 1);
 
