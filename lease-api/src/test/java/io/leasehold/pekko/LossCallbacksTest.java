@@ -17,10 +17,10 @@ import java.util.function.Consumer;
 import org.apache.pekko.event.NoLogging;
 import org.junit.jupiter.api.Test;
 
-/** Which callback is called when the news of a loss comes late. */
+/** Routing of loss events to callbacks, including events that arrive late. */
 final class LossCallbacksTest {
 
-  private static final CompletionStage<?> TOLD = CompletableFuture.completedStage(null);
+  private static final CompletionStage<?> DELIVERED = CompletableFuture.completedStage(null);
 
   private final HeldLease lease = new HeldLease();
   private final LossCallbacks callbacks = new LossCallbacks(lease, NoLogging.getInstance());
@@ -35,71 +35,71 @@ final class LossCallbacksTest {
   void callbackIsCalledOnceForTheLossOfItsHold() {
     callbacks.open();
     lease.token = OptionalLong.of(7);
-    assertThat(callbacks.put(into(first), TOLD)).isTrue();
+    assertThat(callbacks.put(into(first), DELIVERED)).isTrue();
 
-    lease.tellLossOf(6);
+    lease.reportLossOf(6);
     assertThat(first).isEmpty();
-    lease.tellLossOf(7);
-    lease.tellLossOf(7);
+    lease.reportLossOf(7);
+    lease.reportLossOf(7);
 
     assertThat(first)
         .singleElement()
         .asString()
-        .contains("EXPIRED: lease 'printer' of 'a', fencing token 7: it ran out");
+        .contains("EXPIRED: lease 'printer' of 'a', fencing token 7: TTL elapsed");
   }
 
   @Test
-  void callbackForNoHoldIsNotKept() {
+  void callbackIsNotRegisteredWithoutAHold() {
     callbacks.open();
 
-    assertThat(callbacks.put(into(first), TOLD)).isFalse();
-    lease.tellLossOf(7);
+    assertThat(callbacks.put(into(first), DELIVERED)).isFalse();
+    lease.reportLossOf(7);
 
     assertThat(first).isEmpty();
   }
 
   @Test
-  void lateNewsOfAnEarlierHoldIsForItsOwnCallback() {
+  void lateLossOfAnEarlierHoldCallsOnlyThatHoldsCallback() {
     callbacks.open();
     lease.token = OptionalLong.of(7);
-    assertThat(callbacks.put(into(first), TOLD)).isTrue();
+    assertThat(callbacks.put(into(first), DELIVERED)).isTrue();
     lease.token = OptionalLong.of(8);
-    assertThat(callbacks.put(into(second), TOLD)).isTrue();
+    assertThat(callbacks.put(into(second), DELIVERED)).isTrue();
 
-    lease.tellLossOf(7);
+    lease.reportLossOf(7);
 
     assertThat(first).hasSize(1);
     assertThat(second).isEmpty();
   }
 
   @Test
-  void newsThatComesAfterTheReleaseIsForNobody() {
+  void lossEventAfterAReleaseCallsNoCallback() {
     callbacks.open();
     lease.token = OptionalLong.of(7);
-    assertThat(callbacks.put(into(first), TOLD)).isTrue();
+    assertThat(callbacks.put(into(first), DELIVERED)).isTrue();
 
     callbacks.clear();
-    lease.tellLossOf(7);
+    lease.reportLossOf(7);
 
     assertThat(first).isEmpty();
   }
 
   @Test
-  void callbackWaitsUntilItsCallerHasBeenTold() {
+  void callbackWaitsUntilTheAcquireResultIsDelivered() {
     callbacks.open();
     lease.token = OptionalLong.of(7);
-    CompletableFuture<Void> told = new CompletableFuture<>();
-    assertThat(callbacks.put(into(first), told)).isTrue();
+    CompletableFuture<Void> delivered = new CompletableFuture<>();
+    assertThat(callbacks.put(into(first), delivered)).isTrue();
 
-    lease.tellLossOf(7);
+    lease.reportLossOf(7);
     assertThat(first).isEmpty();
-    told.complete(null);
+    delivered.complete(null);
 
     assertThat(first).hasSize(1);
   }
 
   @Test
-  void oneHandlerIsRegisteredFromTheFirstUseToTheLast() {
+  void repeatedOpenRegistersOneHandlerAndCloseRemovesIt() {
     callbacks.open();
     callbacks.open();
     assertThat(lease.handlers).hasSize(1);
@@ -110,15 +110,16 @@ final class LossCallbacksTest {
     assertThat(lease.handlers).isEmpty();
   }
 
-  /** A lease that is held as the test says; nobody acquires it. */
+  /** A stub lease whose token and losses are set by the test. */
   private static final class HeldLease implements Lease {
 
     private final List<Consumer<LeaseLost>> handlers = new ArrayList<>();
     private OptionalLong token = OptionalLong.empty();
 
-    void tellLossOf(long lost) {
-      LeaseLost news = new LeaseLost("printer", "a", lost, LeaseLost.Reason.EXPIRED, "it ran out");
-      handlers.forEach(handler -> handler.accept(news));
+    void reportLossOf(long lost) {
+      LeaseLost event =
+          new LeaseLost("printer", "a", lost, LeaseLost.Reason.EXPIRED, "TTL elapsed");
+      handlers.forEach(handler -> handler.accept(event));
     }
 
     @Override

@@ -27,10 +27,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Pekko's users of leases on a cluster of two nodes: a singleton, and shards. The cases are those
- * of {@code ClusterSingletonLeaseSpec} and {@code ShardWithLeaseSpec} of Pekko 1.7.0, written anew.
- * Pekko would ask for a refused lease again after two minutes, and a lease that nobody releases
- * runs out after two: both are longer than any wait here.
+ * Pekko's cluster singleton and sharding on two nodes. The cases are reimplemented from {@code
+ * ClusterSingletonLeaseSpec} and {@code ShardWithLeaseSpec} of Pekko 1.7.0. Pekko's lease retry
+ * interval and the TTL are both two minutes, which is longer than any wait in these tests.
  */
 final class PekkoClusterIT {
 
@@ -55,7 +54,7 @@ final class PekkoClusterIT {
 
   private final InMemoryCluster leases = InMemoryCluster.inRealTime();
   private final List<PekkoNode> nodes = new ArrayList<>();
-  private final List<String> story = new CopyOnWriteArrayList<>();
+  private final List<String> history = new CopyOnWriteArrayList<>();
 
   @AfterEach
   void end() {
@@ -63,7 +62,7 @@ final class PekkoClusterIT {
     leases.close();
   }
 
-  /** Starts a node, and has it join the first one. */
+  /** Starts a node that joins the first node's cluster. */
   private PekkoNode join(String name, String config) {
     PekkoNode node = PekkoNode.start(leases.node(name), CONFIG + config);
     nodes.add(node);
@@ -75,34 +74,34 @@ final class PekkoClusterIT {
     return node;
   }
 
-  /** An actor that writes down its life. */
-  private static final class Chronicler extends AbstractActor {
+  /** An actor that records its start, its stop and the messages it receives. */
+  private static final class RecordingActor extends AbstractActor {
 
     private final String name;
-    private final List<String> story;
+    private final List<String> history;
 
-    Chronicler(String name, List<String> story) {
+    RecordingActor(String name, List<String> history) {
       this.name = name;
-      this.story = story;
+      this.history = history;
     }
 
-    static Props props(String name, List<String> story) {
-      return Props.create(Chronicler.class, () -> new Chronicler(name, story));
+    static Props props(String name, List<String> history) {
+      return Props.create(RecordingActor.class, () -> new RecordingActor(name, history));
     }
 
     @Override
     public void preStart() {
-      story.add(name + " started");
+      history.add(name + " started");
     }
 
     @Override
     public void postStop() {
-      story.add(name + " stopped");
+      history.add(name + " stopped");
     }
 
     @Override
     public Receive createReceive() {
-      return receiveBuilder().matchAny(message -> story.add(name + " got " + message)).build();
+      return receiveBuilder().matchAny(message -> history.add(name + " got " + message)).build();
     }
   }
 
@@ -111,14 +110,16 @@ final class PekkoClusterIT {
         node.system()
             .actorOf(
                 ClusterSingletonManager.props(
-                    Chronicler.props(name, story),
+                    RecordingActor.props(name, history),
                     PoisonPill.getInstance(),
                     ClusterSingletonManagerSettings.create(node.system())),
                 "orders");
   }
 
-  private void awaitStory(String... events) {
-    await("the story").atMost(LIMIT).untilAsserted(() -> assertThat(story).containsExactly(events));
+  private void awaitHistory(String... events) {
+    await("the expected events")
+        .atMost(LIMIT)
+        .untilAsserted(() -> assertThat(history).containsExactly(events));
   }
 
   private Optional<LeaseStatus> stored(String name) {
@@ -136,67 +137,67 @@ final class PekkoClusterIT {
   }
 
   @Test
-  void singletonStopsWhenItsLeaseIsRevokedAndComesBack() {
+  void singletonRestartsWhenItsLeaseIsRevoked() {
     PekkoNode node = join("n1", "");
     startSingleton(node, "n1");
-    awaitStory("n1 started");
+    awaitHistory("n1 started");
     LeaseStatus first = stored(SINGLETON).orElseThrow();
 
     assertThat(leases.node("observer").inspector().revoke(SINGLETON, first.fencingToken(), "test"))
         .succeedsWithin(LIMIT);
 
-    awaitStory("n1 started", "n1 stopped", "n1 started");
+    awaitHistory("n1 started", "n1 stopped", "n1 started");
     LeaseStatus second = stored(SINGLETON).orElseThrow();
     assertThat(second.owner()).isEqualTo(address(node)).isEqualTo(first.owner());
     assertThat(second.fencingToken()).isGreaterThan(first.fencingToken());
-    // How the singleton itself gets its token: another handle for the same name and owner.
+    // A singleton reads its token through another handle with the same name and owner.
     LeaseSettings same = LeaseSettings.of(SINGLETON, address(node), Duration.ofMinutes(2));
     assertThat(leases.node("n1").lease(same).fencingToken()).hasValue(second.fencingToken());
   }
 
   /** cases.md, 79. */
   @Test
-  void singletonIsHandedOverLongBeforeItsLeaseWouldRunOut() {
+  void gracefulShutdownMovesTheSingletonBeforeItsLeaseExpires() {
     PekkoNode first = join("n1", "");
     startSingleton(first, "n1");
     PekkoNode second = join("n2", "");
     startSingleton(second, "n2");
-    awaitStory("n1 started");
+    awaitHistory("n1 started");
 
     assertThat(first.shutDown()).succeedsWithin(LIMIT);
 
-    awaitStory("n1 started", "n1 stopped", "n2 started");
+    awaitHistory("n1 started", "n1 stopped", "n2 started");
     assertThat(stored(SINGLETON)).map(LeaseStatus::owner).hasValue(address(second));
   }
 
   @Test
-  void singletonOfADeadNodeIsTakenOverWhenItsLeaseHasRunOut() {
-    String impatient =
+  void crashedNodesSingletonMovesAfterItsLeaseExpires() {
+    String shortTimeouts =
         """
         leasehold.pekko { heartbeat-timeout = 3s, heartbeat-interval = 500ms }
         pekko.cluster.singleton.lease-retry-interval = 200ms
         """;
-    PekkoNode first = join("n1", impatient);
+    PekkoNode first = join("n1", shortTimeouts);
     startSingleton(first, "n1");
-    PekkoNode second = join("n2", impatient);
+    PekkoNode second = join("n2", shortTimeouts);
     startSingleton(second, "n2");
-    awaitStory("n1 started");
+    awaitHistory("n1 started");
 
     leases.crash("n1");
     long crashNanos = System.nanoTime();
     Duration left = stored(SINGLETON).orElseThrow().remaining();
     Cluster.get(second.system()).down(Cluster.get(first.system()).selfAddress());
 
-    awaitStory("n1 started", "n1 stopped", "n2 started");
+    awaitHistory("n1 started", "n1 stopped", "n2 started");
     assertThat(Duration.ofNanos(System.nanoTime() - crashNanos)).isGreaterThanOrEqualTo(left);
     assertThat(stored(SINGLETON)).map(LeaseStatus::owner).hasValue(address(second));
   }
 
-  private static ActorRef startShards(PekkoNode node, String name, List<String> story) {
+  private static ActorRef startShards(PekkoNode node, String name, List<String> history) {
     return ClusterSharding.get(node.system())
         .start(
             "customer",
-            Chronicler.props(name, story),
+            RecordingActor.props(name, history),
             ClusterShardingSettings.create(node.system()),
             new ShardRegion.HashCodeMessageExtractor(1) {
               @Override
@@ -208,20 +209,20 @@ final class PekkoClusterIT {
 
   /** cases.md, 79. */
   @Test
-  void shardMovesLongBeforeItsLeaseWouldRunOut() {
+  void gracefulShutdownMovesAShardBeforeItsLeaseExpires() {
     PekkoNode first = join("n1", "");
-    ActorRef firstRegion = startShards(first, "n1", story);
+    ActorRef firstRegion = startShards(first, "n1", history);
     firstRegion.tell("hello", ActorRef.noSender());
-    awaitStory("n1 started", "n1 got hello");
+    awaitHistory("n1 started", "n1 got hello");
     LeaseStatus held = stored("shop-shard-customer-0").orElseThrow();
     assertThat(held.owner()).isEqualTo(address(first));
     PekkoNode second = join("n2", "");
-    ActorRef secondRegion = startShards(second, "n2", story);
+    ActorRef secondRegion = startShards(second, "n2", history);
 
     assertThat(first.shutDown()).succeedsWithin(LIMIT);
     secondRegion.tell("hello again", ActorRef.noSender());
 
-    awaitStory("n1 started", "n1 got hello", "n1 stopped", "n2 started", "n2 got hello again");
+    awaitHistory("n1 started", "n1 got hello", "n1 stopped", "n2 started", "n2 got hello again");
     assertThat(stored("shop-shard-customer-0")).map(LeaseStatus::owner).hasValue(address(second));
   }
 }

@@ -27,10 +27,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What Pekko promises of a lease. It publishes no test kit, so these are the cases of its own
- * tests, written anew: {@code LeaseProviderSpec} of pekko-coordination 1.7.0, and {@code
- * LeaseSpec}, {@code LeaseContentionSpec} and {@code LeaseActorSpec} of Pekko Management's
- * lease-kubernetes 1.2.
+ * Pekko's lease contract. Pekko publishes no test kit, so the cases are reimplemented from its
+ * tests: {@code LeaseProviderSpec} of pekko-coordination 1.7.0, and {@code LeaseSpec}, {@code
+ * LeaseContentionSpec} and {@code LeaseActorSpec} of Pekko Management's lease-kubernetes 1.2.
  */
 final class PekkoLeaseTest {
 
@@ -54,14 +53,15 @@ final class PekkoLeaseTest {
   }
 
   private boolean refused(Lease lease) {
-    CompletableFuture<Boolean> answer = acquire(lease);
+    CompletableFuture<Boolean> result = acquire(lease);
     time.advance(WAIT);
-    return !answer.join();
+    return !result.join();
   }
 
   private static Throwable failure(CompletableFuture<?> future) {
     try {
-      return new AssertionError("it gave " + future.orTimeout(10, TimeUnit.SECONDS).join());
+      return new AssertionError(
+          "expected a failure, but got " + future.orTimeout(10, TimeUnit.SECONDS).join());
     } catch (CompletionException failed) {
       return failed.getCause() == null ? failed : failed.getCause();
     }
@@ -70,7 +70,7 @@ final class PekkoLeaseTest {
   // Loading
 
   @Test
-  void isFoundByItsPath() {
+  void leaseIsLoadedByItsConfigPath() {
     PekkoNode node = nodes.start("n1");
 
     Lease lease = node.lease("printer", A);
@@ -80,11 +80,11 @@ final class PekkoLeaseTest {
     assertThat(lease.getSettings().ownerName()).isEqualTo(A);
     assertThat(lease.getSettings().timeoutSettings().getHeartbeatTimeout()).isEqualTo(TTL);
     assertThat(lease.checkLease()).isFalse();
-    assertThat(nodes.stored("printer")).as("nothing is asked for").isEmpty();
+    assertThat(nodes.stored("printer")).as("loading does not acquire").isEmpty();
   }
 
   @Test
-  void isOneForEachNameAndOwner() {
+  void sameNameAndOwnerReturnTheSameInstance() {
     PekkoNode node = nodes.start("n1");
     Lease lease = node.lease("printer", A);
 
@@ -94,7 +94,7 @@ final class PekkoLeaseTest {
   }
 
   @Test
-  void systemWithoutTheSetupIsToldWhatItLacks() {
+  void missingSetupFailsWithTheRemedy() {
     ActorSystem system = ActorSystem.create("bare", PekkoNode.quiet(""));
     try {
       assertThatThrownBy(() -> LeaseProvider.get(system).getLease("printer", "leasehold.pekko", A))
@@ -106,7 +106,7 @@ final class PekkoLeaseTest {
   }
 
   @Test
-  void nameThatIsTooLongIsRefusedByPekkosProvider() {
+  void nameThatIsTooLongIsRejectedByPekkosProvider() {
     PekkoNode node = nodes.start("n1");
 
     assertThatThrownBy(() -> node.lease("n".repeat(513), A))
@@ -137,34 +137,34 @@ final class PekkoLeaseTest {
   }
 
   @Test
-  void otherOwnerIsRefused() {
+  void otherOwnerIsRejected() {
     PekkoNode node = nodes.start("n1");
     assertThat(acquire(node.lease("printer", A))).isCompletedWithValue(true);
     Lease other = node.lease("printer", B);
 
-    CompletableFuture<Boolean> answer = acquire(other);
+    CompletableFuture<Boolean> result = acquire(other);
     time.advance(WAIT.minus(NANO));
-    assertThat(answer).as("it waits in line").isNotDone();
+    assertThat(result).as("the acquire is queued").isNotDone();
     time.advance(NANO);
 
-    assertThat(answer).isCompletedWithValue(false);
+    assertThat(result).isCompletedWithValue(false);
     assertThat(other.checkLease()).isFalse();
     assertThat(node.lease("printer", A).checkLease()).isTrue();
   }
 
   @Test
-  void exactlyOneOfManyIsGranted() {
+  void exactlyOneOfManyContendersIsGranted() {
     PekkoNode node = nodes.start("n1");
 
-    List<CompletableFuture<Boolean>> answers =
+    List<CompletableFuture<Boolean>> results =
         IntStream.range(0, 30).mapToObj(i -> acquire(node.lease("printer", "client" + i))).toList();
     time.advance(WAIT);
 
-    assertThat(answers).extracting(CompletableFuture::join).containsOnlyOnce(true);
+    assertThat(results).extracting(CompletableFuture::join).containsOnlyOnce(true);
   }
 
   @Test
-  void isKeptForAsLongAsItsNodeLives() {
+  void leaseIsRenewedWhileItsNodeRuns() {
     Lease lease = nodes.start("n1").lease("printer", A);
     assertThat(acquire(lease)).isCompletedWithValue(true);
 
@@ -174,7 +174,7 @@ final class PekkoLeaseTest {
   }
 
   @Test
-  void isFreeOnlyAfterTheTtlOfACrashedOwner() {
+  void crashedOwnersLeaseIsFreeOnlyAfterItsTtl() {
     assertThat(acquire(nodes.start("n1").lease("printer", A))).isCompletedWithValue(true);
     Lease other = nodes.start("n2").lease("printer", B);
 
@@ -209,7 +209,7 @@ final class PekkoLeaseTest {
     assertThat(acquire(lease)).isCompletedWithValue(true);
 
     assertThat(release(node.lease("printer", B)))
-        .as("it has the lease no more")
+        .as("true means that the caller does not hold the lease")
         .isCompletedWithValue(true);
 
     assertThat(lease.checkLease()).isTrue();
@@ -220,12 +220,12 @@ final class PekkoLeaseTest {
     Lease lease = nodes.start("n1").lease("printer", A);
     assertThat(acquire(lease)).isCompletedWithValue(true);
     Lease next = nodes.start("n2").lease("printer", B);
-    CompletableFuture<Boolean> answer = acquire(next);
-    assertThat(answer).isNotDone();
+    CompletableFuture<Boolean> result = acquire(next);
+    assertThat(result).isNotDone();
 
     assertThat(release(lease)).isCompletedWithValue(true);
 
-    assertThat(answer).as("though no time has passed").isCompletedWithValue(true);
+    assertThat(result).as("granted without advancing time").isCompletedWithValue(true);
     assertThat(next.checkLease()).isTrue();
   }
 
@@ -233,27 +233,27 @@ final class PekkoLeaseTest {
   void releaseEndsAnAcquireThatWaits() {
     PekkoNode node = nodes.start("n1");
     assertThat(acquire(node.lease("printer", A))).isCompletedWithValue(true);
-    CompletableFuture<Boolean> answer = acquire(node.lease("printer", B));
+    CompletableFuture<Boolean> result = acquire(node.lease("printer", B));
 
     assertThat(release(node.lease("printer", B))).isCompletedWithValue(true);
 
-    assertThat(answer).isCompletedWithValue(false);
+    assertThat(result).isCompletedWithValue(false);
   }
 
   // Restarting
 
   @Test
-  void nodeThatIsStartedAgainHasItsLeaseAtOnce() {
+  void restartedNodeReclaimsItsLeaseImmediately() {
     assertThat(acquire(nodes.start("n1").lease("printer", A))).isCompletedWithValue(true);
     cluster.crash("n1");
 
     Lease again = nodes.start("n1").lease("printer", A);
 
-    assertThat(acquire(again)).as("though no time has passed").isCompletedWithValue(true);
+    assertThat(acquire(again)).as("granted without advancing time").isCompletedWithValue(true);
   }
 
   @Test
-  void olderProcessIsToldOfTheTakeover() {
+  void olderProcessIsNotifiedOfTheTakeover() {
     Lease old = nodes.start("n1").lease("printer", A);
     Losses losses = new Losses();
     assertThat(losses.acquire(old)).isCompletedWithValue(true);
@@ -263,11 +263,11 @@ final class PekkoLeaseTest {
 
     assertThat(old.checkLease()).isFalse();
     assertThat(losses).singleElement().asString().contains("TAKEN_OVER");
-    assertThat(refused(old)).as("nor does it take it back").isTrue();
+    assertThat(refused(old)).as("the older process cannot reclaim").isTrue();
   }
 
   @Test
-  void withoutReclaimANodeThatIsStartedAgainWaits() {
+  void withoutReclaimARestartedNodeWaitsForExpiry() {
     assertThat(acquire(nodes.start("n1").lease("printer", A))).isCompletedWithValue(true);
     cluster.crash("n1");
     Lease again = nodes.start("n1", "leasehold.pekko.reclaim = off").lease("printer", A);
@@ -280,14 +280,14 @@ final class PekkoLeaseTest {
 
   // Failing
 
-  private static final String IMPATIENT =
+  private static final String SHORT_TIMEOUTS =
       """
       leasehold.pekko { lease-operation-timeout = 100ms, acquire-wait = 50ms }
       """;
 
   @Test
-  void acquireWithoutAnAnswerTimesOutAndIsGivenBack() {
-    Lease lease = nodes.start("n1", IMPATIENT).lease("printer", A);
+  void acquireWithoutAResponseTimesOutAndLeavesNoGrant() {
+    Lease lease = nodes.start("n1", SHORT_TIMEOUTS).lease("printer", A);
     cluster.disconnect("n1");
     Losses losses = new Losses();
 
@@ -303,8 +303,8 @@ final class PekkoLeaseTest {
   }
 
   @Test
-  void releaseWithoutAnAnswerTimesOutAndGoesOn() {
-    Lease lease = nodes.start("n1", IMPATIENT).lease("printer", A);
+  void releaseWithoutAResponseTimesOutAndTakesEffectLater() {
+    Lease lease = nodes.start("n1", SHORT_TIMEOUTS).lease("printer", A);
     assertThat(acquire(lease)).isCompletedWithValue(true);
     cluster.disconnect("n1");
 
@@ -319,20 +319,20 @@ final class PekkoLeaseTest {
   }
 
   @Test
-  void whatTheStoreDoesNotAnswerIsATimeout() {
+  void indeterminateFailureIsReportedAsATimeout() {
     Lease lease = nodes.start("n1").lease("printer", A);
     cluster.disconnect("n1");
-    CompletableFuture<Boolean> answer = acquire(lease);
+    CompletableFuture<Boolean> result = acquire(lease);
 
     time.advance(TTL);
 
-    assertThat(failure(answer))
+    assertThat(failure(result))
         .isInstanceOf(LeaseTimeoutException.class)
         .hasCauseInstanceOf(io.leasehold.LeaseIndeterminateException.class);
   }
 
   @Test
-  void whatCertainlyHadNoEffectIsNoTimeout() {
+  void definiteFailureIsNotReportedAsATimeout() {
     InMemoryLeases leases = cluster.node("n1");
     Lease lease = nodes.start("n1").lease("printer", A);
     leases.close();

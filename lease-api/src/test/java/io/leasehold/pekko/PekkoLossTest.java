@@ -18,8 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Who is told of a loss, when, and how often. As in {@link PekkoLeaseTest}, the cases are those of
- * Pekko's own tests.
+ * Delivery of loss callbacks. As in {@link PekkoLeaseTest}, the cases come from Pekko's own tests.
  */
 final class PekkoLossTest {
 
@@ -39,7 +38,7 @@ final class PekkoLossTest {
   }
 
   @Test
-  void ownerThatIsCutOffIsToldOnceAndCanAcquireAgain() {
+  void partitionedOwnerIsNotifiedOnceAndCanAcquireAgain() {
     Lease lease = nodes.start("n1").lease("printer", A);
     Losses losses = new Losses();
     assertThat(losses.acquire(lease)).isCompletedWithValue(true);
@@ -60,7 +59,7 @@ final class PekkoLossTest {
   }
 
   @Test
-  void revocationIsToldAtOnce() {
+  void revocationIsReportedImmediately() {
     Lease lease = nodes.start("n1").lease("printer", A);
     Losses losses = new Losses();
     assertThat(losses.acquire(lease)).isCompletedWithValue(true);
@@ -72,7 +71,7 @@ final class PekkoLossTest {
   }
 
   @Test
-  void nobodyIsToldAfterARelease() {
+  void callbackIsNotCalledAfterARelease() {
     Lease lease = nodes.start("n1").lease("printer", A);
     Losses losses = new Losses();
     assertThat(losses.acquire(lease)).isCompletedWithValue(true);
@@ -86,13 +85,13 @@ final class PekkoLossTest {
   }
 
   @Test
-  void nobodyIsToldOfALossOfWhatWasNeverHeld() {
+  void callbackOfARejectedAcquireIsNotCalled() {
     PekkoNode node = nodes.start("n1");
     assertThat(node.lease("printer", A).acquire()).isCompletedWithValue(true);
     Losses losses = new Losses();
-    CompletableFuture<Boolean> answer = losses.acquire(node.lease("printer", B));
+    CompletableFuture<Boolean> result = losses.acquire(node.lease("printer", B));
     time.advance(WAIT);
-    assertThat(answer).isCompletedWithValue(false);
+    assertThat(result).isCompletedWithValue(false);
 
     revoke("printer");
 
@@ -100,7 +99,7 @@ final class PekkoLossTest {
   }
 
   @Test
-  void callbackOfALaterAcquireTakesThePlaceOfTheFormer() {
+  void callbackOfALaterAcquireReplacesTheEarlierOne() {
     Lease lease = nodes.start("n1").lease("printer", A);
     Losses former = new Losses();
     Losses later = new Losses();
@@ -129,12 +128,12 @@ final class PekkoLossTest {
   }
 
   @Test
-  void callbackComesAfterTheAnswerOfItsAcquire() {
+  void callbackRunsAfterItsAcquireCompletes() {
     Lease former = nodes.start("n1").lease("printer", A);
     assertThat(former.acquire()).isCompletedWithValue(true);
     Lease lease = nodes.start("n2").lease("printer", B);
     List<String> order = new ArrayList<>();
-    CompletionStage<Void> unusedAnswered =
+    CompletionStage<Void> unusedResult =
         lease
             .acquire(reason -> order.add("lost"))
             .thenAccept(
@@ -150,7 +149,7 @@ final class PekkoLossTest {
   }
 
   @Test
-  void grantThatIsGoneBeforeItCanBeToldIsNone() {
+  void acquireReturnsFalseIfItsGrantIsReleasedBeforeDelivery() {
     Lease former = nodes.start("n1").lease("printer", A);
     assertThat(former.acquire()).isCompletedWithValue(true);
     Lease lease = nodes.start("n2").lease("printer", B);
@@ -169,7 +168,7 @@ final class PekkoLossTest {
   }
 
   @Test
-  void callbackThatThrowsHurtsNobody() {
+  void throwingCallbackDoesNotAffectTheNextAcquire() {
     Lease lease = nodes.start("n1").lease("printer", A);
     assertThat(
             lease.acquire(

@@ -13,8 +13,8 @@ import org.apache.pekko.actor.Terminated;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 
 /**
- * An actor system with a provider's leases. {@link #shutDown} ends it in order; closing it ends it
- * as it is.
+ * An actor system that uses a lease provider. {@link #shutDown} shuts it down gracefully; {@link
+ * #close} terminates it without a coordinated shutdown.
  */
 final class PekkoNode implements AutoCloseable {
 
@@ -43,9 +43,7 @@ final class PekkoNode implements AutoCloseable {
             "shop", BootstrapSetup.create(quiet(config)).and(LeaseholdSetup.of(leases))));
   }
 
-  /**
-   * Returns a configuration under which Pekko neither logs nor ends by itself, and has patience.
-   */
+  /** Returns a configuration with no logging, no automatic shutdown, and long timeouts. */
   static Config quiet(String config) {
     return ConfigFactory.parseString(config).withFallback(QUIET).withFallback(ConfigFactory.load());
   }
@@ -63,7 +61,7 @@ final class PekkoNode implements AutoCloseable {
         .getLease(name, path, owner);
   }
 
-  /** Leaves the cluster, if there is one, and ends. */
+  /** Leaves the cluster, if there is one, and terminates the actor system. */
   CompletionStage<Done> shutDown() {
     return CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason());
   }

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Actor systems on the nodes of one cluster, in virtual time. Closing them ends all. */
+/** Actor systems on the nodes of one cluster, in virtual time. Closing terminates them all. */
 final class PekkoNodes implements AutoCloseable {
 
   static final Duration TTL = Duration.ofMinutes(2);

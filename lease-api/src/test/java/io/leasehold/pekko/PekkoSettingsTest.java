@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What becomes of Pekko's settings, and what is refused. */
+/** Conversion and validation of Pekko's lease settings. */
 final class PekkoSettingsTest {
 
   private static final String SINGLETON = "shop-singleton-pekko://shop/user/orders";
@@ -80,7 +80,7 @@ final class PekkoSettingsTest {
   }
 
   @Test
-  void pathOfOnesOwnNeedsOnlyTheClass() {
+  void customConfigPathNeedsOnlyTheLeaseClass() {
     Config own =
         ConfigFactory.parseString("lease-class = \"io.leasehold.pekko.PekkoLease\"")
             .withFallback(SYSTEM.getConfig("pekko.coordination.lease"));
@@ -93,7 +93,7 @@ final class PekkoSettingsTest {
   }
 
   @Test
-  void pathOfOnesOwnMayBeBasedOnOurs() {
+  void customConfigPathMayExtendTheDefaultOne() {
     Config system =
         ConfigFactory.load(
             ConfigFactory.parseString(
@@ -117,7 +117,7 @@ final class PekkoSettingsTest {
   }
 
   @Test
-  void namesAreTakenAsTheyAreUpToTheLimit() {
+  void namesUpToTheLimitAreUnchanged() {
     String name = SINGLETON + "/$a/%C3%BC:" + "n".repeat(512 - SINGLETON.length() - 11);
     String owner = NODE + "o".repeat(256 - NODE.length());
 
@@ -127,11 +127,11 @@ final class PekkoSettingsTest {
     assertThat(settings.owner()).isEqualTo(owner);
   }
 
-  static Stream<Arguments> refused() {
+  static Stream<Arguments> rejected() {
     return Stream.of(
         argumentSet("a name of 513 bytes", "n".repeat(513), NODE, "", "name must have at most 512"),
         argumentSet("an owner of 257 bytes", "a", "o".repeat(257), "", "owner must have at most"),
-        argumentSet("a line end in a shard's id", "shop-shard-a\nb", NODE, "", "name must not"),
+        argumentSet("a newline in a shard id", "shop-shard-a\nb", NODE, "", "name must not"),
         argumentSet("a ttl of 99 ms", "a", NODE, timeouts("99ms", "10ms"), "ttl must be between"),
         argumentSet("a ttl of 25 h", "a", NODE, timeouts("25h", "1h"), "ttl must be between"),
         argumentSet("an interval of 9 ms", "a", NODE, timeouts("1s", "9ms"), "renewalInterval"),
@@ -146,15 +146,15 @@ final class PekkoSettingsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("refused")
-  void whatIsOutsideItsLimitsIsRefused(String name, String owner, String config, String message) {
+  @MethodSource("rejected")
+  void settingBeyondItsLimitIsRejected(String name, String owner, String config, String message) {
     assertThatThrownBy(() -> settings(name, owner, config))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(message);
   }
 
   @Test
-  void intervalThatPekkoDoesNotCheckIsRefusedInItsWords() {
+  void intervalThatPekkoDoesNotCheckIsRejectedWithPekkosSettingName() {
     org.apache.pekko.coordination.lease.LeaseSettings defaults = pekko("a", NODE, "");
     TimeoutSettings shorter =
         defaults.timeoutSettings().withHeartbeatTimeout(Duration.ofSeconds(23));

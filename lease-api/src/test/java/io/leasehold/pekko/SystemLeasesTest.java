@@ -23,7 +23,7 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.junit.jupiter.api.Test;
 
-/** What happens to leases when an actor system ends. */
+/** Release and expiry of leases when an actor system terminates. */
 final class SystemLeasesTest {
 
   private static final String A = "shop@10.0.0.1:17355";
@@ -43,7 +43,7 @@ final class SystemLeasesTest {
 
   /** cases.md, 79. */
   @Test
-  void coordinatedShutdownWaitsForTheReleasesUnderWay() throws InterruptedException {
+  void coordinatedShutdownWaitsForPendingReleases() throws InterruptedException {
     PekkoNode node = PekkoNode.start(cluster.node("n1"), "");
     Lease lease = node.lease("printer", A);
     assertThat(join(lease.acquire())).isTrue();
@@ -71,7 +71,7 @@ final class SystemLeasesTest {
   }
 
   @Test
-  void systemThatHasEndedHoldsNothing() {
+  void terminatedSystemReleasesItsLeases() {
     LeaseProvider leases = cluster.node("n1");
     PekkoNode node = PekkoNode.start(leases, "");
     List<Object> losses = new CopyOnWriteArrayList<>();
@@ -80,12 +80,12 @@ final class SystemLeasesTest {
 
     node.close();
 
-    assertThat(stored()).as("though the provider lives on").isEmpty();
+    assertThat(stored()).as("released while the provider is open").isEmpty();
     assertThat(losses).isEmpty();
   }
 
   @Test
-  void terminationCallbackThatRunsBeforeOursReleasesToo() {
+  void providerClosedByAnEarlierTerminationCallbackReleasesItsLeases() {
     LeaseProvider leases = cluster.node("n1");
     PekkoNode node = PekkoNode.start(leases, "");
     assertThat(join(node.lease("printer", A).acquire())).isTrue();
@@ -147,7 +147,7 @@ final class SystemLeasesTest {
     LeaseProvider leases = cluster.node("n1");
     Config config = PekkoNode.quiet("");
 
-    // The lines of package-info.
+    // The example from the package documentation.
     ActorSystem system =
         ActorSystem.create("shop", BootstrapSetup.create(config).and(LeaseholdSetup.of(leases)));
     system.registerOnTermination(leases::close);

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * ShedLock's own kit for lock providers, in real time. It waits more than it works, so its tests
- * wait side by side.
+ * ShedLock's own kit for lock providers, in real time. Its tests mostly wait, so they run
+ * concurrently.
  */
 @Execution(ExecutionMode.CONCURRENT)
 final class LeaseLockProviderKitTest extends AbstractExtensibleLockProviderIntegrationTest {
@@ -34,10 +34,10 @@ final class LeaseLockProviderKitTest extends AbstractExtensibleLockProviderInteg
     return locks;
   }
 
-  /** What ends by time is released by a timer: a moment later, on a busy machine. */
+  /** Polls, because a timer releases expired locks and can be late on a busy machine. */
   @Override
   protected void assertUnlocked(String lockName) {
-    await("it is released").until(() -> !isLocked(lockName));
+    await("the lock is released").until(() -> !isLocked(lockName));
   }
 
   @Override

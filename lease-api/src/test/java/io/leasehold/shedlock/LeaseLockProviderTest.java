@@ -34,7 +34,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.Test;
 
-/** What ShedLock's kit does not ask: several processes, deaths, and exact times. */
+/** Cases that ShedLock's kit does not cover: several processes, crashes and exact timing. */
 final class LeaseLockProviderTest {
 
   private static final Duration TTL = Duration.ofSeconds(10);
@@ -64,7 +64,7 @@ final class LeaseLockProviderTest {
     return cluster.node("observer").inspector().find("report").toCompletableFuture().join();
   }
 
-  /** As the package's documentation has it. */
+  /** Follows the example in the package documentation. */
   @Test
   void taskRunsInRealTime() {
     List<String> sent = new ArrayList<>();
@@ -149,7 +149,7 @@ final class LeaseLockProviderTest {
   }
 
   @Test
-  void ownerIsSeenByOperators() {
+  void storedOwnerStartsWithTheConfiguredOwner() {
     SimpleLock unused = lock(locks, AT_MOST, Duration.ZERO);
 
     assertThat(stored())
@@ -181,7 +181,7 @@ final class LeaseLockProviderTest {
   }
 
   @Test
-  void unlockBeforeLockAtLeastForTakesEffectThen() {
+  void earlyUnlockIsDeferredUntilLockAtLeastFor() {
     SimpleLock lock = lock(locks, AT_MOST, AT_LEAST);
     time.advance(Duration.ofSeconds(1));
 
@@ -216,7 +216,7 @@ final class LeaseLockProviderTest {
 
   @Test
   void deadProcessIsReplacedAfterTheTtlHoweverLongLockAtMostForIs() {
-    SimpleLock unusedForItDies = lock(locks, Duration.ofHours(5), Duration.ZERO);
+    SimpleLock unusedLock = lock(locks, Duration.ofHours(5), Duration.ZERO);
     cluster.crash("n1");
 
     time.advance(TTL);
@@ -289,7 +289,7 @@ final class LeaseLockProviderTest {
   }
 
   @Test
-  void lockLongerThanTheStoreLimitIsAdvanced() {
+  void lockLongerThanTheMaximumTtlIsExtended() {
     lock(locks, Duration.ofDays(3), Duration.ofDays(2)).unlock();
 
     assertFreeAfter(Duration.ofDays(2));
@@ -378,7 +378,7 @@ final class LeaseLockProviderTest {
   }
 
   @Test
-  void extensionAfterTheLimitIsRefusedThoughTheTimerIsLate() {
+  void extensionAfterTheLimitIsRejectedThoughTheTimerIsLate() {
     LeaseLockProvider late =
         new LeaseLockProvider(
             cluster.node("n1"),
@@ -395,7 +395,7 @@ final class LeaseLockProviderTest {
   }
 
   @Test
-  void lostLockCannotBeExtendedNorHarmTheNextOne() {
+  void lostLockCannotBeExtendedAndDoesNotAffectTheNextHolder() {
     SimpleLock lock = lock(locks, AT_MOST, Duration.ZERO);
     cluster.pause("n1");
     time.advance(TTL.multipliedBy(2));
@@ -410,19 +410,19 @@ final class LeaseLockProviderTest {
   }
 
   @Test
-  void storeThatDoesNotAnswerIsAFailureInShedLocksTerms() {
+  void unresponsiveStoreCausesALockException() {
     cluster.disconnect("n1");
 
-    CompletableFuture<Optional<SimpleLock>> answer =
+    CompletableFuture<Optional<SimpleLock>> result =
         CompletableFuture.supplyAsync(() -> locks.lock(report(AT_MOST, Duration.ZERO)));
-    await("the store's silence is noticed")
+    await("the request times out")
         .until(
             () -> {
               time.advance(Duration.ofSeconds(1));
-              return answer.isDone();
+              return result.isDone();
             });
 
-    assertThat(answer)
+    assertThat(result)
         .isCompletedExceptionally()
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
@@ -433,12 +433,12 @@ final class LeaseLockProviderTest {
   }
 
   @Test
-  void unlockThatIsNotConfirmedIsAFailureToo() {
+  void unconfirmedUnlockThrowsALockException() {
     SimpleLock lock = lock(locks, AT_MOST, Duration.ZERO);
     cluster.disconnect("n1");
 
     CompletableFuture<Void> unlocked = CompletableFuture.runAsync(lock::unlock);
-    await("the store's silence is noticed")
+    await("the request times out")
         .until(
             () -> {
               time.advance(Duration.ofSeconds(1));

@@ -15,7 +15,10 @@ import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
-/** Spring Integration's leader election on leases. Real time, for it sleeps between heartbeats. */
+/**
+ * Spring Integration's leader election on leases. Uses real time, because Spring sleeps between
+ * heartbeats.
+ */
 @Timeout(10)
 final class LeaderInitiatorTest {
 
@@ -23,7 +26,7 @@ final class LeaderInitiatorTest {
       LeaseSettings.of("leaders/", "app", Duration.ofSeconds(1));
 
   private final InMemoryCluster cluster = InMemoryCluster.inRealTime();
-  private final List<String> story = new CopyOnWriteArrayList<>();
+  private final List<String> history = new CopyOnWriteArrayList<>();
   private final LockRegistryLeaderInitiator first = initiator("n1");
   private final LockRegistryLeaderInitiator second = initiator("n2");
 
@@ -37,7 +40,7 @@ final class LeaderInitiatorTest {
   private LockRegistryLeaderInitiator initiator(String node) {
     LockRegistryLeaderInitiator initiator =
         new LockRegistryLeaderInitiator(
-            new LeaseLockRegistry(cluster.node(node), SETTINGS), new Storyteller(node));
+            new LeaseLockRegistry(cluster.node(node), SETTINGS), new RecordingCandidate(node));
     initiator.setApplicationEventPublisher(event -> {});
     initiator.setHeartBeatMillis(20);
     initiator.setBusyWaitMillis(300);
@@ -51,54 +54,55 @@ final class LeaderInitiatorTest {
   }
 
   private static void awaitLeader(LockRegistryLeaderInitiator initiator) {
-    await("it leads").until(() -> initiator.getContext().isLeader());
+    await("the node becomes leader").until(() -> initiator.getContext().isLeader());
   }
 
-  /** In any order: a leader unlocks before it tells its candidate. */
-  private void awaitStory(String... events) {
-    await("the story").untilAsserted(() -> assertThat(story).containsExactlyInAnyOrder(events));
+  /** Ignores order, because a leader unlocks before it notifies its candidate. */
+  private void awaitHistory(String... events) {
+    await("the expected events")
+        .untilAsserted(() -> assertThat(history).containsExactlyInAnyOrder(events));
   }
 
   @Test
-  void leaderThatYieldsIsFollowedByTheOther() {
+  void otherNodeLeadsAfterTheLeaderYields() {
     startBoth();
 
     first.getContext().yield();
 
     awaitLeader(second);
-    awaitStory("n1 granted", "n1 revoked", "n2 granted");
+    awaitHistory("n1 granted", "n1 revoked", "n2 granted");
   }
 
   @Test
-  void leaderThatStopsIsFollowedByTheOther() {
+  void otherNodeLeadsAfterTheLeaderStops() {
     startBoth();
 
     first.stop();
 
     awaitLeader(second);
-    awaitStory("n1 granted", "n1 revoked", "n2 granted");
+    awaitHistory("n1 granted", "n1 revoked", "n2 granted");
   }
 
   @Test
-  void leaderThatIsCutOffIsRevokedAndLeadsAgainLater() {
+  void partitionedLeaderIsRevokedAndCanLeadAgain() {
     startBoth();
 
     cluster.disconnect("n1");
     awaitLeader(second);
-    awaitStory("n1 granted", "n1 revoked", "n2 granted");
+    awaitHistory("n1 granted", "n1 revoked", "n2 granted");
     cluster.reconnect("n1");
     second.stop();
 
     awaitLeader(first);
-    awaitStory("n1 granted", "n1 revoked", "n2 granted", "n2 revoked", "n1 granted");
+    awaitHistory("n1 granted", "n1 revoked", "n2 granted", "n2 revoked", "n1 granted");
   }
 
-  /** Tells what becomes of its candidacy. */
-  private final class Storyteller implements Candidate {
+  /** Records when leadership is granted and revoked. */
+  private final class RecordingCandidate implements Candidate {
 
     private final String node;
 
-    Storyteller(String node) {
+    RecordingCandidate(String node) {
       this.node = node;
     }
 
@@ -114,12 +118,12 @@ final class LeaderInitiatorTest {
 
     @Override
     public void onGranted(Context context) {
-      story.add(node + " granted");
+      history.add(node + " granted");
     }
 
     @Override
     public void onRevoked(Context context) {
-      story.add(node + " revoked");
+      history.add(node + " revoked");
     }
   }
 }

@@ -26,8 +26,8 @@ import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 
-@Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // Some waits bear interrupts.
-@SuppressWarnings("LockNotBeforeTry") // What stands between lock and unlock is the test.
+@Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // lock() ignores interrupts.
+@SuppressWarnings("LockNotBeforeTry") // The lock itself is under test.
 final class LeaseLockRegistryTest {
 
   private static final Duration TTL = Duration.ofSeconds(10);
@@ -60,7 +60,7 @@ final class LeaseLockRegistryTest {
     return another;
   }
 
-  /** A call that may have to wait. */
+  /** Runs a possibly blocking call on its own thread. */
   private static final class AnotherThread<T> extends FutureTask<T> {
 
     private final Thread thread = new Thread(this, "another");
@@ -71,7 +71,7 @@ final class LeaseLockRegistryTest {
     }
 
     void awaitState(Thread.State state) {
-      await("it waits").until(() -> thread.getState() == state);
+      await("the thread blocks").until(() -> thread.getState() == state);
     }
 
     void interrupt() {
@@ -128,7 +128,7 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
-  void oneThreadTakesItAsOftenAsItGivesItBack() throws InterruptedException {
+  void reentrantLockIsReleasedByTheLastUnlock() throws InterruptedException {
     lock.lock();
     assertThat(lock.tryLock()).isTrue();
     registry.obtain("printer").lockInterruptibly();
@@ -141,7 +141,7 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
-  void nobodyElseUnlocks() throws Exception {
+  void unlockByAnotherThreadThrows() throws Exception {
     lock.lock();
 
     AnotherThread<String> unlocking =
@@ -184,7 +184,7 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
-  void waitThatTakesTooLongEndsWithFalse() throws Exception {
+  void timedOutWaitReturnsFalse() throws Exception {
     lock.lock();
     AnotherThread<Boolean> waiting =
         onAnotherThread(() -> other.tryLock(Duration.ofSeconds(30), Duration.ofMinutes(1)));
@@ -197,7 +197,7 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
-  void isKeptForLongerThanItsTtl() {
+  void lockIsRenewedBeyondItsTtl() {
     lock.lock();
 
     time.advance(TTL.multipliedBy(10));
@@ -231,7 +231,7 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
-  void unlockAfterALossSaysSoAndUnlocks() {
+  void unlockAfterALossThrowsAndFreesTheLock() {
     lock.lock();
     cluster.disconnect("n1");
     time.advance(TTL);
@@ -249,7 +249,7 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
-  void lostLockIsNotTakenOnceMore() {
+  void lostLockCannotBeReentered() {
     lock.lock();
     revoke();
     assertThat(stored()).isEmpty();
@@ -272,7 +272,7 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
-  void renewalOfWhatIsNotHeldIsRefused() {
+  void renewingALockThatIsNotHeldThrows() {
     other.lock();
 
     assertThatExceptionOfType(IllegalMonitorStateException.class)
@@ -281,7 +281,7 @@ final class LeaseLockRegistryTest {
 
   /** cases.md, 41. */
   @Test
-  void interruptUndoesWhatIsGrantedAfterIt() throws Exception {
+  void grantAfterAnInterruptIsReleased() throws Exception {
     cluster.disconnect("n1");
     AnotherThread<Boolean> taking = onAnotherThread(() -> isInterrupted(lock));
     taking.awaitState(Thread.State.WAITING);
@@ -318,7 +318,7 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
-  void interruptDoesNotEndALockThatWaitsAndIsKept() throws Exception {
+  void interruptedLockCallKeepsWaitingAndPreservesTheFlag() throws Exception {
     lock.lock();
     AnotherThread<Boolean> taking =
         onAnotherThread(
@@ -330,7 +330,7 @@ final class LeaseLockRegistryTest {
     awaitWaiter();
 
     taking.interrupt();
-    await("it has heard of it").until(() -> !taking.thread.isInterrupted());
+    await("the waiter has consumed the interrupt").until(() -> !taking.thread.isInterrupted());
     awaitWaiter();
     lock.unlock();
 
@@ -339,7 +339,7 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
-  void storeThatDoesNotAnswerIsNotWaitedForForEver() throws Exception {
+  void lockTimesOutOnAnUnresponsiveStore() throws Exception {
     cluster.disconnect("n1");
     AnotherThread<Exception> taking =
         onAnotherThread(
@@ -363,7 +363,7 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
-  void closedProviderRefuses() {
+  void lockAndUnlockThrowAfterTheProviderCloses() {
     InMemoryLeases leases = cluster.node("n1");
     lock.lock();
     leases.close();
@@ -374,7 +374,7 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
-  void keysAreStringsThatFitIntoAName() {
+  void nonStringOrOversizedKeyIsRejected() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> registry.obtain(7))
         .withMessage("lockKey must be a string: 7");
@@ -384,7 +384,7 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
-  void locksThatNobodyUsesLeaveNothingBehind() {
+  void unusedLocksAreRemovedFromTheRegistry() {
     for (int i = 0; i < 100; i++) {
       FencedLock one = registry.obtain("printer" + i);
       one.lock();
@@ -399,7 +399,7 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
-  void worksAsAnyLockRegistry() throws Exception {
+  void executeLockedWorksThroughTheLockRegistryInterface() throws Exception {
     LockRegistry<DistributedLock> locks = registry;
 
     long token = locks.executeLocked("printer", () -> lock.fencingToken().orElseThrow());
@@ -408,9 +408,9 @@ final class LeaseLockRegistryTest {
     assertThat(stored()).isEmpty();
   }
 
-  /** A confirming round trip that finds the lease lost acquires it anew. */
+  /** Renewal confirms a hold by acquiring, which obtains a new grant if the lease was lost. */
   @Test
-  void renewalThatFindsALossDoesNotTakeTheLockAnew() {
+  void renewalThatDetectsALossDoesNotReacquireTheLock() {
     RegrantedLease lease = new RegrantedLease(SETTINGS);
     LeaseLockRegistry lossy = new LeaseLockRegistry(lease.provider(), SETTINGS);
     FencedLock lost = lossy.obtain("printer");

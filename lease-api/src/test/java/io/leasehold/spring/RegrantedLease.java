@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A lease that each acquire finds lost, and free: it is granted with the next token. */
+/** A stub that grants a new token on every acquire, as if the previous grant had been lost. */
 final class RegrantedLease implements Lease {
 
   private final LeaseSettings settings;

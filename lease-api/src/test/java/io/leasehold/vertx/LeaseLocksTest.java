@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** Locks of Vert.x on leases; time stands still. */
+/** Vert.x locks backed by leases, in virtual time. */
 final class LeaseLocksTest {
 
   private static final Duration TTL = Duration.ofSeconds(10);
@@ -38,19 +38,19 @@ final class LeaseLocksTest {
 
   @AfterAll
   static void closeVertx() throws Exception {
-    Void unusedNothing = VERTX.close().await(10, TimeUnit.SECONDS);
+    Void unused = VERTX.close().await(10, TimeUnit.SECONDS);
   }
 
   private static LeasedLock await(Future<LeasedLock> lock) throws Exception {
     return lock.await(10, TimeUnit.SECONDS);
   }
 
-  /** A resource whose writes take time. */
+  /** A resource with asynchronous writes. */
   private interface Report {
     Future<Long> write(long fencingToken);
   }
 
-  /** As the package's documentation has it. */
+  /** Follows the example in the package documentation. */
   @Test
   void lockGuardsAnAsynchronousWrite() throws Exception {
     Report report = Future::succeededFuture;
@@ -135,27 +135,27 @@ final class LeaseLocksTest {
   }
 
   @Test
-  void callsOfOneProcessExcludeEachOtherInTheirOrder() throws Exception {
+  void callsOfOneProcessExcludeEachOtherInFifoOrder() throws Exception {
     LeaseLocks twin = new LeaseLocks(VERTX, cluster.node("n1"), TEMPLATE);
     LeasedLock first = await(locks.getLock("report"));
     Future<LeasedLock> second = locks.getLock("report");
     Future<LeasedLock> third = twin.getLock("report");
 
     first.release();
-    LeasedLock its = await(second);
+    LeasedLock secondLock = await(second);
     assertThat(third.isComplete()).isFalse();
-    its.release();
+    secondLock.release();
 
-    assertThat(await(third).fencingToken()).isGreaterThan(its.fencingToken());
+    assertThat(await(third).fencingToken()).isGreaterThan(secondLock.fencingToken());
   }
 
   @Test
-  void waitEndsInTimeAndLeavesTheQueue() throws Exception {
+  void timedOutWaitFailsAndLeavesTheQueue() throws Exception {
     LeasedLock lock = await(locks.getLock("report"));
-    Future<LeasedLock> atOnce = other.getLockWithTimeout("report", 0);
+    Future<LeasedLock> immediate = other.getLockWithTimeout("report", 0);
     Future<LeasedLock> waiting = other.getLockWithTimeout("report", 5_000);
 
-    assertThatThrownBy(() -> await(atOnce)).hasMessageContaining("Timed out");
+    assertThatThrownBy(() -> await(immediate)).hasMessageContaining("Timed out");
     time.advance(Duration.ofSeconds(5));
 
     assertThatThrownBy(() -> await(waiting)).hasMessageContaining("report");
@@ -167,8 +167,8 @@ final class LeaseLocksTest {
   void futureCompletesOnTheContextOfTheCaller() throws Exception {
     Context context = VERTX.getOrCreateContext();
     LeasedLock held = await(locks.getLock("report"));
-    CountDownLatch asked = new CountDownLatch(1);
-    Future<Boolean> onIt =
+    CountDownLatch requested = new CountDownLatch(1);
+    Future<Boolean> onCallersContext =
         Future.future(
             promise ->
                 context.runOnContext(
@@ -177,17 +177,17 @@ final class LeaseLocksTest {
                           .getLock("report")
                           .map(lock -> Vertx.currentContext() == context)
                           .onComplete(promise);
-                      asked.countDown();
+                      requested.countDown();
                     }));
-    assertThat(asked.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(requested.await(10, TimeUnit.SECONDS)).isTrue();
 
     held.release();
 
-    assertThat(onIt.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(onCallersContext.await(10, TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
-  void lossIsTold() throws Exception {
+  void lossIsReportedToTheHandler() throws Exception {
     LeasedLock lock = await(locks.getLock("report"));
     List<LeaseLost> losses = new ArrayList<>();
     Subscription unusedRecorder = lock.onLost(losses::add);
@@ -201,13 +201,13 @@ final class LeaseLocksTest {
   }
 
   @Test
-  void storeThatCannotBeAskedIsAFailure() {
+  void closingAPartitionedProviderFailsAPendingRequest() {
     InMemoryLeases node = cluster.node("n1");
     cluster.disconnect("n1");
-    Future<LeasedLock> unanswered = locks.getLock("report");
+    Future<LeasedLock> pending = locks.getLock("report");
 
     node.close();
 
-    assertThatThrownBy(() -> await(unanswered)).isInstanceOf(LeaseUnavailableException.class);
+    assertThatThrownBy(() -> await(pending)).isInstanceOf(LeaseUnavailableException.class);
   }
 }
