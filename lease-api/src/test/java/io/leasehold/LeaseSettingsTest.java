@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@SuppressWarnings("NullAway") // Passes null where it must not be.
+@SuppressWarnings("NullAway") // Passes null to test validation.
 final class LeaseSettingsTest {
 
   private static final Duration TTL = Duration.ofSeconds(10);
@@ -27,7 +27,7 @@ final class LeaseSettingsTest {
   }
 
   @Test
-  void eachChangeLeavesTheRestAsItIs() {
+  void changingOneSettingPreservesTheOthers() {
     LeaseSettings changed =
         BASE.withName("scanner")
             .withOwner("b")
@@ -73,37 +73,38 @@ final class LeaseSettingsTest {
 
   @ParameterizedTest
   @MethodSource("accepted")
-  void acceptsWhatIsAtALimit(UnaryOperator<LeaseSettings> change) {
+  void valueAtALimitIsAccepted(UnaryOperator<LeaseSettings> change) {
     assertThat(change.apply(BASE)).isNotEqualTo(BASE);
   }
 
-  static Stream<Arguments> refused() {
+  static Stream<Arguments> rejected() {
     return Stream.of(
-        refusal("name", "513 bytes", it -> it.withName("n".repeat(513))),
-        refusal("owner", "257 bytes", it -> it.withOwner("o".repeat(257))),
-        refusal("ttl", "99.999999 ms", it -> it.withTtl(Duration.ofMillis(100).minusNanos(1))),
-        refusal("ttl", "over 24 h", it -> it.withTtl(Duration.ofHours(24).plusNanos(1))),
-        refusal("ttl", "null", it -> it.withTtl(null)),
-        refusal("ttl", "null from the start", it -> LeaseSettings.of("printer", "a", null)),
-        refusal("renewalInterval", "null", it -> it.withRenewalInterval(null)),
-        refusal("renewalInterval", "zero", it -> it.withRenewalInterval(Duration.ZERO)),
-        refusal("renewalInterval", "under 0", it -> it.withRenewalInterval(Duration.ofNanos(-1))),
-        refusal(
+        rejection("name", "513 bytes", it -> it.withName("n".repeat(513))),
+        rejection("owner", "257 bytes", it -> it.withOwner("o".repeat(257))),
+        rejection("ttl", "99.999999 ms", it -> it.withTtl(Duration.ofMillis(100).minusNanos(1))),
+        rejection("ttl", "over 24 h", it -> it.withTtl(Duration.ofHours(24).plusNanos(1))),
+        rejection("ttl", "null", it -> it.withTtl(null)),
+        rejection(
+            "ttl", "null in the factory method", it -> LeaseSettings.of("printer", "a", null)),
+        rejection("renewalInterval", "null", it -> it.withRenewalInterval(null)),
+        rejection("renewalInterval", "zero", it -> it.withRenewalInterval(Duration.ZERO)),
+        rejection("renewalInterval", "under 0", it -> it.withRenewalInterval(Duration.ofNanos(-1))),
+        rejection(
             "renewalInterval",
             "over half",
             it -> it.withRenewalInterval(TTL.dividedBy(2).plusNanos(1))),
-        refusal("acquireRetries", "zero", it -> it.withAcquireRetries(0)),
-        refusal("acquireRetryDelay", "null", it -> it.withAcquireRetryDelay(null)),
-        refusal("acquireRetryDelay", "below 0", it -> it.withAcquireRetryDelay(TTL.negated())));
+        rejection("acquireRetries", "zero", it -> it.withAcquireRetries(0)),
+        rejection("acquireRetryDelay", "null", it -> it.withAcquireRetryDelay(null)),
+        rejection("acquireRetryDelay", "below 0", it -> it.withAcquireRetryDelay(TTL.negated())));
   }
 
   @ParameterizedTest
-  @MethodSource("refused")
-  void refusesWhatIsPastALimit(String field, UnaryOperator<LeaseSettings> change) {
+  @MethodSource("rejected")
+  void valueBeyondALimitIsRejected(String field, UnaryOperator<LeaseSettings> change) {
     assertThatThrownBy(() -> change.apply(BASE))
         .isInstanceOfSatisfying(
             InvalidLeaseArgumentException.class,
-            refusal -> assertThat(refusal.field()).isEqualTo(field))
+            rejection -> assertThat(rejection.field()).isEqualTo(field))
         .hasMessageStartingWith(field + " must");
   }
 
@@ -118,8 +119,9 @@ final class LeaseSettingsTest {
         .hasMessage("acquireRetries must be at least 1: 0");
   }
 
-  private static Arguments refusal(String field, String what, UnaryOperator<LeaseSettings> change) {
-    return argumentSet(field + ": " + what, field, change);
+  private static Arguments rejection(
+      String field, String description, UnaryOperator<LeaseSettings> change) {
+    return argumentSet(field + ": " + description, field, change);
   }
 
   private static UnaryOperator<LeaseSettings> change(UnaryOperator<LeaseSettings> change) {

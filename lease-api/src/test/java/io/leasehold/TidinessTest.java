@@ -40,7 +40,7 @@ final class TidinessTest {
   @ArchTest static final ArchTests houseRules = ArchTests.in(HouseRules.class);
 
   @ArchTest
-  static void apiBringsNoLibraryAlong(JavaClasses ignored) {
+  static void apiDependsOnNoThirdPartyLibrary(JavaClasses ignored) {
     String[] adapters = LIBRARY_OF_ADAPTER.keySet().toArray(String[]::new);
 
     classes()
@@ -48,12 +48,12 @@ final class TidinessTest {
         .resideOutsideOfPackages(adapters)
         .should()
         .onlyDependOnClassesThat(inJavaOrLeasehold().and(resideOutsideOfPackages(adapters)))
-        .because("whoever compiles against the contract gets the contract and nothing else")
+        .because("the API must not add dependencies to an application")
         .check(MAIN);
   }
 
   @ArchTest
-  static void adapterNeedsNoLibraryButItsOwn(JavaClasses ignored) {
+  static void adapterDependsOnlyOnItsOwnLibrary(JavaClasses ignored) {
     LIBRARY_OF_ADAPTER.forEach(
         (adapter, library) ->
             classes()
@@ -61,7 +61,7 @@ final class TidinessTest {
                 .resideInAPackage(adapter)
                 .should()
                 .onlyDependOnClassesThat(inJavaOrLeasehold().or(resideInAnyPackage(library)))
-                .because("whoever uses an adapter has that library, and no other")
+                .because("an adapter's users may have only that adapter's library")
                 .check(MAIN));
   }
 
@@ -73,7 +73,7 @@ final class TidinessTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("io.leasehold.memory..")
-        .because("an adapter knows the interfaces and not who implements them")
+        .because("an adapter depends on the interfaces, not on a backend")
         .check(MAIN);
   }
 

@@ -24,7 +24,7 @@ final class BeforeCloseTest {
   }
 
   @Test
-  void allOfItIsStoppedOnce() {
+  void eachStopActionRunsOnce() {
     Subscription unusedFirst = beforeClose.add(work("a"));
     Subscription unusedSecond = beforeClose.add(work("b"));
 
@@ -35,7 +35,7 @@ final class BeforeCloseTest {
   }
 
   @Test
-  void workThatIsOverIsNotStoppedAndAnEqualOneIs() {
+  void unsubscribingRemovesOnlyOneRegistrationOfAnAction() {
     Supplier<CompletionStage<?>> shared = work("shared");
     Subscription first = beforeClose.add(shared);
     Subscription unusedSecond = beforeClose.add(shared);
@@ -48,34 +48,34 @@ final class BeforeCloseTest {
   }
 
   @Test
-  void failureToStopDisturbsNoOther() {
+  void failingStopActionDoesNotAffectOthers() {
     Subscription unusedThrowing =
         beforeClose.add(
             () -> {
-              throw new IllegalStateException("it throws");
+              throw new IllegalStateException("injected exception");
             });
     Subscription unusedFailing =
         beforeClose.add(
-            () -> CompletableFuture.failedFuture(new IllegalStateException("it fails")));
-    Subscription unusedSound = beforeClose.add(work("sound"));
+            () -> CompletableFuture.failedFuture(new IllegalStateException("injected failure")));
+    Subscription unusedHealthy = beforeClose.add(work("healthy"));
 
     beforeClose.run();
 
-    assertThat(stopped).containsExactly("sound");
+    assertThat(stopped).containsExactly("healthy");
   }
 
   @Test
-  void errorOfAnActionDisturbsNoOther() {
+  void errorInAStopActionDoesNotAffectOthers() {
     Subscription unusedThrowing =
         beforeClose.add(
             () -> {
-              throw new NoClassDefFoundError("a test's");
+              throw new NoClassDefFoundError("injected");
             });
-    Subscription unusedSound = beforeClose.add(work("sound"));
+    Subscription unusedHealthy = beforeClose.add(work("healthy"));
 
     beforeClose.run();
 
-    assertThat(stopped).containsExactly("sound");
+    assertThat(stopped).containsExactly("healthy");
   }
 
   @Test
@@ -93,7 +93,7 @@ final class BeforeCloseTest {
   }
 
   @Test
-  void workThatComesLateIsStoppedAtOnce() {
+  void workRegisteredAfterCloseIsStoppedImmediately() {
     beforeClose.run();
 
     Subscription unusedLate = beforeClose.add(work("late"));
@@ -107,13 +107,13 @@ final class BeforeCloseTest {
     beforeClose.allow(Duration.ofMillis(10));
     Subscription unusedEndless = beforeClose.add(CompletableFuture::new);
 
-    beforeClose.run(); // returns
+    beforeClose.run(); // must not hang
 
     assertThat(beforeClose.limit()).isEqualTo(Duration.ofMillis(20));
   }
 
   @Test
-  void workIsWaitedForOnAnInterruptedThreadWhichStaysInterrupted() {
+  void interruptedThreadWaitsForWorkAndStaysInterrupted() {
     beforeClose.allow(Duration.ofMinutes(1));
     CompletableFuture<Void> ended = new CompletableFuture<>();
     Subscription unusedWork =

@@ -6,14 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** One at a time, in order, whatever the tasks do. */
+/** Tasks run one at a time and in order, even if some throw. */
 final class StrandTest {
 
   private final Strand strand = new Strand();
   private final List<String> ran = new ArrayList<>();
 
   @Test
-  void taskOfATaskRunsAfterIt() {
+  void nestedTaskRunsAfterTheTaskThatSubmittedIt() {
     strand.execute(
         () -> {
           strand.execute(() -> ran.add("inner"));
@@ -24,14 +24,14 @@ final class StrandTest {
   }
 
   @Test
-  void taskThatThrowsAnythingDoesNotKeepOthersFromRunning() {
+  void exceptionOrErrorInATaskDoesNotStopLaterTasks() {
     strand.execute(
         () -> {
-          throw new IllegalStateException("a test's");
+          throw new IllegalStateException("injected");
         });
     strand.execute(
         () -> {
-          throw new OutOfMemoryError("a test's");
+          throw new OutOfMemoryError("injected");
         });
     strand.execute(() -> ran.add("next"));
 
@@ -57,21 +57,21 @@ final class StrandTest {
   }
 
   @Test
-  void failureGoesToWhoeverWantsIt() {
+  void taskFailureIsPassedToTheHandler() {
     List<Throwable> failures = new ArrayList<>();
-    Strand telling =
+    Strand reporting =
         new Strand(
             failure -> {
               failures.add(failure);
-              throw new IllegalStateException("it cannot even be told");
+              throw new IllegalStateException("injected handler failure");
             });
-    IllegalStateException thrown = new IllegalStateException("a test's");
+    IllegalStateException thrown = new IllegalStateException("injected");
 
-    telling.execute(
+    reporting.execute(
         () -> {
           throw thrown;
         });
-    telling.execute(() -> ran.add("next"));
+    reporting.execute(() -> ran.add("next"));
 
     assertThat(failures).containsExactly(thrown);
     assertThat(ran).containsExactly("next");

@@ -21,7 +21,7 @@ final class ShortDurationTest {
     "3601000, 1h1s, 1h1s",
     "86400000, 24h, 24h"
   })
-  void roundsToWhatAnOperatorReads(long millis, String nearest, String up) {
+  void durationIsRoundedToAShortReadableForm(long millis, String nearest, String up) {
     Duration duration = Duration.ofMillis(millis);
 
     assertThat(ShortDuration.of(duration)).isEqualTo(nearest);

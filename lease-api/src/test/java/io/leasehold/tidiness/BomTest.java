@@ -14,19 +14,19 @@ import org.junit.jupiter.api.Test;
 import org.w3c.dom.Document;
 import org.w3c.dom.NodeList;
 
-/** The bill of materials has no parent, so it says again what the other poms say. */
+/** The bill of materials has no parent, so it repeats values from the other poms. */
 final class BomTest {
 
   private static final Path ROOT = Path.of(System.getProperty("basedir", "."), "..");
   private static final String BOM = "lease-api/bom";
 
   @Test
-  void hasTheVersionOfTheBuild() throws Exception {
+  void bomVersionMatchesTheBuild() throws Exception {
     assertThat(texts(BOM, "/project/version")).isEqualTo(texts("", "/project/version"));
   }
 
   @Test
-  void namesTheModulesThatArePublished() throws Exception {
+  void bomListsExactlyThePublishedModules() throws Exception {
     List<String> published = new ArrayList<>();
     for (String module : texts("", "/project/modules/module")) {
       if (!module.equals(BOM) && texts(module, "//properties/maven.deploy.skip").isEmpty()) {

@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The rules every module keeps, its tests included. Each module has a {@code TidinessTest} that
+ * Coding rules for all modules, including their tests. Each module has a {@code TidinessTest} that
  * runs them on its own packages:
  *
  * <pre>{@code
@@ -26,8 +26,8 @@ public final class HouseRules {
           .should()
           .accessTargetWhere(anyOf(Thread.class, "sleep").or(anyOf(TimeUnit.class, "sleep")))
           .because(
-              "sleeping makes tests slow and races rare; turn a VirtualTime by hand, schedule on a"
-                  + " Timer, or across processes wait for a fact with Awaitility")
+              "sleeping slows tests and hides races; advance a VirtualTime, schedule on a"
+                  + " Timer, or across processes wait for a condition with Awaitility")
           .allowEmptyShould(true);
 
   @ArchTest
@@ -35,8 +35,7 @@ public final class HouseRules {
       noClasses()
           .should()
           .haveNameMatching(".*(Util|Utils|Helper|Helpers|Manager|Impl)")
-          .because(
-              "a class is named after the one thing it is; a method goes to its subject's type")
+          .because("name a class after its responsibility; put a method on the type it works on")
           .allowEmptyShould(true);
 
   @ArchTest
@@ -65,7 +64,7 @@ public final class HouseRules {
           .haveRawType("org.slf4j.Logger")
           .should()
           .haveName("LOG")
-          .because("a logger is a constant, and looks the same wherever it is used")
+          .because("loggers are constants, and have the same name in every class")
           .allowEmptyShould(true);
 
   @ArchTest

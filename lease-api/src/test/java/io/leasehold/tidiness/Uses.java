@@ -10,20 +10,20 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 
-/** What a class uses of another: calls and method references alike. */
+/** ArchUnit predicates that match both method calls and method references. */
 public final class Uses {
 
-  /** The use of any method of the type with one of the names, whatever its parameters. */
+  /** Matches any overload of the named methods of a type. */
   public static DescribedPredicate<JavaAccess<?>> anyOf(Class<?> type, String... methods) {
     String names = String.join("|", methods);
     return uses(equivalentTo(type), names).as("%s.%s", type.getSimpleName(), names);
   }
 
-  /** The use of anything that tells the time of this machine. */
+  /** Matches any access to a system clock. */
   public static DescribedPredicate<JavaAccess<?>> aClockOfThisMachine() {
     return uses(equivalentTo(System.class), "nanoTime|currentTimeMillis")
         .or(uses(resideInAPackage("java.time"), "now|system.*|tick.*"))
-        .as("a clock of this machine");
+        .as("a system clock");
   }
 
   private static DescribedPredicate<JavaAccess<?>> uses(

@@ -25,7 +25,7 @@ final class DurationTextTest {
     "PT0.0000015S, 0.0015 ms",
     "PT2562047788015215H30M7S, 9223372036854775807 s"
   })
-  void isExactAndInTheLargestUnit(Duration duration, String text) {
+  void formatsExactlyInTheLargestUnit(Duration duration, String text) {
     assertThat(DurationText.of(duration)).isEqualTo(text);
   }
 

@@ -82,7 +82,7 @@ final class ExecutorTimerTest {
   }
 
   @Test
-  void closedTimerTakesTasksAndRunsNone() throws InterruptedException {
+  void closedTimerAcceptsTasksButRunsNone() throws InterruptedException {
     CompletableFuture<Thread> started = new CompletableFuture<>();
     CompletableFuture<Void> proceed = new CompletableFuture<>();
     CompletableFuture<String> ran = new CompletableFuture<>();

@@ -19,7 +19,7 @@ final class VirtualTimeTest {
   }
 
   @Test
-  void startsAtZeroAndMovesOnlyByHand() {
+  void timeStartsAtZeroAndMovesOnlyWhenAdvanced() {
     assertThat(time.nanos()).isZero();
 
     time.advance(Duration.ofNanos(7));
@@ -28,7 +28,7 @@ final class VirtualTimeTest {
   }
 
   @Test
-  void taskRunsAtItsVeryMomentAndNotBefore() {
+  void taskRunsExactlyWhenDue() {
     scheduleNamed("a", 10);
 
     time.advance(Duration.ofMillis(10).minusNanos(1));
@@ -39,7 +39,7 @@ final class VirtualTimeTest {
   }
 
   @Test
-  void tasksRunInTheOrderTheyFallDueEachAtItsTime() {
+  void tasksRunInOrderAtTheirScheduledTimes() {
     scheduleNamed("late", 30);
     scheduleNamed("first", 10);
     scheduleNamed("second", 10);
@@ -67,7 +67,7 @@ final class VirtualTimeTest {
   }
 
   @Test
-  void whatIsOverdueRunsNow() {
+  void taskWithZeroOrNegativeDelayIsDueImmediately() {
     scheduleNamed("negative", -5);
     scheduleNamed("zero", 0);
 
@@ -91,7 +91,7 @@ final class VirtualTimeTest {
   }
 
   @Test
-  void equalTasksAreCancelledOneByOne() {
+  void cancellingOneOfTwoEqualTasksKeepsTheOther() {
     Runnable work = () -> ran.add("work");
     Timer.Cancellable first = time.schedule(Duration.ofMillis(1), work);
     Timer.Cancellable unusedSecond = time.schedule(Duration.ofMillis(1), work);
@@ -103,7 +103,7 @@ final class VirtualTimeTest {
   }
 
   @Test
-  void taskMayAdvanceTimeAndItNeverFalls() {
+  void nestedAdvanceKeepsTimeMonotonic() {
     Timer.Cancellable unusedTask =
         time.schedule(Duration.ofMillis(10), () -> time.advance(Duration.ofMillis(50)));
     scheduleNamed("meanwhile", 40);
@@ -115,7 +115,7 @@ final class VirtualTimeTest {
   }
 
   @Test
-  void failureOfATaskEndsTheCallAndNotTheOtherTasks() {
+  void failingTaskAbortsTheAdvanceAndKeepsOtherTasksScheduled() {
     Timer.Cancellable unusedTask =
         time.schedule(
             Duration.ofMillis(10),
@@ -132,7 +132,7 @@ final class VirtualTimeTest {
   }
 
   @Test
-  void timeDoesNotGoBack() {
+  void negativeAdvanceIsRejected() {
     assertThatThrownBy(() -> time.advance(Duration.ofNanos(-1)))
         .isInstanceOf(IllegalArgumentException.class);
   }
