@@ -83,7 +83,7 @@ final class DrainTest {
   }
 
   @Test
-  void aClientWithNowhereToGoDelaysTheCloseByAboutTwoSeconds() {
+  void clientThatDoesNotMoveDelaysTheCloseByAboutTwoSeconds() {
     connect(1, true);
     CompletableFuture<Void> done = drain();
     member.time.advance(Duration.ofMillis(2_100));

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
-/** A standby uses only a place that no client needs. */
+/** A standby connection uses a slot only while no active client needs it. */
 final class StandbyAdmissionTest {
   private final FakeMember member =
       new FakeMember(config -> config.withMaxConnections(2).withMaxLeasesPerClient(1));
@@ -44,7 +44,7 @@ final class StandbyAdmissionTest {
   }
 
   @Test
-  void aStreamKeepsItsPlaceOnlyWhileItIsInUse() {
+  void streamKeepsItsSlotOnlyWhileItIsInUse() {
     FakeClient standby = standby("b");
     standby.send(ping(false));
     assertThat(member.connect("c").closed).contains(Status.Code.RESOURCE_EXHAUSTED);
