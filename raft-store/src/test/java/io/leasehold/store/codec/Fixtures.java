@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Bytes that versions have written, to be read for ever: files with a line for each value, its name
- * and its bytes in hexadecimal. A line is never changed; a new kind of value is a new line.
+ * Golden files with encodings that every later version must read. Each line has a name and the
+ * bytes in hexadecimal. Never change a line; add one for each new kind of value.
  */
 public final class Fixtures {
 
   private Fixtures() {}
 
-  /** Checks that a file has exactly these values, and that they are still written so. */
+  /** Checks that a file has exactly these values, and that their encoding is unchanged. */
   public static <T> void check(
       Class<?> owner,
       String file,

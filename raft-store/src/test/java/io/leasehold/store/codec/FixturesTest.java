@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of each format. */
+/** Compares the encoding of each format with its golden file. */
 final class FixturesTest {
 
   private final BatchCodec batches = new BatchCodec(Limits.DEFAULT);
@@ -109,7 +109,7 @@ final class FixturesTest {
   }
 
   @Test
-  void newsIsReadAndWritten() {
+  void pendingEventsAreReadAndWritten() {
     Map<String, List<Event>> news = new LinkedHashMap<>();
     Samples.events().forEach((name, event) -> news.put(name, List.of(event)));
     news.put("all", List.copyOf(Samples.events().values()));

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever is not exactly a value of this version is refused, and by nothing but a refusal. */
+/** Decoders reject malformed or unsupported input, and throw only their own exception type. */
 final class MalformedBytesTest {
 
   private static final BatchCodec BATCHES = new BatchCodec(Limits.DEFAULT);
@@ -44,43 +44,44 @@ final class MalformedBytesTest {
   private static final ReplyCodec REPLIES = new ReplyCodec();
   private static final RowCodec ROWS = new RowCodec();
 
-  /** A decoder, what it throws, and a message that it reads. */
-  private record Form(Consumer<byte[]> decoder, Class<?> refusal, Message message) {}
+  /** A decoder, its exception type and a valid message. */
+  private record DecoderCase(Consumer<byte[]> decoder, Class<?> exceptionType, Message message) {}
 
-  private static List<Form> forms() throws Exception {
-    List<Form> forms = new ArrayList<>();
+  private static List<DecoderCase> decoderCases() throws Exception {
+    List<DecoderCase> decoderCases = new ArrayList<>();
     for (Batch batch : Samples.batches().values()) {
       Consumer<byte[]> decoder = bytes -> BATCHES.decode(ByteBuffer.wrap(bytes));
       Message message = BatchProto.parseFrom(BATCHES.encode(batch));
-      forms.add(new Form(decoder, MalformedBatchException.class, message));
+      decoderCases.add(new DecoderCase(decoder, MalformedBatchException.class, message));
     }
     for (var reply : Samples.replies().values()) {
       Consumer<byte[]> decoder = bytes -> REPLIES.decode(ByteBuffer.wrap(bytes));
       Message message = BatchReplyProto.parseFrom(REPLIES.encode(reply));
-      forms.add(new Form(decoder, MalformedReplyException.class, message));
+      decoderCases.add(new DecoderCase(decoder, MalformedReplyException.class, message));
     }
     for (var lease : Samples.leases().values()) {
-      forms.add(row(b -> ROWS.lease("printer", b), LeaseRowProto.parseFrom(ROWS.encode(lease))));
+      decoderCases.add(
+          row(b -> ROWS.lease("printer", b), LeaseRowProto.parseFrom(ROWS.encode(lease))));
     }
     for (var session : Samples.sessions().values()) {
       Message message = SessionRowProto.parseFrom(ROWS.encode(session));
-      forms.add(row(bytes -> ROWS.session(Samples.A, bytes), message));
+      decoderCases.add(row(bytes -> ROWS.session(Samples.A, bytes), message));
     }
     for (var state : Samples.states().values()) {
-      forms.add(row(ROWS::state, StateRowProto.parseFrom(ROWS.encode(state))));
+      decoderCases.add(row(ROWS::state, StateRowProto.parseFrom(ROWS.encode(state))));
     }
     byte[] news = ROWS.encodeNews(List.copyOf(Samples.events().values()));
-    forms.add(row(ROWS::news, NewsRowProto.parseFrom(news)));
+    decoderCases.add(row(ROWS::news, NewsRowProto.parseFrom(news)));
     byte[] applied = ROWS.encode(new RowCodec.Applied(1, 2));
-    forms.add(row(ROWS::applied, AppliedRowProto.parseFrom(applied)));
-    forms.add(row(ROWS::revoked, RevokedRowProto.parseFrom(ROWS.encodeRevoked(3))));
+    decoderCases.add(row(ROWS::applied, AppliedRowProto.parseFrom(applied)));
+    decoderCases.add(row(ROWS::revoked, RevokedRowProto.parseFrom(ROWS.encodeRevoked(3))));
     Consumer<byte[]> decoder = bytes -> ENTRIES.decode(17, ByteBuffer.wrap(bytes));
-    forms.add(new Form(decoder, UnreadableEntryException.class, entry().build()));
-    return forms;
+    decoderCases.add(new DecoderCase(decoder, UnreadableEntryException.class, entry().build()));
+    return decoderCases;
   }
 
-  private static Form row(Consumer<byte[]> decoder, Message message) {
-    return new Form(decoder, MalformedRowException.class, message);
+  private static DecoderCase row(Consumer<byte[]> decoder, Message message) {
+    return new DecoderCase(decoder, MalformedRowException.class, message);
   }
 
   private static LogEntryProto.Builder entry() {
@@ -94,18 +95,18 @@ final class MalformedBytesTest {
   }
 
   @Test
-  void aValueWithoutAnyOneOfItsFieldsIsRefused() throws Exception {
-    for (Form form : forms()) {
-      for (Message without : eachWithoutOneField(form.message())) {
-        assertThatThrownBy(() -> form.decoder().accept(without.toByteArray()))
+  void messageWithAMissingFieldIsRejected() throws Exception {
+    for (DecoderCase decoderCase : decoderCases()) {
+      for (Message without : eachWithoutOneField(decoderCase.message())) {
+        assertThatThrownBy(() -> decoderCase.decoder().accept(without.toByteArray()))
             .as("%s", without)
-            .isInstanceOf(form.refusal())
+            .isInstanceOf(decoderCase.exceptionType())
             .hasMessageContaining("missing");
       }
     }
   }
 
-  /** Every message that differs from this one by one field that is not set, at any depth. */
+  /** Returns every variant of the message with one required field cleared, at any depth. */
   private static List<Message> eachWithoutOneField(Message message) {
     List<Message> all = new ArrayList<>();
     for (FieldDescriptor field : message.getAllFields().keySet()) {
@@ -140,12 +141,12 @@ final class MalformedBytesTest {
   }
 
   @Test
-  void aValueWithAFieldThatIsNotKnownIsRefused() throws Exception {
-    for (Form form : forms()) {
-      for (Message withMore : eachWithOneMoreField(form.message())) {
-        assertThatThrownBy(() -> form.decoder().accept(withMore.toByteArray()))
+  void messageWithAnUnknownFieldIsRejected() throws Exception {
+    for (DecoderCase decoderCase : decoderCases()) {
+      for (Message withMore : eachWithOneMoreField(decoderCase.message())) {
+        assertThatThrownBy(() -> decoderCase.decoder().accept(withMore.toByteArray()))
             .as("%s", withMore)
-            .isInstanceOf(form.refusal())
+            .isInstanceOf(decoderCase.exceptionType())
             .hasMessageContaining("unknown");
       }
     }
@@ -172,16 +173,16 @@ final class MalformedBytesTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void damagedBytesAreReadOrRefusedAndNothingElse(long seed) throws Exception {
+  void corruptBytesCauseNoUnexpectedException(long seed) throws Exception {
     Random random = new Random(seed);
-    for (Form form : forms()) {
-      byte[] bytes = form.message().toByteArray();
+    for (DecoderCase decoderCase : decoderCases()) {
+      byte[] bytes = decoderCase.message().toByteArray();
       for (int i = 0; i < 20 && bytes.length > 0; i++) {
         byte[] damaged = damaged(bytes, random);
         try {
-          form.decoder().accept(damaged);
+          decoderCase.decoder().accept(damaged);
         } catch (RuntimeException e) {
-          assertThat(e).isInstanceOf(form.refusal());
+          assertThat(e).isInstanceOf(decoderCase.exceptionType());
         }
       }
     }
@@ -211,7 +212,7 @@ final class MalformedBytesTest {
 
   @ParameterizedTest
   @MethodSource("oversizeCommands")
-  void aTextOverItsLimitIsRefused(Command command) {
+  void textOverItsLimitIsRejected(Command command) {
     byte[] bytes = BATCHES.encode(Batch.of(Samples.A, 1, List.of(command)));
 
     assertThatThrownBy(() -> BATCHES.decode(ByteBuffer.wrap(bytes)))
@@ -235,7 +236,7 @@ final class MalformedBytesTest {
   }
 
   @Test
-  void moreCommandsThanTheLimitAreRefused() {
+  void moreCommandsThanTheLimitAreRejected() {
     BatchCodec two = new BatchCodec(new Limits(2, 1, 1, 1, 1));
     Command command = new Command.Reconcile();
 
@@ -263,14 +264,14 @@ final class MalformedBytesTest {
   }
 
   @Test
-  void moreBytesThanTheLimitAreRefusedUnread() {
+  void oversizedBatchIsRejectedBeforeParsing() {
     assertThatThrownBy(() -> BATCHES.decode(ByteBuffer.allocate(BatchCodec.BYTES_MAX + 1)))
         .isInstanceOf(MalformedBatchException.class)
         .hasMessageContaining("bytes");
   }
 
   @Test
-  void aSequenceIsPositive() {
+  void sequenceZeroIsRejected() {
     BatchProto proto =
         BatchProto.newBuilder().setSession(Fields.toProto(Samples.A)).setSequence(0).build();
 
@@ -280,7 +281,7 @@ final class MalformedBytesTest {
   }
 
   @Test
-  void anUnknownCommandIsRefused() {
+  void unknownCommandIsRejected() {
     UnknownFieldSet.Field more = UnknownFieldSet.Field.newBuilder().addVarint(1).build();
     BatchProto proto =
         BatchProto.newBuilder()
@@ -306,7 +307,8 @@ final class MalformedBytesTest {
             entry().setFormat(-1),
             "log entry 17 was written by a newer version (format 4294967295, this node reads 2):"
                 + " upgrade this node"),
-        argumentSet("never", entry().setFormat(0), "log entry 17 is corrupt: invalid format 0"),
+        argumentSet(
+            "format zero", entry().setFormat(0), "log entry 17 is corrupt: invalid format 0"),
         argumentSet(
             "negative time",
             entry().setStampNanos(-1),
@@ -331,7 +333,7 @@ final class MalformedBytesTest {
 
   @ParameterizedTest
   @MethodSource("unreadableEntries")
-  void anUnreadableEntrySaysWhatToDo(LogEntryProto.Builder entry, String message) {
+  void unreadableEntryIsRejectedWithTheCause(LogEntryProto.Builder entry, String message) {
     byte[] bytes = entry.build().toByteArray();
 
     assertThatThrownBy(() -> ENTRIES.decode(17, ByteBuffer.wrap(bytes)))
@@ -340,7 +342,7 @@ final class MalformedBytesTest {
   }
 
   @Test
-  void anEntryThatIsNoMessageAtAllIsCorrupt() {
+  void entryThatIsNotProtobufIsReportedAsCorrupt() {
     assertThatThrownBy(() -> ENTRIES.decode(17, ByteBuffer.wrap(new byte[] {-1, -1, -1})))
         .isInstanceOf(UnreadableEntryException.class)
         .hasMessageStartingWith("log entry 17 is corrupt: ");
@@ -358,7 +360,7 @@ final class MalformedBytesTest {
   }
 
   @Test
-  void anEntryTellsTheMachineItsPlaceAndItsStamp() {
+  void entryCombinesTheLogPositionWithTheStamp() {
     StampedBatch stamped = new StampedBatch(new Stamp(5, 2, 9), Samples.ACQUIRE);
 
     assertThat(stamped.entryAt(3, 17)).isEqualTo(new Entry(17, 3, 5, 2, 9));

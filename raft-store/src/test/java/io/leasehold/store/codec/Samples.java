@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** One value of every kind that has bytes, with a name. */
+/** Named samples of every encoded type. */
 final class Samples {
 
   static final SessionId A = new SessionId(0x0123456789abcdefL, 0xfedcba9876543210L);
