@@ -1,16 +1,16 @@
 package io.leasehold.store.core;
 
-import static io.leasehold.store.core.Cast.A;
-import static io.leasehold.store.core.Cast.B;
-import static io.leasehold.store.core.Cast.C;
-import static io.leasehold.store.core.Cast.acquire;
-import static io.leasehold.store.core.Cast.granted;
-import static io.leasehold.store.core.Cast.queue;
-import static io.leasehold.store.core.Cast.reclaim;
-import static io.leasehold.store.core.Cast.release;
-import static io.leasehold.store.core.Cast.revoke;
-import static io.leasehold.store.core.Cast.revoked;
-import static io.leasehold.store.core.Cast.takenOver;
+import static io.leasehold.store.core.TestData.A;
+import static io.leasehold.store.core.TestData.B;
+import static io.leasehold.store.core.TestData.C;
+import static io.leasehold.store.core.TestData.acquire;
+import static io.leasehold.store.core.TestData.granted;
+import static io.leasehold.store.core.TestData.queue;
+import static io.leasehold.store.core.TestData.reclaim;
+import static io.leasehold.store.core.TestData.release;
+import static io.leasehold.store.core.TestData.revoke;
+import static io.leasehold.store.core.TestData.revoked;
+import static io.leasehold.store.core.TestData.takenOver;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,11 +22,11 @@ final class CombinedRulesTest {
 
   private static final Limits LIMITS = new Limits(3, 10, 10, 10, 1);
 
-  private final Story story = new Story(LIMITS).opened(A, B, C);
+  private final Scenario scenario = new Scenario(LIMITS).opened(A, B, C);
 
   @Test
   void replyReportsAHandOverByALaterBatch() {
-    story.does(A, acquire("a", 1));
+    scenario.send(A, acquire("a", 1));
 
     EntryOutcome outcome = apply(batch(B, queue("b", 1)), batch(A, release(1)));
 
@@ -35,7 +35,7 @@ final class CombinedRulesTest {
     assertThat(waiter.news()).containsExactly(granted(B, "b", 2, 1));
     assertThat(waiter.heldDigest()).isEqualTo(Session.digestWith(0, 2));
     assertThat(outcome.concernsOthers()).isFalse();
-    assertThat(story.apply(batch(B, queue("b", 1))).reply()).isEqualTo(waiter);
+    assertThat(scenario.apply(batch(B, queue("b", 1))).reply()).isEqualTo(waiter);
   }
 
   @Test
@@ -48,7 +48,7 @@ final class CombinedRulesTest {
 
   @Test
   void eventsOfTheSameEntryNeverOverflow() {
-    story.with(A, acquire("a", 1)).with(B, queue("b", 1));
+    scenario.with(A, acquire("a", 1)).with(B, queue("b", 1));
 
     BatchReply last = apply(batch(A, release(1)), batch(C, revoke(2)), batch(B)).replies().get(2);
 
@@ -58,21 +58,21 @@ final class CombinedRulesTest {
 
   @Test
   void sessionsAreRenewedBeforeAnyCommandRuns() {
-    story.with(A, acquire("a", 1)).at(10_000);
+    scenario.with(A, acquire("a", 1)).at(10_000);
 
     assertThat(apply(batch(B, acquire("b", 1)), batch(A)).replies().get(0).replies())
-        .containsExactly(new Reply.HeldByOther(Cast.holder(A, "a"), 1));
+        .containsExactly(new Reply.HeldByOther(TestData.holder(A, "a"), 1));
   }
 
   @Test
   void duplicateKeepsItsOldReplyAndItsEventsStayPending() {
-    story.does(A, acquire("a", 1));
-    BatchReply original = story.apply(batch(B, queue("b", 1))).reply();
+    scenario.send(A, acquire("a", 1));
+    BatchReply original = scenario.apply(batch(B, queue("b", 1))).reply();
 
     EntryOutcome outcome = apply(batch(B, queue("b", 1)), batch(A, release(1)));
 
     assertThat(outcome.replies().get(0)).isEqualTo(original);
-    assertThat(story.table().news(B)).containsExactly(granted(B, "b", 2, 1));
+    assertThat(scenario.table().news(B)).containsExactly(granted(B, "b", 2, 1));
     assertThat(outcome.concernsOthers()).isTrue();
   }
 
@@ -97,7 +97,7 @@ final class CombinedRulesTest {
 
     assertThat(
             new LeaseMachine(LIMITS)
-                .applyAll(story.table(), batches, new Entry(4, 3, 0, 3, 70))
+                .applyAll(scenario.table(), batches, new Entry(4, 3, 0, 3, 70))
                 .replies())
         .flatExtracting(BatchReply::replies)
         .containsExactly(new Reply.Granted(71), new Reply.Granted(72));
@@ -113,12 +113,12 @@ final class CombinedRulesTest {
   }
 
   private EntryOutcome apply(Batch... batches) {
-    Entry entry = story.nextEntry();
-    StoreState before = story.table().state();
+    Entry entry = scenario.nextEntry();
+    StoreState before = scenario.table().state();
     EntryOutcome outcome =
-        new LeaseMachine(LIMITS).applyAll(story.table(), List.of(batches), entry);
-    story.table().write(outcome.changes(), entry.term(), entry.index());
-    Invariants.check(before, story.table());
+        new LeaseMachine(LIMITS).applyAll(scenario.table(), List.of(batches), entry);
+    scenario.table().write(outcome.changes(), entry.term(), entry.index());
+    Invariants.check(before, scenario.table());
     return outcome;
   }
 }

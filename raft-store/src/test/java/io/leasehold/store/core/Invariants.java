@@ -7,34 +7,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What holds of a table after every entry. Plain checks, for there are very many of them. */
+/** The table's invariants after every entry. Avoids AssertJ, because the checks run very often. */
 final class Invariants {
 
   private Invariants() {}
 
   static void check(StoreState before, MapLeaseTable table) {
     MapLeaseTable.Contents contents = table.view();
-    timeAndTokensNeverFall(before, contents.state());
+    timeAndTokensNeverDecrease(before, contents.state());
     countsAgree(contents);
     tokensAreUniqueAndGranted(contents);
     everyHolderAndWaiterHasASession(contents);
-    nobodyWaitsTwice(contents);
-    claimsAreExactlyHoldsAndPlaces(contents);
+    waitersAreUnique(contents);
+    claimsMatchHoldsAndWaiters(contents);
     revokedRowsAreExactlyRevokedHolds(contents);
-    digestsAreOfHoldsThatAreNotRevoked(contents);
-    newsAndRepliesBelongToSessions(contents);
+    digestsMatchUnrevokedHolds(contents);
+    eventsAndRepliesBelongToSessions(contents);
   }
 
-  private static void timeAndTokensNeverFall(StoreState before, StoreState after) {
-    require(after.leaseTimeNanos() >= before.leaseTimeNanos(), "lease time falls", after);
-    require(after.lastToken() >= before.lastToken(), "the last token falls", after);
-    require(after.sessionsOpened() >= before.sessionsOpened(), "sessions opened falls", after);
+  private static void timeAndTokensNeverDecrease(StoreState before, StoreState after) {
+    require(after.leaseTimeNanos() >= before.leaseTimeNanos(), "lease time decreased", after);
+    require(after.lastToken() >= before.lastToken(), "the last token decreased", after);
+    require(after.sessionsOpened() >= before.sessionsOpened(), "the open counter decreased", after);
   }
 
   private static void countsAgree(MapLeaseTable.Contents contents) {
     StoreState state = contents.state();
-    require(state.leases() == contents.leases().size(), "leases are not counted", contents);
-    require(state.sessions() == contents.sessions().size(), "sessions are not counted", contents);
+    require(state.leases() == contents.leases().size(), "wrong lease count", contents);
+    require(state.sessions() == contents.sessions().size(), "wrong session count", contents);
   }
 
   private static void tokensAreUniqueAndGranted(MapLeaseTable.Contents contents) {
@@ -60,16 +60,16 @@ final class Invariants {
     }
   }
 
-  private static void nobodyWaitsTwice(MapLeaseTable.Contents contents) {
+  private static void waitersAreUnique(MapLeaseTable.Contents contents) {
     for (HeldLease lease : contents.leases().values()) {
       Set<Holder> holders = new HashSet<>(List.of(lease.holder()));
       for (Waiter waiter : lease.queue()) {
-        require(holders.add(waiter.holder()), "somebody waits twice or for itself", lease);
+        require(holders.add(waiter.holder()), "a waiter is queued twice or is the holder", lease);
       }
     }
   }
 
-  private static void claimsAreExactlyHoldsAndPlaces(MapLeaseTable.Contents contents) {
+  private static void claimsMatchHoldsAndWaiters(MapLeaseTable.Contents contents) {
     List<Claim> claims = new ArrayList<>();
     for (HeldLease lease : contents.leases().values()) {
       claims.add(lease.claim());
@@ -78,7 +78,7 @@ final class Invariants {
     require(
         claims.size() == contents.claims().size()
             && new HashSet<>(claims).equals(new HashSet<>(contents.claims())),
-        "claims are not exactly the holds and places",
+        "claims do not match the holds and waiters",
         contents);
   }
 
@@ -90,7 +90,7 @@ final class Invariants {
     require(contents.revoked().equals(revoked), "revoked rows are not the revoked holds", contents);
   }
 
-  private static void digestsAreOfHoldsThatAreNotRevoked(MapLeaseTable.Contents contents) {
+  private static void digestsMatchUnrevokedHolds(MapLeaseTable.Contents contents) {
     Map<SessionId, Long> digests = new HashMap<>();
     for (HeldLease lease : contents.leases().values()) {
       if (!lease.isRevoked()) {
@@ -101,18 +101,21 @@ final class Invariants {
     for (Session session : contents.sessions().values()) {
       require(
           session.heldDigest() == digests.getOrDefault(session.id(), 0L),
-          "a digest is not of what is held",
+          "a digest does not match the session's holds",
           session);
     }
   }
 
-  private static void newsAndRepliesBelongToSessions(MapLeaseTable.Contents contents) {
+  private static void eventsAndRepliesBelongToSessions(MapLeaseTable.Contents contents) {
     Set<SessionId> sessions = contents.sessions().keySet();
-    require(sessions.containsAll(contents.news().keySet()), "news of no session", contents);
-    require(sessions.equals(contents.lastReplies().keySet()), "a reply too many or few", contents);
+    require(sessions.containsAll(contents.news().keySet()), "events without a session", contents);
+    require(
+        sessions.equals(contents.lastReplies().keySet()),
+        "stored replies do not match the sessions",
+        contents);
     require(
         contents.news().values().stream().noneMatch(List::isEmpty),
-        "an empty row of news",
+        "an empty row of pending events",
         contents);
   }
 
@@ -120,9 +123,9 @@ final class Invariants {
     return lease.holder().session();
   }
 
-  static void require(boolean holds, String what, Object where) {
+  static void require(boolean holds, String message, Object context) {
     if (!holds) {
-      throw new AssertionError(what + ": " + where);
+      throw new AssertionError(message + ": " + context);
     }
   }
 }

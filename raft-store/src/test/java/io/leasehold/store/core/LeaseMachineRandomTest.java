@@ -9,7 +9,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What holds whatever is in the log. A seed of its own can be given by {@code -Dseed=N}. */
+/** Checks the state machine against random logs. Run one seed with {@code -Dseed=N}. */
 final class LeaseMachineRandomTest {
 
   private static final int ENTRIES = 400;
@@ -22,12 +22,12 @@ final class LeaseMachineRandomTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void keepsItsInvariantsAndReplaysAlikeFromAnywhere(long seed) {
+  void randomLogKeepsTheInvariantsAndReplaysIdenticallyFromASnapshot(long seed) {
     RandomLog log = new RandomLog(seed);
     Random random = new Random(~seed);
     MapLeaseTable table = new MapLeaseTable();
     MapLeaseTable replica = new MapLeaseTable();
-    ToldHolders told = new ToldHolders();
+    HoldersFromEvents holders = new HoldersFromEvents();
     List<RandomLog.Proposal> written = new ArrayList<>();
 
     for (int i = 0; i < ENTRIES; i++) {
@@ -38,11 +38,11 @@ final class LeaseMachineRandomTest {
       Outcome outcome = apply(table, proposal);
 
       Invariants.check(before, table);
-      outcome.events().forEach(told::note);
-      told.requireSameAs(table.view());
+      outcome.events().forEach(holders::record);
+      holders.requireSameAs(table.view());
       log.answered(proposal.batch(), outcome.reply(), table);
       if (random.nextInt(50) == 0) {
-        // The replica has been away, and gets a snapshot instead of the log.
+        // Simulates a lagging replica that installs a snapshot.
         written.clear();
         replica = table.copy();
       }

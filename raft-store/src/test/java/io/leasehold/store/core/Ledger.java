@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What a node knows that it holds, from its replies and their news alone. */
+/** A node's view of its leases, derived only from its replies and the events in them. */
 final class Ledger {
 
   private final Map<Long, String> namesByToken = new HashMap<>();
 
-  /** False from the moment news was lost until the store has told everything. */
+  /** False from a loss of events until the next reconciliation. */
   private boolean complete = true;
 
   Map<Long, String> namesByToken() {
@@ -24,17 +24,17 @@ final class Ledger {
     return complete;
   }
 
-  void note(List<Command> commands, BatchReply reply) {
+  void record(List<Command> commands, BatchReply reply) {
     complete = complete && !reply.newsLost();
     for (Event event : reply.news()) {
-      note(event);
+      record(event);
     }
     for (int i = 0; i < commands.size(); i++) {
-      note(commands.get(i), reply.replies().get(i));
+      record(commands.get(i), reply.replies().get(i));
     }
   }
 
-  private void note(Event event) {
+  private void record(Event event) {
     if (event instanceof Event.Granted granted) {
       namesByToken.put(granted.token(), granted.name());
     } else if (event instanceof Event.Released released) {
@@ -48,7 +48,7 @@ final class Ledger {
     }
   }
 
-  private void note(Command command, Reply reply) {
+  private void record(Command command, Reply reply) {
     if (command instanceof Command.Acquire acquire && reply instanceof Reply.Granted granted) {
       namesByToken.put(granted.token(), acquire.name());
     } else if (reply instanceof Reply.Released released) {
@@ -70,11 +70,14 @@ final class Ledger {
         held.add(lease.token());
       }
     }
-    require(held.equals(namesByToken.keySet()), "a node knows other holds " + namesByToken, held);
+    require(
+        held.equals(namesByToken.keySet()),
+        "the table differs from the node's view " + namesByToken,
+        held);
     long known = 0;
     for (long token : namesByToken.keySet()) {
       known = Session.digestWith(known, token);
     }
-    require(known == digest, "the digest is not of what the node holds", namesByToken);
+    require(known == digest, "the digest does not match the node's leases", namesByToken);
   }
 }

@@ -12,20 +12,20 @@ final class LimitsTest {
 
   @ParameterizedTest
   @CsvSource({"0,0,1,1,1", "1,-1,1,1,1", "1,0,0,1,1", "1,0,1,0,1", "1,0,1,1,0"})
-  void everyLimitLeavesRoomForSomething(
+  void limitBelowItsMinimumIsRejected(
       int commands, int waiters, int leases, int sessions, int news) {
     assertThatThrownBy(() -> new Limits(commands, waiters, leases, sessions, news))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void nobodyNeedsToBeAbleToWait() {
+  void waiterLimitMayBeZero() {
     assertThat(new Limits(1, 0, 1, 1, 1).waitersPerLease()).isZero();
   }
 
   @Test
   void sequencesAreCountedFromOne() {
-    assertThatThrownBy(() -> Batch.of(Cast.A, 0, List.of()))
+    assertThatThrownBy(() -> Batch.of(TestData.A, 0, List.of()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("sequence must be positive: 0");
   }

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The table in memory, for tests: behaves as the one on disk does, which the same tests check.
- * Confined to one thread.
+ * An in-memory table for tests. Shared tests check that it behaves like the RocksDB table. Not
+ * thread-safe.
  */
 public final class MapLeaseTable implements LeaseView, ExpiryView {
 
@@ -34,7 +34,7 @@ public final class MapLeaseTable implements LeaseView, ExpiryView {
   private final TreeSet<Claim> claims = new TreeSet<>();
   private final Map<Claim, Long> revoked = new TreeMap<>();
 
-  /** Everything in a table, to be compared as a whole. */
+  /** The complete contents of a table, for equality checks. */
   public record Contents(
       StoreState state,
       long appliedTerm,
@@ -46,7 +46,7 @@ public final class MapLeaseTable implements LeaseView, ExpiryView {
       Collection<Claim> claims,
       Map<Claim, Long> revoked) {}
 
-  /** Returns a copy of everything in it. */
+  /** Returns a copy of the contents. */
   public Contents contents() {
     return new Contents(
         state,
@@ -60,7 +60,7 @@ public final class MapLeaseTable implements LeaseView, ExpiryView {
         Map.copyOf(revoked));
   }
 
-  /** Returns what is in it at any moment, without a copy. */
+  /** Returns the contents without copying the collections. */
   Contents view() {
     return new Contents(
         state, appliedTerm, appliedIndex, leases, sessions, news, lastReplies, claims, revoked);
@@ -149,7 +149,7 @@ public final class MapLeaseTable implements LeaseView, ExpiryView {
     return leases.values().stream().map(this::reading).toList();
   }
 
-  /** Returns a digest of its contents, if not the one of a table on disk. */
+  /** Returns a digest of the contents, which is not comparable with that of a RocksDB table. */
   public TableDigest digest() {
     return new TableDigest(
         appliedIndex, state.leaseTimeNanos(), state.lastToken(), "" + contents().hashCode());
@@ -167,11 +167,11 @@ public final class MapLeaseTable implements LeaseView, ExpiryView {
   }
 
   /**
-   * Writes what an entry amounts to.
+   * Writes the changes of one log entry.
    *
-   * @param changes in the order in which they are to be made
-   * @param term of the entry
-   * @param index of the entry; greater than that of every entry written before
+   * @param changes the changes, in order
+   * @param term the entry's term
+   * @param index the entry's index, which must exceed all earlier ones
    */
   public void write(List<Change> changes, long term, long index) {
     if (index <= appliedIndex) {

@@ -9,13 +9,13 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Writes a log as nodes, a leader and a careless network would: batches of commands that mostly
- * make sense, copies of old ones, proposals to expire, stamps that are late or void, terms that
- * change. Depends on its seed and on the replies only.
+ * Generates a log as nodes, a leader and an unreliable network would: mostly valid batches,
+ * duplicates, expiry proposals, late or invalid stamps, and term changes. Depends only on the seed
+ * and the replies.
  */
 public final class RandomLog {
 
-  /** Narrow, so that every limit is met. */
+  /** Small, so that a run reaches every limit. */
   public static final Limits LIMITS = new Limits(6, 2, 4, 4, 3);
 
   private static final String[] NAMES = {"north", "south", "east", "west", "\ud83d\ude00"};
@@ -39,7 +39,7 @@ public final class RandomLog {
   /** An entry before it is applied. */
   public record Proposal(Batch batch, Entry entry) {}
 
-  /** A node, and what it knows. */
+  /** A simulated node's session state. */
   private static final class Node {
     final String name;
     SessionId session = new SessionId(0, 0);
@@ -56,7 +56,7 @@ public final class RandomLog {
 
   public Proposal next(ExpiryView view) {
     clockNanos +=
-        Cast.millis(random.nextInt(10) == 0 ? random.nextInt(4_000) : random.nextInt(300));
+        TestData.millis(random.nextInt(10) == 0 ? random.nextInt(4_000) : random.nextInt(300));
     if (random.nextInt(40) == 0) {
       term += 1 + random.nextInt(2);
     }
@@ -67,7 +67,7 @@ public final class RandomLog {
   }
 
   private long stampNanos() {
-    return random.nextInt(8) == 0 ? clockNanos - Cast.millis(random.nextInt(500)) : clockNanos;
+    return random.nextInt(8) == 0 ? clockNanos - TestData.millis(random.nextInt(500)) : clockNanos;
   }
 
   private long stampTerm() {
@@ -84,7 +84,7 @@ public final class RandomLog {
       return sent.get(random.nextInt(sent.size()));
     }
     if (kind == 1) {
-      return Batch.ofStore(careless(random.nextInt(4)));
+      return Batch.ofStore(invalidCommands(random.nextInt(4)));
     }
     if (kind <= 4) {
       return Batch.ofStore(Expiry.due(view, clockNanos, 1 + random.nextInt(5)));
@@ -97,13 +97,16 @@ public final class RandomLog {
       return Batch.of(
           node.session,
           1,
-          List.of(new Command.OpenSession(node.name, Cast.millis(1_000 + random.nextInt(9_000)))));
+          List.of(
+              new Command.OpenSession(node.name, TestData.millis(1_000 + random.nextInt(9_000)))));
     }
     node.sequence += 1 + (random.nextInt(30) == 0 ? 1 : 0);
     return Batch.of(node.session, node.sequence, commands(node));
   }
 
-  /** Commands of one node. No holder asks twice for one lease, and it reconciles at the end. */
+  /**
+   * Generates a node's commands: at most one acquire per lease and owner, and any reconcile last.
+   */
   private List<Command> commands(Node node) {
     List<Command> commands = new ArrayList<>();
     Set<String> asked = new HashSet<>();
@@ -133,14 +136,14 @@ public final class RandomLog {
           new Command.Revoke(
               name, someToken(nodes.get(random.nextInt(nodes.size())), name), "why", flip(4));
       case 12 -> random.nextInt(8) == 0 ? new Command.CloseSession() : acquire(node, name, flip(2));
-      default -> careless(1).get(0);
+      default -> invalidCommands(1).get(0);
     };
   }
 
   private Command acquire(Node node, String name, boolean queued) {
     boolean again = node.acquisitions > 0 && random.nextInt(10) == 0;
     long id = again ? 1 + random.nextLong(node.acquisitions) : ++node.acquisitions;
-    long ttlNanos = Cast.millis(500 + 500 * random.nextInt(8));
+    long ttlNanos = TestData.millis(500 + 500 * random.nextInt(8));
     return new Command.Acquire(
         name, OWNERS[random.nextInt(OWNERS.length)], ttlNanos, id, queued, flip(4));
   }
@@ -154,8 +157,8 @@ public final class RandomLog {
     return random.nextInt(50);
   }
 
-  /** What nobody should ask. */
-  private List<Command> careless(int count) {
+  /** Generates commands that a correct client would never send. */
+  private List<Command> invalidCommands(int count) {
     List<Command> commands = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       SessionId session = nodes.get(random.nextInt(nodes.size())).session;
@@ -176,7 +179,7 @@ public final class RandomLog {
     return random.nextInt(outOf) == 0;
   }
 
-  /** Tells the node what became of its batch, and checks that it knows what it holds. */
+  /** Delivers a reply to its node, and checks the node's view of its leases against the table. */
   public void answered(Batch batch, BatchReply reply, MapLeaseTable table) {
     if (batch.origin().isEmpty()) {
       return;
@@ -194,9 +197,9 @@ public final class RandomLog {
   private static void answered(Node node, Batch batch, BatchReply reply, MapLeaseTable table) {
     switch (reply.status()) {
       case APPLIED -> {
-        // A copy of a batch has the reply to the batch: what has happened since is news to come.
+        // A duplicate gets the original reply. Later events arrive with the next batch.
         if (reply.index() == table.appliedIndex()) {
-          heard(node, batch, reply, table);
+          onApplied(node, batch, reply, table);
         }
       }
       case SESSION_UNKNOWN -> node.open = false;
@@ -204,7 +207,7 @@ public final class RandomLog {
     }
   }
 
-  private static void heard(Node node, Batch batch, BatchReply reply, MapLeaseTable table) {
+  private static void onApplied(Node node, Batch batch, BatchReply reply, MapLeaseTable table) {
     Optional<Session> session = table.session(node.session);
     node.open = session.isPresent();
     if (!node.open) {
@@ -214,12 +217,12 @@ public final class RandomLog {
       node.sequence = reply.index();
     }
     if (session.get().ordinal() != node.ordinal) {
-      // The session had ended, a late copy of its first batch has opened it again, and the gaps in
-      // its numbers were wider than those in the log. The digest tells the node what is gone.
+      // A late duplicate of the first batch has reopened the ended session, whose sequence numbers
+      // were ahead of the log index. The digest shows the node that its leases are gone.
       node.ledger = new Ledger();
     }
     node.ordinal = session.get().ordinal();
-    node.ledger.note(batch.commands(), reply);
+    node.ledger.record(batch.commands(), reply);
     node.ledger.requireSameAs(node.session, table.view(), reply.heldDigest());
   }
 }

@@ -1,24 +1,24 @@
 package io.leasehold.store.core;
 
-import static io.leasehold.store.core.Cast.A;
-import static io.leasehold.store.core.Cast.B;
-import static io.leasehold.store.core.Cast.C;
-import static io.leasehold.store.core.Cast.PRINTER;
-import static io.leasehold.store.core.Cast.SESSION_TTL;
-import static io.leasehold.store.core.Cast.TTL;
-import static io.leasehold.store.core.Cast.acquire;
-import static io.leasehold.store.core.Cast.confirm;
-import static io.leasehold.store.core.Cast.expire;
-import static io.leasehold.store.core.Cast.granted;
-import static io.leasehold.store.core.Cast.holder;
-import static io.leasehold.store.core.Cast.leave;
-import static io.leasehold.store.core.Cast.millis;
-import static io.leasehold.store.core.Cast.queue;
-import static io.leasehold.store.core.Cast.release;
-import static io.leasehold.store.core.Cast.released;
-import static io.leasehold.store.core.Cast.revoke;
-import static io.leasehold.store.core.Cast.sessionEnded;
-import static io.leasehold.store.core.Cast.skipped;
+import static io.leasehold.store.core.TestData.A;
+import static io.leasehold.store.core.TestData.B;
+import static io.leasehold.store.core.TestData.C;
+import static io.leasehold.store.core.TestData.PRINTER;
+import static io.leasehold.store.core.TestData.SESSION_TTL;
+import static io.leasehold.store.core.TestData.TTL;
+import static io.leasehold.store.core.TestData.acquire;
+import static io.leasehold.store.core.TestData.confirm;
+import static io.leasehold.store.core.TestData.expire;
+import static io.leasehold.store.core.TestData.granted;
+import static io.leasehold.store.core.TestData.holder;
+import static io.leasehold.store.core.TestData.leave;
+import static io.leasehold.store.core.TestData.millis;
+import static io.leasehold.store.core.TestData.queue;
+import static io.leasehold.store.core.TestData.release;
+import static io.leasehold.store.core.TestData.released;
+import static io.leasehold.store.core.TestData.revoke;
+import static io.leasehold.store.core.TestData.sessionEnded;
+import static io.leasehold.store.core.TestData.skipped;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class SessionRulesTest {
 
   @Test
-  void theWholeOutcomeOfOpening() {
-    Outcome outcome = new Story().at(5).does(A, new Command.OpenSession("node-a", SESSION_TTL));
+  void openSessionProducesTheExpectedReplyChangesAndEvents() {
+    Outcome outcome = new Scenario().at(5).send(A, new Command.OpenSession("node-a", SESSION_TTL));
 
     BatchReply reply =
         new BatchReply(
@@ -62,50 +62,50 @@ final class SessionRulesTest {
 
   @ParameterizedTest
   @MethodSource("openingsOverALimit")
-  void anOpeningOverALimitIsRefused(Command opening) {
-    Story story = new Story();
+  void openSessionWithAnInvalidNodeOrTtlIsRejected(Command opening) {
+    Scenario scenario = new Scenario();
 
-    Outcome outcome = story.does(A, opening);
+    Outcome outcome = scenario.send(A, opening);
 
     assertThat(outcome.reply()).isEqualTo(withoutEffect(BatchReply.Status.REFUSED, 1));
     assertThat(outcome.events()).isEmpty();
-    assertThat(story.table().sessions()).isEmpty();
+    assertThat(scenario.table().sessions()).isEmpty();
   }
 
   @Test
-  void openingsAtTheLimitsAreFine() {
-    Story story = new Story();
+  void openSessionAtTheLimitsIsAccepted() {
+    Scenario scenario = new Scenario();
 
-    story.with(A, new Command.OpenSession("n".repeat(256), millis(86_400_000)));
-    story.with(B, new Command.OpenSession("n", 1));
+    scenario.with(A, new Command.OpenSession("n".repeat(256), millis(86_400_000)));
+    scenario.with(B, new Command.OpenSession("n", 1));
 
-    assertThat(story.table().sessions()).extracting(Session::id).containsExactly(A, B);
+    assertThat(scenario.table().sessions()).extracting(Session::id).containsExactly(A, B);
   }
 
   @Test
-  void aStoreAtItsLimitRefusesOneMoreSession() {
-    Story story = new Story(new Limits(10, 10, 10, 1, 10)).opened(A);
+  void storeAtItsLimitRejectsOneMoreSession() {
+    Scenario scenario = new Scenario(new Limits(10, 10, 10, 1, 10)).opened(A);
 
-    Outcome outcome = story.does(B, new Command.OpenSession("node-b", SESSION_TTL));
+    Outcome outcome = scenario.send(B, new Command.OpenSession("node-b", SESSION_TTL));
 
     assertThat(outcome.reply()).isEqualTo(withoutEffect(BatchReply.Status.REFUSED, 2));
-    assertThat(story.table().sessions()).extracting(Session::id).containsExactly(A);
+    assertThat(scenario.table().sessions()).extracting(Session::id).containsExactly(A);
   }
 
   @Test
-  void openingTwiceByTheSameBatchIsOpeningOnce() {
-    Story story = new Story().opened(A);
+  void retriedOpenSessionOpensOneSession() {
+    Scenario scenario = new Scenario().opened(A);
 
-    Outcome outcome = story.repeats(A, new Command.OpenSession("node-a", SESSION_TTL));
+    Outcome outcome = scenario.resend(A, new Command.OpenSession("node-a", SESSION_TTL));
 
     assertThat(outcome.reply().index()).isEqualTo(1);
     assertThat(outcome.events()).isEmpty();
-    assertThat(story.table().state().sessionsOpened()).isEqualTo(1);
+    assertThat(scenario.table().state().sessionsOpened()).isEqualTo(1);
   }
 
   @Test
-  void openingAnOpenSessionIsRefused() {
-    Outcome outcome = new Story().opened(A).does(A, new Command.OpenSession("n", SESSION_TTL));
+  void openingAnOpenSessionIsRejected() {
+    Outcome outcome = new Scenario().opened(A).send(A, new Command.OpenSession("n", SESSION_TTL));
 
     assertThat(outcome.reply().replies())
         .containsExactly(new Reply.Refused("the session is open already"));
@@ -122,10 +122,10 @@ final class SessionRulesTest {
 
   @ParameterizedTest
   @MethodSource("firstBatches")
-  void onlyAnOpeningMakesASessionKnown(List<Command> commands) {
-    Story story = new Story();
+  void firstBatchMustContainOnlyOpenSession(List<Command> commands) {
+    Scenario scenario = new Scenario();
 
-    Outcome outcome = story.apply(Batch.of(A, 1, commands));
+    Outcome outcome = scenario.apply(Batch.of(A, 1, commands));
 
     assertThat(outcome.reply()).isEqualTo(withoutEffect(BatchReply.Status.SESSION_UNKNOWN, 1));
     assertThat(outcome.events()).isEmpty();
@@ -133,19 +133,19 @@ final class SessionRulesTest {
   }
 
   @Test
-  void theSameBatchAgainHasTheSameReplyAndNoEffect() {
-    Story story = new Story().opened(A, B).with(B, acquire("b", 1)).with(A, queue("a", 1));
-    story.with(B, release(1));
-    Outcome first = story.does(A, leave(1), acquire("a", 2));
-    MapLeaseTable.Contents before = story.table().contents();
+  void retriedBatchGetsTheSameReplyAndHasNoEffect() {
+    Scenario scenario = new Scenario().opened(A, B).with(B, acquire("b", 1)).with(A, queue("a", 1));
+    scenario.with(B, release(1));
+    Outcome first = scenario.send(A, leave(1), acquire("a", 2));
+    MapLeaseTable.Contents before = scenario.table().contents();
 
-    Outcome again = story.at(1_000).repeats(A, leave(1), acquire("a", 2));
+    Outcome again = scenario.at(1_000).resend(A, leave(1), acquire("a", 2));
 
     assertThat(again.reply()).isEqualTo(first.reply());
     assertThat(again.events()).isEmpty();
     assertThat(again.changes())
         .containsExactly(new Change.PutState(new StoreState(millis(1_000), 3, 2, 2, 1)));
-    assertThat(story.table().sessions()).isEqualTo(List.copyOf(sorted(before)));
+    assertThat(scenario.table().sessions()).isEqualTo(List.copyOf(sorted(before)));
   }
 
   private static List<Session> sorted(MapLeaseTable.Contents contents) {
@@ -156,67 +156,69 @@ final class SessionRulesTest {
 
   @Test
   void anEarlierBatchIsStale() {
-    Story story = new Story().opened(A).with(A, acquire("a", 1)).with(A, release(1));
+    Scenario scenario = new Scenario().opened(A).with(A, acquire("a", 1)).with(A, release(1));
 
-    Outcome outcome = story.apply(Batch.of(A, 2, List.of(acquire("a", 1))));
+    Outcome outcome = scenario.apply(Batch.of(A, 2, List.of(acquire("a", 1))));
 
     assertThat(outcome.reply()).isEqualTo(withoutEffect(BatchReply.Status.STALE, 4));
-    assertThat(story.table().leases()).isEmpty();
+    assertThat(scenario.table().leases()).isEmpty();
   }
 
-  /** They may have been on their way for longer than the session has lived. */
+  /** The network may delay a duplicate beyond the end of its session. */
   @Test
-  void lateCopiesOfAnEndedSessionsBatchesHoldNothing() {
+  void lateDuplicatesFromAnEndedSessionAcquireNothing() {
     Command opening = new Command.OpenSession("node-a", SESSION_TTL);
-    Story story = new Story().opened(B, A);
-    story.with(A, acquire("a", 1)).with(A, new Command.CloseSession());
-    MapLeaseTable.Contents before = story.table().contents();
+    Scenario scenario = new Scenario().opened(B, A);
+    scenario.with(A, acquire("a", 1)).with(A, new Command.CloseSession());
+    MapLeaseTable.Contents before = scenario.table().contents();
 
-    Outcome openedAgain = story.apply(Batch.of(A, 1, List.of(opening)));
-    Outcome openedOnceMore = story.apply(Batch.of(A, 1, List.of(opening)));
-    Outcome acquired = story.apply(Batch.of(A, 3, List.of(acquire("a", 1))));
-    Outcome closed = story.apply(Batch.of(A, 4, List.of(new Command.CloseSession())));
+    Outcome openedAgain = scenario.apply(Batch.of(A, 1, List.of(opening)));
+    Outcome openedOnceMore = scenario.apply(Batch.of(A, 1, List.of(opening)));
+    Outcome acquired = scenario.apply(Batch.of(A, 3, List.of(acquire("a", 1))));
+    Outcome closed = scenario.apply(Batch.of(A, 4, List.of(new Command.CloseSession())));
 
     assertThat(openedAgain.reply().status()).isEqualTo(BatchReply.Status.APPLIED);
     assertThat(openedOnceMore.reply()).isEqualTo(openedAgain.reply());
     assertThat(acquired.reply().status()).isEqualTo(BatchReply.Status.SESSION_UNKNOWN);
     assertThat(closed.reply().status()).isEqualTo(BatchReply.Status.SESSION_UNKNOWN);
-    assertThat(story.table().leases()).isEmpty();
-    story.at(30_000).withStores(new Command.ExpireSession(A), new Command.ExpireSession(B));
+    assertThat(scenario.table().leases()).isEmpty();
+    scenario.at(30_000).withLeaderBatch(new Command.ExpireSession(A), new Command.ExpireSession(B));
     assertThat(before.sessions()).containsOnlyKeys(B);
-    assertThat(story.table().sessions()).isEmpty();
+    assertThat(scenario.table().sessions()).isEmpty();
   }
 
   @Test
   void sequencesMayHaveGaps() {
-    Story story = new Story().opened(A);
+    Scenario scenario = new Scenario().opened(A);
 
-    Outcome outcome = story.apply(Batch.of(A, 70, List.of(acquire("a", 1))));
+    Outcome outcome = scenario.apply(Batch.of(A, 70, List.of(acquire("a", 1))));
 
     assertThat(outcome.reply().status()).isEqualTo(BatchReply.Status.APPLIED);
-    assertThat(story.table().session(A).orElseThrow().sequence()).isEqualTo(70);
+    assertThat(scenario.table().session(A).orElseThrow().sequence()).isEqualTo(70);
   }
 
   @Test
-  void aBatchOverTheLimitIsRefusedAndMayComeAgainSmaller() {
-    Story story = new Story(new Limits(2, 10, 10, 10, 10)).opened(A);
+  void oversizedBatchIsRejectedWithoutUsingItsSequenceNumber() {
+    Scenario scenario = new Scenario(new Limits(2, 10, 10, 10, 10)).opened(A);
 
-    Outcome larger = story.apply(Batch.of(A, 2, Collections.nCopies(3, new Command.Reconcile())));
-    Outcome smaller = story.apply(Batch.of(A, 2, Collections.nCopies(2, new Command.Reconcile())));
+    Outcome larger =
+        scenario.apply(Batch.of(A, 2, Collections.nCopies(3, new Command.Reconcile())));
+    Outcome smaller =
+        scenario.apply(Batch.of(A, 2, Collections.nCopies(2, new Command.Reconcile())));
 
     assertThat(larger.reply()).isEqualTo(withoutEffect(BatchReply.Status.REFUSED, 2));
     assertThat(smaller.reply().status()).isEqualTo(BatchReply.Status.APPLIED);
   }
 
   @Test
-  void closingFreesHoldsAndPlacesAndHandsOver() {
-    Story story = new Story().opened(A, B, C);
-    story.with(A, acquire("a", 1), queue("b", 2), other("a", 3));
-    story.with(C, queue("c", 1));
-    story.with(B, new Command.Acquire("third", "b", TTL, 1, false, false));
-    story.with(A, new Command.Acquire("third", "a", TTL, 4, true, false));
+  void closeReleasesLeasesLeavesQueuesAndHandsOver() {
+    Scenario scenario = new Scenario().opened(A, B, C);
+    scenario.with(A, acquire("a", 1), queue("b", 2), other("a", 3));
+    scenario.with(C, queue("c", 1));
+    scenario.with(B, new Command.Acquire("third", "b", TTL, 1, false, false));
+    scenario.with(A, new Command.Acquire("third", "a", TTL, 4, true, false));
 
-    Outcome outcome = story.does(A, new Command.CloseSession());
+    Outcome outcome = scenario.send(A, new Command.CloseSession());
 
     assertThat(outcome.reply().replies()).containsExactly(new Reply.SessionClosed());
     assertThat(outcome.reply().news()).isEmpty();
@@ -227,28 +229,28 @@ final class SessionRulesTest {
             released(A, "a", 1),
             granted(C, "c", 4, 1),
             sessionEnded(A));
-    assertThat(story.table().claims(A)).isEmpty();
-    assertThat(story.table().lease("third").orElseThrow().queue()).isEmpty();
-    assertThat(story.table().contents().lastReplies()).containsOnlyKeys(B, C);
+    assertThat(scenario.table().claims(A)).isEmpty();
+    assertThat(scenario.table().lease("third").orElseThrow().queue()).isEmpty();
+    assertThat(scenario.table().contents().lastReplies()).containsOnlyKeys(B, C);
   }
 
   @Test
-  void afterClosingTheSameBatchOrAnotherFindsNoSession() {
-    Story story = new Story().opened(A).with(A, new Command.CloseSession());
+  void batchesAfterACloseGetSessionUnknown() {
+    Scenario scenario = new Scenario().opened(A).with(A, new Command.CloseSession());
 
-    Outcome again = story.repeats(A, new Command.CloseSession());
-    Outcome another = story.does(A);
+    Outcome again = scenario.resend(A, new Command.CloseSession());
+    Outcome another = scenario.send(A);
 
     assertThat(again.reply().status()).isEqualTo(BatchReply.Status.SESSION_UNKNOWN);
     assertThat(another.reply().status()).isEqualTo(BatchReply.Status.SESSION_UNKNOWN);
   }
 
   @Test
-  void commandsAfterClosingInItsBatchFindNothing() {
-    Story story = new Story().opened(A, B).with(B, acquire("b", 1)).with(A, queue("a", 1));
+  void commandsAfterACloseInTheSameBatchSeeNoSession() {
+    Scenario scenario = new Scenario().opened(A, B).with(B, acquire("b", 1)).with(A, queue("a", 1));
 
     Outcome outcome =
-        story.does(
+        scenario.send(
             A,
             new Command.CloseSession(),
             acquire("a", 2),
@@ -269,29 +271,30 @@ final class SessionRulesTest {
             new Reply.Held(List.of(), List.of()),
             new Reply.SessionClosed(),
             new Reply.Revoked());
-    assertThat(outcome.events()).containsExactly(sessionEnded(A), Cast.revoked(B, "b", 1, false));
-    assertThat(story.table().sessions()).extracting(Session::id).containsExactly(B);
+    assertThat(outcome.events())
+        .containsExactly(sessionEnded(A), TestData.revoked(B, "b", 1, false));
+    assertThat(scenario.table().sessions()).extracting(Session::id).containsExactly(B);
   }
 
   static Stream<Arguments> expiries() {
     return Stream.of(
-        argumentSet("just before its ttl", new Story().opened(A).at(29_999), false),
-        argumentSet("at its ttl", new Story().opened(A).at(30_000), true),
+        argumentSet("just before its ttl", new Scenario().opened(A).at(29_999), false),
+        argumentSet("at its ttl", new Scenario().opened(A).at(30_000), true),
         argumentSet(
             "just before its ttl after a renewal",
-            new Story().opened(A).at(10_000).with(A).at(39_999),
+            new Scenario().opened(A).at(10_000).with(A).at(39_999),
             false),
         argumentSet(
             "at its ttl after a renewal",
-            new Story().opened(A).at(10_000).with(A).at(40_000),
+            new Scenario().opened(A).at(10_000).with(A).at(40_000),
             true),
         argumentSet(
             "with a hold, however overdue",
-            new Story().opened(A).with(A, acquire("a", 1)).at(90_000),
+            new Scenario().opened(A).with(A, acquire("a", 1)).at(90_000),
             false),
         argumentSet(
             "with a place in a queue",
-            new Story()
+            new Scenario()
                 .opened(A, B)
                 .with(B, acquire("b", 1))
                 .with(A, queue("a", 1))
@@ -300,41 +303,46 @@ final class SessionRulesTest {
             false),
         argumentSet(
             "once its hold has expired",
-            new Story().opened(A).with(A, acquire("a", 1)).at(90_000).withStores(expire(A, 1)),
+            new Scenario()
+                .opened(A)
+                .with(A, acquire("a", 1))
+                .at(90_000)
+                .withLeaderBatch(expire(A, 1)),
             true));
   }
 
   @ParameterizedTest
   @MethodSource("expiries")
-  void anIdleSessionExpires(Story story, boolean expires) {
-    Outcome outcome = story.storeDoes(new Command.ExpireSession(A));
+  void anIdleSessionExpires(Scenario scenario, boolean expires) {
+    Outcome outcome = scenario.sendAsLeader(new Command.ExpireSession(A));
 
     assertThat(outcome.reply().replies()).containsExactly(new Reply.Decided());
     assertThat(outcome.events()).isEqualTo(expires ? List.of(sessionEnded(A)) : List.of());
-    assertThat(story.table().session(A).isEmpty()).isEqualTo(expires);
+    assertThat(scenario.table().session(A).isEmpty()).isEqualTo(expires);
   }
 
   @Test
-  void aSessionThatIsNotThereDoesNotExpire() {
-    Outcome outcome = new Story().storeDoes(new Command.ExpireSession(A));
+  void expiryOfAnUnknownSessionHasNoEffect() {
+    Outcome outcome = new Scenario().sendAsLeader(new Command.ExpireSession(A));
 
     assertThat(outcome.events()).isEmpty();
   }
 
   @Test
-  void nothingOfASessionRemains() {
-    Story story =
-        new Story()
+  void expiredSessionLeavesNoRows() {
+    Scenario scenario =
+        new Scenario()
             .opened(A, B)
             .with(A, acquire("a", 1))
             .with(B, queue("b", 1))
             .at(50_000)
-            .withStores(expire(A, 1), expire(B, 1));
+            .withLeaderBatch(expire(A, 1), expire(B, 1));
 
-    Outcome outcome = story.storeDoes(new Command.ExpireSession(A), new Command.ExpireSession(B));
+    Outcome outcome =
+        scenario.sendAsLeader(new Command.ExpireSession(A), new Command.ExpireSession(B));
 
     assertThat(outcome.events()).containsExactly(sessionEnded(A), sessionEnded(B));
-    assertThat(story.table().contents())
+    assertThat(scenario.table().contents())
         .isEqualTo(
             new MapLeaseTable.Contents(
                 new StoreState(millis(50_000), 1, 2, 0, 0),
@@ -349,20 +357,20 @@ final class SessionRulesTest {
   }
 
   @Test
-  void newsOfASkippedPlaceReachesItsSession() {
-    Story story =
-        new Story()
+  void skippedWaiterIsReportedToItsSession() {
+    Scenario scenario =
+        new Scenario()
             .opened(A, B)
             .with(A, acquire("a", 1))
             .with(B, queue("b", 1))
             .at(10_000)
             .with(A)
-            .withStores(expire(B, 1));
+            .withLeaderBatch(expire(B, 1));
 
-    Outcome outcome = story.does(B);
+    Outcome outcome = scenario.send(B);
 
     assertThat(outcome.reply().news()).containsExactly(skipped(B, "b", 1));
-    assertThat(story.table().lease(PRINTER).orElseThrow().queue()).isEmpty();
+    assertThat(scenario.table().lease(PRINTER).orElseThrow().queue()).isEmpty();
   }
 
   private static BatchReply withoutEffect(BatchReply.Status status, long index) {

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Who and what appears in the tests of the rules: sessions A, B, C with owners a, b, c. */
-final class Cast {
+/** Test data for the lease rules: sessions A, B and C with owners a, b and c. */
+final class TestData {
 
   static final String PRINTER = "printer";
   static final SessionId A = new SessionId(1, 0xa);
@@ -17,7 +17,7 @@ final class Cast {
 
   static final long SESSION_TTL = millis(30_000);
 
-  private Cast() {}
+  private TestData() {}
 
   static long millis(long millis) {
     return Duration.ofMillis(millis).toNanos();

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A store in memory that is told one batch after the other, of sessions that count their batches.
- * After each, the invariants of the table are checked.
+ * Applies batches to an in-memory store, assigns their sequence numbers, and checks the table's
+ * invariants after each batch.
  */
-final class Story {
+final class Scenario {
 
   private static final long TERM = 3;
 
@@ -17,11 +17,11 @@ final class Story {
   private final Map<SessionId, Long> sequences = new HashMap<>();
   private long timeNanos;
 
-  Story() {
+  Scenario() {
     this(Limits.DEFAULT);
   }
 
-  Story(Limits limits) {
+  Scenario(Limits limits) {
     this.machine = new LeaseMachine(limits);
   }
 
@@ -30,31 +30,31 @@ final class Story {
   }
 
   /** From here on, entries are stamped with this lease time. */
-  Story at(long millis) {
-    timeNanos = Cast.millis(millis);
+  Scenario at(long millis) {
+    timeNanos = TestData.millis(millis);
     return this;
   }
 
-  Story opened(SessionId... sessions) {
+  Scenario opened(SessionId... sessions) {
     for (SessionId session : sessions) {
-      does(session, new Command.OpenSession(Cast.node(session), Cast.SESSION_TTL));
+      send(session, new Command.OpenSession(TestData.node(session), TestData.SESSION_TTL));
     }
     return this;
   }
 
-  /** Applies a batch whose outcome is not of interest. */
-  Story with(SessionId session, Command... commands) {
-    does(session, commands);
+  /** Applies a batch and ignores its outcome. */
+  Scenario with(SessionId session, Command... commands) {
+    send(session, commands);
     return this;
   }
 
-  /** Applies a batch of the store's own whose outcome is not of interest. */
-  Story withStores(Command... commands) {
-    storeDoes(commands);
+  /** Applies a batch without a session, as the leader proposes it, and ignores its outcome. */
+  Scenario withLeaderBatch(Command... commands) {
+    sendAsLeader(commands);
     return this;
   }
 
-  Outcome does(SessionId session, Command... commands) {
+  Outcome send(SessionId session, Command... commands) {
     long sequence = sequences.merge(session, 1L, Long::sum);
     Outcome outcome = apply(Batch.of(session, sequence, List.of(commands)));
     if (outcome.reply().replies().contains(new Reply.SessionOpened())) {
@@ -64,11 +64,11 @@ final class Story {
   }
 
   /** Applies the session's last batch again. */
-  Outcome repeats(SessionId session, Command... commands) {
+  Outcome resend(SessionId session, Command... commands) {
     return apply(Batch.of(session, sequences.getOrDefault(session, 1L), List.of(commands)));
   }
 
-  Outcome storeDoes(Command... commands) {
+  Outcome sendAsLeader(Command... commands) {
     return apply(Batch.ofStore(List.of(commands)));
   }
 

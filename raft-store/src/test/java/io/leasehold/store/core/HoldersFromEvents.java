@@ -6,20 +6,19 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Who holds what as the events alone tell it. Checks that they make sense one after the other: a
- * lease is granted only when it is free, by a token greater than all before, and what ends is what
- * was held.
+ * Derives the holders from events alone. Checks that only free leases are granted, that tokens
+ * increase, and that only current grants end.
  */
-final class ToldHolders {
+final class HoldersFromEvents {
 
   private record Hold(Holder holder, long token, boolean revoked) {}
 
   private final Map<String, Hold> holds = new HashMap<>();
   private long lastToken;
 
-  void note(Event event) {
+  void record(Event event) {
     if (event instanceof Event.Granted granted) {
-      require(granted.token() > lastToken, "a token does not grow", event);
+      require(granted.token() > lastToken, "the token did not increase", event);
       lastToken = granted.token();
       Hold hold = new Hold(granted.holder(), granted.token(), false);
       require(holds.put(granted.name(), hold) == null, "a second holder", event);
@@ -41,7 +40,7 @@ final class ToldHolders {
     Hold ended = holds.remove(name);
     require(
         ended != null && ended.token() == token && ended.holder().equals(event.holder()),
-        "what ends was not held",
+        "the ended grant was not current",
         event);
   }
 
@@ -52,6 +51,6 @@ final class ToldHolders {
         .forEach(
             (name, lease) ->
                 inTable.put(name, new Hold(lease.holder(), lease.token(), lease.isRevoked())));
-    require(inTable.equals(holds), "events tell of other holders: " + holds, inTable);
+    require(inTable.equals(holds), "the table differs from the events: " + holds, inTable);
   }
 }
