@@ -9,43 +9,43 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the next start reads of how far the log has been. */
+/** The applied index that is saved for the next start. */
 final class AppliedIndexFileTest {
 
   @TempDir Path root;
 
   @Test
-  void aMemberThatAppliesItsLogAgainTakesNothingBack() throws IOException {
-    note(12);
-    note(7);
+  void logReplayDoesNotLowerTheSavedIndex() throws IOException {
+    save(12);
+    save(7);
 
-    assertThat(noted()).isEqualTo(12);
+    assertThat(savedIndex()).isEqualTo(12);
   }
 
   @Test
-  void aNoteThatIsMissingOrDamagedSaysNothing() throws IOException {
-    assertThat(noted()).isZero();
-    note(12);
+  void missingOrCorruptFileReadsAsZero() throws IOException {
+    assertThat(savedIndex()).isZero();
+    save(12);
     Path file = root.resolve(AppliedIndexFile.FILE);
     byte[] flipped = Files.readAllBytes(file);
     flipped[3] ^= 1;
 
     for (byte[] damaged : new byte[][] {flipped, new byte[16], new byte[0]}) {
       Files.write(file, damaged);
-      assertThat(noted()).isZero();
+      assertThat(savedIndex()).isZero();
     }
   }
 
-  private void note(long index) throws IOException {
-    try (AppliedIndexFile note = AppliedIndexFile.open(root, "n1")) {
-      note.advanceTo(index);
-      await().until(() -> note.index() >= index);
+  private void save(long index) throws IOException {
+    try (AppliedIndexFile indexFile = AppliedIndexFile.open(root, "n1")) {
+      indexFile.advanceTo(index);
+      await().until(() -> indexFile.index() >= index);
     }
   }
 
-  private long noted() throws IOException {
-    try (AppliedIndexFile note = AppliedIndexFile.open(root, "n1")) {
-      return note.index();
+  private long savedIndex() throws IOException {
+    try (AppliedIndexFile indexFile = AppliedIndexFile.open(root, "n1")) {
+      return indexFile.index();
     }
   }
 }

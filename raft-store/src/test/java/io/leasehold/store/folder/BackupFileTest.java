@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A backup, its tokens above all, without a server. */
+/** Backup and restore without a server, especially the token floor after a restore. */
 final class BackupFileTest {
 
   private static final Instant BACKUP = Instant.ofEpochSecond(1_700_000_000L);
@@ -45,7 +45,7 @@ final class BackupFileTest {
   @BeforeEach
   void fill() {
     table = RocksLeaseTable.open(root.resolve("table"));
-    // The clock was a million seconds ahead when the cluster granted first.
+    // The clock was a million seconds ahead at the cluster's first grant.
     table.write(List.of(new Change.PutState(new StoreState(7, LAST_TOKEN, 0, 0, 0))), 3, 12);
   }
 
@@ -78,7 +78,7 @@ final class BackupFileTest {
   }
 
   @Test
-  void newTokensAreAboveTheOldOnesHoweverTheClockWasWhenThoseBegan() throws IOException {
+  void newTokensExceedTheOldOnesEvenIfTheOldClockWasAhead() throws IOException {
     Path file = root.resolve("leases.zip");
     assertThat(write(file)).isEqualTo(12);
     Duration later = Duration.ofHours(3);
@@ -165,7 +165,7 @@ final class BackupFileTest {
   }
 
   @Test
-  void backupFromTheFutureIsRefused() throws IOException {
+  void backupFromTheFutureIsRejected() throws IOException {
     Path file = root.resolve("leases.zip");
     write(file);
 
@@ -175,7 +175,7 @@ final class BackupFileTest {
   }
 
   @Test
-  void backupThatLiesAboutItsTermIsRefused() throws IOException {
+  void backupWithAWrongTermInItsManifestIsRejected() throws IOException {
     Path file = root.resolve("leases.zip");
     write(file);
     try (FileSystem zip = FileSystems.newFileSystem(file)) {
@@ -190,7 +190,7 @@ final class BackupFileTest {
   }
 
   @Test
-  void ofManyThatWriteTheSameFileOneDoesAndItIsWhole() throws IOException {
+  void exactlyOneOfSeveralConcurrentBackupsToAFileSucceeds() throws IOException {
     Path file = root.resolve("leases.zip");
     List<CompletableFuture<Long>> writing = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
@@ -220,7 +220,7 @@ final class BackupFileTest {
   }
 
   @Test
-  void thereIsNoBackupOfNothing() throws IOException {
+  void backupOfAnEmptyTableFails() throws IOException {
     Path file = root.resolve("leases.zip");
     try (RocksLeaseTable empty = RocksLeaseTable.open(root.resolve("empty"))) {
       Path scratch = root.resolve("scratch-of-nothing");
@@ -231,7 +231,7 @@ final class BackupFileTest {
   }
 
   @Test
-  void filesOfOthersAreLeftAlone() throws IOException {
+  void backupLeavesUnrelatedFilesUnchanged() throws IOException {
     Path other = Files.writeString(root.resolve("leases.zip.new"), "somebody else's");
 
     write(root.resolve("leases.zip"));

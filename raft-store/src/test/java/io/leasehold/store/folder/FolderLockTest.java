@@ -13,12 +13,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One node at a time uses a folder, whatever is deleted in it. */
+/** Only one node at a time can use a data directory, even if its lock file is deleted. */
 final class FolderLockTest {
 
   @TempDir Path root;
 
-  /** Ends with 0 if it can take the folder. */
+  /** Exits with 0 if it can lock the directory. */
   static final class OtherProcess {
     private OtherProcess() {}
 
@@ -45,9 +45,9 @@ final class FolderLockTest {
     return FolderLock.take(root).orElseThrow();
   }
 
-  /** A file that is closed gives up what the process has locked of it. */
+  /** Closing any descriptor of a file releases all of the process's locks on that file. */
   @Test
-  void secondAttemptOfTheSameProcessGivesNothingUp() throws Exception {
+  void secondAttemptInTheSameProcessKeepsTheLock() throws Exception {
     try (FolderLock own = take()) {
       assertThat(FolderLock.take(root)).isEmpty();
       assertThat(own.keep()).isTrue();
@@ -59,7 +59,7 @@ final class FolderLockTest {
   }
 
   @Test
-  void fileThatIsDeletedIsPutBack() throws Exception {
+  void deletedLockFileIsRecreated() throws Exception {
     try (FolderLock own = take()) {
       assertThat(own.keep()).isTrue();
       Files.delete(root.resolve(FolderLock.FILE));
@@ -72,20 +72,20 @@ final class FolderLockTest {
   }
 
   @Test
-  void whoeverWasFasterThanThatIsNoticed() throws Exception {
+  void competingLockOnARecreatedFileIsDetected() throws Exception {
     try (FolderLock own = take()) {
       Files.delete(root.resolve(FolderLock.FILE));
       try (FileChannel file = create(FolderLock.FILE);
-          FileLock faster = file.lock()) {
+          FileLock competing = file.lock()) {
         assertThat(own.keep()).isFalse();
-        assertThat(faster.isValid()).isTrue();
+        assertThat(competing.isValid()).isTrue();
       }
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"table/LOCK", "raft/of-a-group/in_use.lock"})
-  void logOrTableInUseIsAFolderInUse(String name) throws Exception {
+  void lockedLogOrTablePreventsLockingTheDirectory(String name) throws Exception {
     try (FileChannel file = create(name);
         FileLock inUse = file.lock()) {
       assertThat(FolderLock.take(root)).isEmpty();

@@ -14,25 +14,25 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When a snapshot is read before it is sent. */
+/** Verification of a snapshot before it is sent. */
 final class SentSnapshotTest {
 
   private final VirtualTime time = new VirtualTime();
 
   @Test
-  void whatWasSoundForOneMemberIsReadAgainForTheNext(@TempDir Path root) throws IOException {
+  void snapshotIsVerifiedAgainBeforeALaterTransfer(@TempDir Path root) throws IOException {
     Path copy = root.resolve("copy");
     try (RocksLeaseTable table = RocksLeaseTable.open(root.resolve("table"))) {
       table.write(List.of(), 3, 12);
       table.checkpoint(copy);
     }
     SentSnapshot snapshot = new SentSnapshot(TermIndex.valueOf(3, 12), copy, List.of(), time);
-    await("the first reading").ignoreExceptions().untilAsserted(snapshot::getFiles);
+    await("the first verification").ignoreExceptions().untilAsserted(snapshot::getFiles);
 
     Files.delete(copy.resolve("CURRENT"));
     time.advance(Duration.ofSeconds(5));
 
     assertThatIllegalStateException().isThrownBy(snapshot::getFiles);
-    await("the second reading").until(snapshot::isDamaged);
+    await("the second verification").until(snapshot::isDamaged);
   }
 }

@@ -6,14 +6,13 @@ import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** When a snapshot is due. */
 final class SnapshotScheduleTest {
 
   private final VirtualTime time = new VirtualTime();
   private final SnapshotSchedule schedule = new SnapshotSchedule(1_000, Duration.ofHours(1), time);
 
   @Test
-  void isDueAfterSoMuchLog() {
+  void isDueAtTheLogSizeThreshold() {
     schedule.applied(999);
     assertThat(schedule.isDue()).isFalse();
     schedule.applied(1);
@@ -21,7 +20,7 @@ final class SnapshotScheduleTest {
   }
 
   @Test
-  void isDueAfterSoLongIfThereIsAnythingNew() {
+  void isDueAfterTheIntervalIfThereAreNewEntries() {
     schedule.applied(1);
     time.advance(Duration.ofMinutes(59));
     assertThat(schedule.isDue()).isFalse();
@@ -30,13 +29,13 @@ final class SnapshotScheduleTest {
   }
 
   @Test
-  void isNeverDueWhileNothingHappens() {
+  void isNeverDueWithoutNewEntries() {
     time.advance(Duration.ofDays(7));
     assertThat(schedule.isDue()).isFalse();
   }
 
   @Test
-  void countsAnewFromWhereOneIsBegun() {
+  void startingASnapshotResetsBothThresholds() {
     schedule.applied(1_500);
     time.advance(Duration.ofMinutes(59));
     schedule.begun();
@@ -49,7 +48,7 @@ final class SnapshotScheduleTest {
   }
 
   @Test
-  void saysHowOldTheNewestIsAndHowLongTheyTook() {
+  void reportsSnapshotAgeCountAndTotalDuration() {
     time.advance(Duration.ofMinutes(1));
     assertThat(schedule.age()).isEqualTo(Duration.ofMinutes(1));
 

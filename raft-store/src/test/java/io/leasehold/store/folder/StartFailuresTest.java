@@ -24,7 +24,7 @@ final class StartFailuresTest {
   }
 
   @Test
-  void portThatSomebodyUsesIsToBeFreed() throws IOException {
+  void portInUseIsReportedWithARemedy() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       assertThatThrownBy(
               () -> StartFailures.requireFreePort(config("127.0.0.1", taken.getLocalPort())))
@@ -34,9 +34,9 @@ final class StartFailuresTest {
     }
   }
 
-  /** The address is one for documents only (RFC 5737), which no machine has. */
+  /** The address is reserved for documentation (RFC 5737), so no machine has it. */
   @Test
-  void addressOfAnotherMachineIsToBeCorrected() {
+  void nonLocalAddressIsNotReportedAsAPortInUse() {
     assertThatThrownBy(() -> StartFailures.requireFreePort(config("192.0.2.1", 7_101)))
         .isInstanceOf(StoreStartException.class)
         .hasMessageContaining("192.0.2.1, which is not an address of this machine")
@@ -76,7 +76,7 @@ final class StartFailuresTest {
   }
 
   @Test
-  void whatStandsInADamagedFileDoesNotReachTheTerminalRaw() {
+  void controlCharactersFromACorruptFileAreReplaced() {
     IOException damaged = new IOException("'term' not found in {\u001b[2J\u0000\n=}");
 
     assertThat(StartFailures.explain(config("127.0.0.1", 1), damaged))
