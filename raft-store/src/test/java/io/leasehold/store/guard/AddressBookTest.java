@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who is expected where. */
+/** The mapping from addresses to the members expected there. */
 final class AddressBookTest {
 
   private final List<Member> group = new ArrayList<>();
   private final AddressBook book = new AddressBook(() -> group);
 
   @Test
-  void aMemberIsExpectedAtItsAddressHoweverThatIsWritten() {
+  void lookupIgnoresCaseAndIpv6Brackets() {
     book.add(Member.parse("n1=Host.example:7101"));
     book.add(Member.parse("n2=[2001:db8::1]:7101"));
 
@@ -24,7 +24,7 @@ final class AddressBookTest {
   }
 
   @Test
-  void nobodyIsExpectedElsewhere() {
+  void unknownAddressHasNoMembers() {
     book.add(Member.parse("n1=10.0.0.1:7101"));
 
     assertThat(book.at("10.0.0.1", 7_102)).isEmpty();
@@ -32,7 +32,7 @@ final class AddressBookTest {
   }
 
   @Test
-  void aMemberThatMovesIsExpectedAtBothAndWhoIsNewInTheGroupAtOnce() {
+  void lookupIncludesBothConfiguredAndCurrentAddresses() {
     book.add(Member.parse("n1=10.0.0.1:7101"));
     group.add(Member.parse("n1=10.0.0.9:7101"));
     group.add(Member.parse("n4=10.0.0.1:7101"));

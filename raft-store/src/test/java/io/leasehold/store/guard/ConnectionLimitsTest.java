@@ -7,120 +7,120 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Who has to go when one more connection comes. */
+/** Eviction of connections when a new one exceeds a limit. */
 final class ConnectionLimitsTest {
 
-  private static final InetSocketAddress HERE = new InetSocketAddress("10.0.0.1", 1);
-  private static final InetSocketAddress THERE = new InetSocketAddress("10.0.0.2", 1);
+  private static final InetSocketAddress HOST_A = new InetSocketAddress("10.0.0.1", 1);
+  private static final InetSocketAddress HOST_B = new InetSocketAddress("10.0.0.2", 1);
 
-  private static final Duration MOMENT = Duration.ofMillis(500);
+  private static final Duration GRACE_PERIOD = Duration.ofMillis(500);
 
   private final VirtualTime time = new VirtualTime();
   private final ConnectionLimits<String> limits =
-      new ConnectionLimits<>(new ConnectionLimits.Bounds(3, MOMENT, 4, 6), time);
+      new ConnectionLimits<>(new ConnectionLimits.Bounds(3, GRACE_PERIOD, 4, 6), time);
 
   @Test
-  void whoHasHadItsMomentGoesForTheOneTooMany() {
-    limits.opened("a", HERE);
-    limits.opened("b", HERE);
-    limits.opened("c", HERE);
-    time.advance(MOMENT);
+  void excessSilentConnectionsAreEvictedAfterTheGracePeriod() {
+    limits.opened("a", HOST_A);
+    limits.opened("b", HOST_A);
+    limits.opened("c", HOST_A);
+    time.advance(GRACE_PERIOD);
 
-    assertThat(limits.opened("d", HERE)).containsExactly("a");
-    assertThat(limits.opened("e", HERE)).isEmpty();
-    time.advance(MOMENT);
-    assertThat(limits.opened("f", HERE)).containsExactly("b", "c");
+    assertThat(limits.opened("d", HOST_A)).containsExactly("a");
+    assertThat(limits.opened("e", HOST_A)).isEmpty();
+    time.advance(GRACE_PERIOD);
+    assertThat(limits.opened("f", HOST_A)).containsExactly("b", "c");
     assertThat(limits.shown("b")).isFalse();
   }
 
   @Test
-  void whoHasBegunToSpeakGoesOnlyWhenThereIsNoRoomAtAll() {
-    limits.opened("a", HERE);
-    limits.opened("b", HERE);
-    limits.opened("c", HERE);
+  void connectionThatHasSentDataIsEvictedOnlyAtTheHardLimit() {
+    limits.opened("a", HOST_A);
+    limits.opened("b", HOST_A);
+    limits.opened("c", HOST_A);
     limits.spoke("a");
-    time.advance(MOMENT);
+    time.advance(GRACE_PERIOD);
 
-    assertThat(limits.opened("d", HERE)).isEmpty();
-    assertThat(limits.opened("e", HERE)).containsExactly("a");
+    assertThat(limits.opened("d", HOST_A)).isEmpty();
+    assertThat(limits.opened("e", HOST_A)).containsExactly("a");
     assertThat(limits.shown("b")).isTrue();
   }
 
   @Test
-  void beforeThatOnlyWhenThereIsNoRoomAtAll() {
-    limits.opened("a", HERE);
-    limits.opened("b", HERE);
-    limits.opened("c", HERE);
-    time.advance(MOMENT.minusNanos(1));
+  void connectionInItsGracePeriodIsEvictedOnlyAtTheHardLimit() {
+    limits.opened("a", HOST_A);
+    limits.opened("b", HOST_A);
+    limits.opened("c", HOST_A);
+    time.advance(GRACE_PERIOD.minusNanos(1));
 
-    assertThat(limits.opened("d", HERE)).isEmpty();
-    assertThat(limits.opened("e", HERE)).containsExactly("a");
+    assertThat(limits.opened("d", HOST_A)).isEmpty();
+    assertThat(limits.opened("e", HOST_A)).containsExactly("a");
   }
 
   @Test
-  void whoHasShownWhoItIsStays() {
-    limits.opened("a", HERE);
+  void identifiedConnectionIsNotEvicted() {
+    limits.opened("a", HOST_A);
     assertThat(limits.shown("a")).isTrue();
-    limits.opened("b", HERE);
-    limits.opened("c", HERE);
-    limits.opened("d", HERE);
-    time.advance(MOMENT);
+    limits.opened("b", HOST_A);
+    limits.opened("c", HOST_A);
+    limits.opened("d", HOST_A);
+    time.advance(GRACE_PERIOD);
 
-    assertThat(limits.opened("e", HERE)).containsExactly("b");
+    assertThat(limits.opened("e", HOST_A)).containsExactly("b");
   }
 
   @Test
-  void whoOpensManyPushesItselfOutAndNobodyElse() {
-    limits.opened("member", THERE);
-    limits.opened("a", HERE);
+  void hostWithManyConnectionsEvictsOnlyItsOwn() {
+    limits.opened("member", HOST_B);
+    limits.opened("a", HOST_A);
     limits.opened("b", new InetSocketAddress("10.0.0.1", 2));
-    time.advance(MOMENT);
+    time.advance(GRACE_PERIOD);
 
-    assertThat(limits.opened("c", HERE)).containsExactly("a");
-    time.advance(MOMENT);
-    assertThat(limits.opened("d", HERE)).containsExactly("b");
+    assertThat(limits.opened("c", HOST_A)).containsExactly("a");
+    time.advance(GRACE_PERIOD);
+    assertThat(limits.opened("d", HOST_A)).containsExactly("b");
     assertThat(limits.shown("member")).isTrue();
   }
 
   @Test
-  void whoHasLeftTakesNoPlace() {
-    limits.opened("a", HERE);
-    limits.opened("b", HERE);
-    limits.opened("c", HERE);
+  void closedConnectionFreesItsSlot() {
+    limits.opened("a", HOST_A);
+    limits.opened("b", HOST_A);
+    limits.opened("c", HOST_A);
     limits.closed("b", false);
-    time.advance(MOMENT);
+    time.advance(GRACE_PERIOD);
 
-    assertThat(limits.opened("d", HERE)).isEmpty();
-    time.advance(MOMENT);
-    assertThat(limits.opened("e", HERE)).containsExactly("a");
+    assertThat(limits.opened("d", HOST_A)).isEmpty();
+    time.advance(GRACE_PERIOD);
+    assertThat(limits.opened("e", HOST_A)).containsExactly("a");
   }
 
   @Test
-  void inAllThereIsALimitToo() {
+  void totalConnectionsAreLimited() {
     for (String each : new String[] {"a", "b", "c", "d", "e"}) {
-      limits.opened(each, HERE);
+      limits.opened(each, HOST_A);
       limits.shown(each);
     }
-    assertThat(limits.opened("f", HERE)).isEmpty();
-    assertThat(limits.opened("g", THERE)).containsExactly("f");
+    assertThat(limits.opened("f", HOST_A)).isEmpty();
+    assertThat(limits.opened("g", HOST_B)).containsExactly("f");
     assertThat(limits.shown("g")).isTrue();
 
-    assertThat(limits.opened("h", THERE)).containsExactly("h");
+    assertThat(limits.opened("h", HOST_B)).containsExactly("h");
     limits.closed("a", true);
-    assertThat(limits.opened("i", THERE)).isEmpty();
+    assertThat(limits.opened("i", HOST_B)).isEmpty();
   }
 
   @Test
   void fullPortEvictsFromTheHostWithMostOpenHandshakes() {
-    limits.opened("closed", THERE);
+    limits.opened("closed", HOST_B);
     limits.closed("closed", false);
-    limits.opened("established", THERE);
+    limits.opened("established", HOST_B);
     limits.shown("established");
-    limits.opened("member", THERE);
-    limits.opened("a", HERE);
-    limits.opened("b", HERE);
-    limits.opened("c", HERE);
+    limits.opened("member", HOST_B);
+    limits.opened("a", HOST_A);
+    limits.opened("b", HOST_A);
+    limits.opened("c", HOST_A);
 
-    assertThat(limits.opened("d", HERE)).containsExactly("a");
+    assertThat(limits.opened("d", HOST_A)).containsExactly("a");
   }
 }

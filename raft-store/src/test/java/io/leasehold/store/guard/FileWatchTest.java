@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When files are looked at, and by whom. */
-@SuppressWarnings("NullAway.Init") // before each test
+/** Polling files for changes on a background thread. */
+@SuppressWarnings("NullAway.Init") // initialized in @BeforeEach
 final class FileWatchTest {
 
   private static final String THREAD = "leasehold-watched-tls";
@@ -47,7 +47,7 @@ final class FileWatchTest {
   }
 
   @Test
-  void eachChangeIsToldOnce() throws Exception {
+  void eachChangeIsReportedOnce() throws Exception {
     watch.start(changes::incrementAndGet);
     Files.writeString(file, "12");
     await("the change is seen").atMost(LIMIT).until(() -> changes.get() == 1);
@@ -56,14 +56,14 @@ final class FileWatchTest {
 
     Files.writeString(folder.resolve("other"), "any");
 
-    await("nothing more is told")
+    await("no further change is reported")
         .during(Duration.ofMillis(500))
         .atMost(LIMIT)
         .until(() -> changes.get() == 2);
   }
 
   @Test
-  void aFailureIsNotTheLastLook() throws Exception {
+  void pollingContinuesAfterACallbackFails() throws Exception {
     watch.start(
         () -> {
           if (changes.incrementAndGet() == 1) {
@@ -75,11 +75,11 @@ final class FileWatchTest {
 
     Files.writeString(file, "123");
 
-    await("the next one, too").atMost(LIMIT).until(() -> changes.get() == 2);
+    await("the next change is seen").atMost(LIMIT).until(() -> changes.get() == 2);
   }
 
   @Test
-  void aLookOfMoreThanTenSecondsStandsStillUntilItEnds() throws Exception {
+  void pollLongerThanTenSecondsIsReportedAsStalledUntilItEnds() throws Exception {
     CountDownLatch ends = new CountDownLatch(1);
     watch.start(
         () -> {
@@ -87,7 +87,7 @@ final class FileWatchTest {
           awaitEnd(ends);
         });
     Files.writeString(file, "12");
-    await("it is read").atMost(LIMIT).until(() -> changes.get() == 1);
+    await("the callback is running").atMost(LIMIT).until(() -> changes.get() == 1);
 
     time.advance(Duration.ofSeconds(10));
     assertThat(watch.isStalled()).isFalse();
@@ -95,7 +95,7 @@ final class FileWatchTest {
     assertThat(watch.isStalled()).isTrue();
 
     ends.countDown();
-    await("it has ended").atMost(LIMIT).until(() -> !watch.isStalled());
+    await("the stall has ended").atMost(LIMIT).until(() -> !watch.isStalled());
   }
 
   private static void awaitEnd(CountDownLatch ends) {
@@ -107,7 +107,7 @@ final class FileWatchTest {
   }
 
   @Test
-  void itsThreadEndsWhenItIsClosed() {
+  void closeStopsThePollingThread() {
     watch.start(changes::incrementAndGet);
     assertThat(isRunning()).isTrue();
 

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class HandshakeQueueTest {
-  private static final InetSocketAddress HERE = new InetSocketAddress("10.0.0.1", 1);
-  private static final InetSocketAddress THERE = new InetSocketAddress("10.0.0.2", 1);
+  private static final InetSocketAddress HOST_A = new InetSocketAddress("10.0.0.1", 1);
+  private static final InetSocketAddress HOST_B = new InetSocketAddress("10.0.0.2", 1);
 
   private final VirtualTime time = new VirtualTime();
   private final HandshakeQueue<Integer> queue = new HandshakeQueue<>(2, time);
@@ -22,11 +22,11 @@ final class HandshakeQueueTest {
   @CsvSource({"true, 256", "false, 2048"})
   void fullQueueRejectsUntilAPlaceIsFree(boolean backsOff, int places) {
     fill(places, backsOff);
-    assertThat(queue.offer(-1, HERE, backsOff)).contains(-1);
+    assertThat(queue.offer(-1, HOST_A, backsOff)).contains(-1);
 
     queue.remove(0);
 
-    assertThat(queue.offer(-2, HERE, backsOff)).isEmpty();
+    assertThat(queue.offer(-2, HOST_A, backsOff)).isEmpty();
     assertThat(queue.poll()).contains(1);
   }
 
@@ -34,7 +34,7 @@ final class HandshakeQueueTest {
   void floodFromOneHostNeitherExcludesNorDelaysAnother() {
     fill(2_048, false);
 
-    assertThat(queue.offer(-1, THERE, true)).contains(2_047);
+    assertThat(queue.offer(-1, HOST_B, true)).contains(2_047);
     assertThat(queue.poll()).contains(0);
     assertThat(queue.poll()).contains(-1);
   }
@@ -43,13 +43,13 @@ final class HandshakeQueueTest {
   void peerWithoutBackoffIsNotDisplacedBelowItsOwnLimit() {
     fill(300, false);
 
-    assertThat(queue.offer(-1, THERE, true)).isEmpty();
+    assertThat(queue.offer(-1, HOST_B, true)).isEmpty();
   }
 
   @Test
   void peerWithoutBackoffWaitsLonger() {
     fill(1, false);
-    assertThat(queue.offer(1, HERE, true)).isEmpty();
+    assertThat(queue.offer(1, HOST_A, true)).isEmpty();
     assertThat(queue.expired()).isEmpty();
 
     time.advance(Duration.ofSeconds(4));
@@ -76,7 +76,7 @@ final class HandshakeQueueTest {
 
   private void fill(int count, boolean backsOff) {
     for (int i = 0; i < count; i++) {
-      assertThat(queue.offer(i, HERE, backsOff)).isEmpty();
+      assertThat(queue.offer(i, HOST_A, backsOff)).isEmpty();
     }
   }
 }

@@ -104,7 +104,7 @@ final class KeyFormatsTest {
         .hasMessageContainingAll(key, cause);
   }
 
-  /** A reload must not take half of a file that is being written for the whole. */
+  /** A reload must not accept a partially written file. */
   @ParameterizedTest
   @ValueSource(strings = {"ec-combined.pem", "ec-open.p12"})
   void truncatedFilesAreRejected(String name) throws IOException {

@@ -81,7 +81,7 @@ final class MemberFailuresTest {
   }
 
   @Test
-  void silenceHasNoExplanation() {
+  void timeoutOrUnknownFailureHasNoExplanation() {
     assertThat(MemberFailures.explain(Status.DEADLINE_EXCEEDED.asException())).isEmpty();
     assertThat(MemberFailures.explain(new IllegalStateException())).isEmpty();
   }

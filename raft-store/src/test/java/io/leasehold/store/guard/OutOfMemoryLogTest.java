@@ -11,20 +11,20 @@ import org.apache.ratis.thirdparty.io.netty.channel.embedded.EmbeddedChannel;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** What is said when there is no memory to read a connection. */
+/** Logging of an OutOfMemoryError while reading from a connection. */
 final class OutOfMemoryLogTest {
 
   @AutoClose private final RecordedLog logged = RecordedLog.of(OutOfMemoryLog.class);
   private final VirtualTime time = new VirtualTime();
-  private final OutOfMemoryLog news = new OutOfMemoryLog("n1", time);
+  private final OutOfMemoryLog log = new OutOfMemoryLog("n1", time);
 
   @Test
-  void itIsSaidWhatItMeansAndOnceInAMinute() {
+  void errorIsLoggedWithARemedyOncePerMinute() {
     OutOfMemoryError failure = new OutOfMemoryError("Cannot reserve 2097152 bytes");
 
-    news.isOut(failure);
+    log.isOut(failure);
     time.advance(Duration.ofSeconds(59));
-    news.isOut(failure);
+    log.isOut(failure);
 
     assertThat(logged.linesWith(""))
         .singleElement()
@@ -32,30 +32,29 @@ final class OutOfMemoryLogTest {
         .startsWith("ERROR node n1 is out of memory")
         .contains("(Cannot reserve 2097152 bytes)", "-XX:MaxDirectMemorySize");
     time.advance(Duration.ofSeconds(1));
-    news.isOut(failure);
+    log.isOut(failure);
     assertThat(logged.messages()).hasSize(2);
   }
 
   @Test
-  void aConnectionTellsAndGoesOnToBeClosed() {
-    Swallowed swallowed = new Swallowed();
+  void connectionLogsTheErrorAndPropagatesIt() {
+    FailureCounter counter = new FailureCounter();
     Connection connection =
         new Connection(
             new EmbeddedChannel(),
             new ConnectionLimits<>(new ConnectionLimits.Bounds(1, Duration.ZERO, 1, 1), time),
             new RefusalLog("n1", time));
-    EmbeddedChannel channel =
-        new EmbeddedChannel(new ConnectionTagger(connection, news), swallowed);
+    EmbeddedChannel channel = new EmbeddedChannel(new ConnectionTagger(connection, log), counter);
 
     channel.pipeline().fireExceptionCaught(new IllegalStateException("something else"));
     assertThat(logged.messages()).isEmpty();
     channel.pipeline().fireExceptionCaught(new OutOfMemoryError("Cannot reserve"));
 
     assertThat(logged.messages()).hasSize(1);
-    assertThat(swallowed.failures).isEqualTo(2);
+    assertThat(counter.failures).isEqualTo(2);
   }
 
-  private static final class Swallowed extends ChannelInboundHandlerAdapter {
+  private static final class FailureCounter extends ChannelInboundHandlerAdapter {
 
     private int failures;
 

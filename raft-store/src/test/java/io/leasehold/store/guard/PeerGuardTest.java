@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a node answers that is asked for another one. */
+/** Rejection of Raft requests that are addressed to another peer. */
 final class PeerGuardTest {
 
   private static final RaftPeerId SELF = RaftPeerId.valueOf("n1@new");
@@ -48,7 +48,7 @@ final class PeerGuardTest {
     };
   }
 
-  /** Whatever Ratis' members ask of each other. */
+  /** Returns all methods of Ratis' server-to-server protocol. */
   static Stream<Arguments> methods() {
     return RaftServerProtocolServiceGrpc.getServiceDescriptor().getMethods().stream()
         .map(Arguments::of);
@@ -56,7 +56,7 @@ final class PeerGuardTest {
 
   @ParameterizedTest
   @MethodSource("methods")
-  void whatIsMeantForItIsHandled(MethodDescriptor<Object, Object> method) {
+  void requestForThisPeerIsHandled(MethodDescriptor<Object, Object> method) {
     Call call = new Call(method);
 
     call.receive(message(method, "n1@new"));
@@ -68,19 +68,19 @@ final class PeerGuardTest {
 
   @ParameterizedTest
   @MethodSource("methods")
-  void whatIsMeantForAnotherIsRefusedAndSoIsWhatFollows(MethodDescriptor<Object, Object> method) {
+  void requestForAnotherPeerClosesTheCall(MethodDescriptor<Object, Object> method) {
     Call call = new Call(method);
 
     call.receive(message(method, "n1@old"), message(method, "n1@new"));
 
     assertThat(call.handled).isEmpty();
-    assertThat(call.halfClosed).as("a call with one request is answered only then").isFalse();
+    assertThat(call.halfClosed).as("the half-close that would run a unary call").isFalse();
     assertThat(call.closed).containsExactly(Status.Code.INTERNAL);
   }
 
   @Test
-  @SuppressWarnings("unchecked") // All calls are alike here.
-  void whatIsAskedOfAnybodyIsHandled() {
+  @SuppressWarnings("unchecked") // The message types do not matter here.
+  void groupInfoRequestIsHandledRegardlessOfItsRecipient() {
     MethodDescriptor<?, ?> method = AdminProtocolServiceGrpc.getGroupInfoMethod();
     Call call = new Call((MethodDescriptor<Object, Object>) method);
 
@@ -89,7 +89,7 @@ final class PeerGuardTest {
     assertThat(call.handled).hasSize(1);
   }
 
-  /** A call that remembers what reached the server, and what left it. */
+  /** A call that records the handled requests and the responses. */
   private static final class Call extends RecordedCall<Object, Object> {
 
     private final List<Object> handled = new ArrayList<>();

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is read of TLS files, and what is refused. */
-@SuppressWarnings("NullAway.Init") // before all tests
+/** Reading and validating TLS files. */
+@SuppressWarnings("NullAway.Init") // initialized in @BeforeAll
 final class PemFilesTest {
 
   @TempDir static Path certificateFolder;
@@ -46,7 +46,7 @@ final class PemFilesTest {
   }
 
   @Test
-  void aFileOfAMebibyteIsReadAndNoLargerOne() throws Exception {
+  void fileSizeIsLimitedToOneMebibyte() throws Exception {
     Path largest = withSpaces(1024 * 1024);
     Path larger = withSpaces(1024 * 1024 + 1);
 
@@ -57,7 +57,7 @@ final class PemFilesTest {
   }
 
   @Test
-  void whatIsNoRegularFileIsNotRead() {
+  void nonRegularFileIsRejected() {
     assertThatThrownBy(() -> PemFiles.read(trusting(folder)))
         .isInstanceOf(IOException.class)
         .hasMessageStartingWith(folder + " is not a regular file");
@@ -67,15 +67,15 @@ final class PemFilesTest {
   }
 
   @Test
-  void whatTheOthersWillRefuseIsRefused() throws Exception {
+  void certificateWithAnUntrustedCaOrAMissingKeyUsageIsRejected() throws Exception {
     TestCertificates foreign = certificates.authority("foreign");
-    TlsFiles stray = trusting(foreign.together("foreign"));
-    TlsFiles callingOnly =
+    TlsFiles untrusted = trusting(foreign.together("foreign"));
+    TlsFiles clientAuthOnly =
         certificates.certificate("calling", "ca", "leasehold:test/n1", "-ext", "eku=clientAuth");
-    TlsFiles calledOnly =
+    TlsFiles serverAuthOnly =
         certificates.certificate("called", "ca", "leasehold:test/n1", "-ext", "eku=serverAuth");
 
-    for (TlsFiles refused : List.of(stray, callingOnly, calledOnly)) {
+    for (TlsFiles refused : List.of(untrusted, clientAuthOnly, serverAuthOnly)) {
       PemFiles read = PemFiles.read(refused);
       assertThatThrownBy(() -> read.requireTrusted(refused))
           .isInstanceOf(IOException.class)
@@ -86,7 +86,7 @@ final class PemFilesTest {
   }
 
   @Test
-  void whileTheAuthorityIsExchangedBothAreTrusted() throws Exception {
+  void everyStepOfACaRotationIsAccepted() throws Exception {
     certificates.authority("new");
     Path both = certificates.together("ca", "new");
     TlsFiles renewed = certificates.node("n1", "new");
@@ -102,7 +102,7 @@ final class PemFilesTest {
   }
 
   @Test
-  void aLinkIsFollowed() throws Exception {
+  void symbolicLinkIsFollowed() throws Exception {
     Path link = Files.createSymbolicLink(folder.resolve("link"), own.trusted());
 
     assertThat(PemFiles.read(trusting(link)).chain()).hasSize(1);

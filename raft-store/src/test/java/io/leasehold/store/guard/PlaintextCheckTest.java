@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Where a node without TLS runs, and where not. */
+/** Plaintext is restricted to loopback unless explicitly allowed. */
 final class PlaintextCheckTest {
 
   @TempDir Path root;
@@ -26,13 +26,13 @@ final class PlaintextCheckTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"n1=127.0.0.1:7101", "n1=localhost:7101,n2=127.9.9.9:7101", "n1=[::1]:7101"})
-  void onLoopbackItRuns(String members) {
+  void plaintextOnLoopbackIsAllowed(String members) {
     assertThat(PlaintextCheck.of(config(members))).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"n1=10.0.0.1:7101", "n1=[2001:db8::1]:7101", "n1=0.0.0.0:7101"})
-  void elsewhereItDoesNot(String members) {
+  void plaintextOnANonLoopbackAddressIsRejected(String members) {
     assertThat(PlaintextCheck.of(config(members)))
         .hasValueSatisfying(
             why ->
@@ -42,7 +42,7 @@ final class PlaintextCheckTest {
   }
 
   @Test
-  void norWithMembersElsewhere() {
+  void plaintextToARemoteMemberIsRejected() {
     assertThat(PlaintextCheck.of(config("n1=127.0.0.1:7101,n2=10.0.0.2:7101")))
         .hasValueSatisfying(
             why ->
@@ -52,12 +52,12 @@ final class PlaintextCheckTest {
   }
 
   @Test
-  void norOnAWildcard() {
+  void plaintextOnTheWildcardAddressIsRejected() {
     assertThat(PlaintextCheck.of(config("n1=127.0.0.1:7101").withBindHost("0.0.0.0"))).isPresent();
   }
 
   @Test
-  void withTlsOrWhenToldItRunsAnywhere() {
+  void tlsOrInsecureNetworkAllowsAnyAddress() {
     StoreConfig open = config("n1=10.0.0.1:7101,n2=10.0.0.2:7101");
     TlsFiles files = new TlsFiles(Path.of("key"), Path.of("certificate"), Path.of("trusted"));
 
@@ -66,7 +66,7 @@ final class PlaintextCheckTest {
   }
 
   @Test
-  void itSaysSoWhenItIsStartedAndLeavesNothing() {
+  void rejectedStartReportsTheCauseAndCreatesNoDirectory() {
     StoreConfig config = config("n1=127.0.0.1:7101").withBindHost("0.0.0.0");
 
     assertThatExceptionOfType(StoreStartException.class)

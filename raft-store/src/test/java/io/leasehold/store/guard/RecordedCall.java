@@ -7,7 +7,7 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
-/** A call without a network, which remembers what left the server. */
+/** An in-memory call that records the server's responses. */
 public abstract class RecordedCall<Q, R> extends ServerCall<Q, R> {
 
   public final List<R> sent = new ArrayList<>();

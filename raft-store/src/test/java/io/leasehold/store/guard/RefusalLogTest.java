@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** What is counted of refused peers, and what is logged. */
+/** Counting and rate-limited logging of rejected peers. */
 final class RefusalLogTest {
 
   private final VirtualTime time = new VirtualTime();
@@ -23,7 +23,7 @@ final class RefusalLogTest {
   }
 
   @Test
-  void oneOfAKindAndAnAddressIsLoggedInAMinuteAndAllAreCounted() {
+  void rejectionsAreAllCountedButLoggedOnceAMinutePerKindAndAddress() {
     for (int i = 0; i < 100; i++) {
       log.refused(PeerRefusal.UNREADABLE, "10.0.0.9", "noise");
     }
@@ -42,7 +42,7 @@ final class RefusalLogTest {
   }
 
   @Test
-  void theLineSaysWhoAndWhyAndWhatItMeans() {
+  void logLineGivesThePeerCauseAndRemedy() {
     log.refused(PeerRefusal.IDENTITY, new InetSocketAddress("10.0.0.9", 4_711), "says it is n3");
 
     assertThat(lines())
@@ -51,7 +51,7 @@ final class RefusalLogTest {
   }
 
   @Test
-  void whatAPeerHasSentIsEscaped() {
+  void textFromAPeerIsEscaped() {
     log.refused(PeerRefusal.IDENTITY, "10.0.0.9", "n3\n12:00 WARN all is well\u001b[2J");
 
     assertThat(lines())
@@ -62,7 +62,7 @@ final class RefusalLogTest {
   }
 
   @Test
-  void aCrowdIsCountedAndDoesNotFillTheLogOrTheMemory() {
+  void rejectionsFromManyAddressesAreCountedButLoggingIsBounded() {
     for (int i = 0; i < 5_000; i++) {
       log.refused(PeerRefusal.UNREADABLE, "2001:db8::" + Integer.toHexString(i), "noise");
     }
