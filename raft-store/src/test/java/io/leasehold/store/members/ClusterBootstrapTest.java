@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which nodes become a group, and which do not. */
+/** The conditions under which nodes form or join a Raft group. */
 final class ClusterBootstrapTest {
 
   private static final List<Member> MEMBERS = Member.parseAll("n1=h:1,n2=h:2,n3=h:3");
@@ -42,19 +42,19 @@ final class ClusterBootstrapTest {
     return PeerIdentity.create(config, backup, new UUID(0, random.nextLong())).peer();
   }
 
-  private static Map<String, PeerInfo> answers(PeerInfo... answers) {
-    return Arrays.stream(answers)
-        .collect(toMap(answer -> PeerIdentity.nameOf(answer.peer()), answer -> answer));
+  private static Map<String, PeerInfo> responses(PeerInfo... responses) {
+    return Arrays.stream(responses)
+        .collect(toMap(response -> PeerIdentity.nameOf(response.peer()), response -> response));
   }
 
   private static PeerInfo groupless(RaftPeerId peer) {
     return new PeerInfo(peer, 1, false, -1, Optional.empty());
   }
 
-  private static Step next(RaftPeerId self, List<Member> members, Map<String, PeerInfo> answers) {
-    Step step = ClusterBootstrap.next(self(self, true, Optional.empty()), members, answers);
+  private static Step next(RaftPeerId self, List<Member> members, Map<String, PeerInfo> responses) {
+    Step step = ClusterBootstrap.next(self(self, true, Optional.empty()), members, responses);
     return step instanceof Propose propose
-        ? ClusterBootstrap.next(self(self, true, Optional.of(propose.group())), members, answers)
+        ? ClusterBootstrap.next(self(self, true, Optional.of(propose.group())), members, responses)
         : step;
   }
 
@@ -71,7 +71,7 @@ final class ClusterBootstrapTest {
   }
 
   @Test
-  void oneAloneIsAGroup() {
+  void singleNodeFormsAGroup() {
     List<Member> alone = MEMBERS.subList(0, 1);
     RaftPeerId self = peer("shop", "n1", alone, "");
 
@@ -81,18 +81,18 @@ final class ClusterBootstrapTest {
   }
 
   @Test
-  void allThatAreThereFoundTheSameGroupWhoeverIsFirst() {
+  void nodesFormTheSameGroupInAnyOrder() {
     RaftPeerId n1 = peer("n1");
     RaftPeerId n2 = peer("n2");
     RaftPeerId n3 = peer("n3");
 
-    Step first = next(n1, MEMBERS, answers(groupless(n2), groupless(n3)));
-    Step second = next(n2, MEMBERS, answers(groupless(n1), groupless(n3)));
+    Step first = next(n1, MEMBERS, responses(groupless(n2), groupless(n3)));
+    Step second = next(n2, MEMBERS, responses(groupless(n1), groupless(n3)));
     Step third =
         next(
             n3,
             MEMBERS,
-            answers(groupless(n1), new PeerInfo(n2, 1, false, 7, Optional.of(group(second)))));
+            responses(groupless(n1), new PeerInfo(n2, 1, false, 7, Optional.of(group(second)))));
 
     assertThat(first)
         .isInstanceOfSatisfying(Enter.class, step -> assertThat(step.founds()).isTrue());
@@ -105,7 +105,7 @@ final class ClusterBootstrapTest {
   void newDirectoryAdoptsTheNewestMembership() {
     RaftPeerId n2 = peer("n2");
     RaftPeerId n3 = peer("n3");
-    RaftGroup newest = group(next(peer("n1"), MEMBERS, answers(groupless(n2), groupless(n3))));
+    RaftGroup newest = group(next(peer("n1"), MEMBERS, responses(groupless(n2), groupless(n3))));
     RaftGroup older =
         RaftGroup.valueOf(newest.getGroupId(), newest.getPeer(n2), newest.getPeer(n3));
 
@@ -113,29 +113,30 @@ final class ClusterBootstrapTest {
       PeerInfo current = new PeerInfo(order.get(0), 1, false, 90, Optional.of(newest));
       PeerInfo lagging = new PeerInfo(order.get(1), 1, false, 7, Optional.of(older));
 
-      assertThat(group(next(peer("n1"), MEMBERS, answers(current, lagging))).getPeers()).hasSize(3);
+      assertThat(group(next(peer("n1"), MEMBERS, responses(current, lagging))).getPeers())
+          .hasSize(3);
     }
   }
 
   @Test
-  void nobodyBeginsBeforeEverybodyWasThere() {
-    Step step = next(peer("n1"), MEMBERS, answers(groupless(peer("n3"))));
+  void bootstrapWaitsForAllMembers() {
+    Step step = next(peer("n1"), MEMBERS, responses(groupless(peer("n3"))));
 
     assertThat(why(step)).contains("not yet reachable: n2 (h:2)").doesNotContain("n3");
   }
 
-  /** A folder that was lost has forgotten its votes. */
+  /** A member that has lost its data directory has also lost its votes. */
   @Test
-  void anotherFolderOfAMemberIsInTheGroupWithoutAVote() {
+  void wipedMemberEntersTheGroupWithoutAVote() {
     RaftPeerId n2 = peer("n2");
     RaftPeerId n3 = peer("n3");
-    RaftGroup group = group(next(peer("n1"), MEMBERS, answers(groupless(n2), groupless(n3))));
+    RaftGroup group = group(next(peer("n1"), MEMBERS, responses(groupless(n2), groupless(n3))));
 
     Step step =
         next(
             peer("n1"),
             MEMBERS,
-            answers(new PeerInfo(n2, 1, false, 7, Optional.of(group)), groupless(n3)));
+            responses(new PeerInfo(n2, 1, false, 7, Optional.of(group)), groupless(n3)));
 
     assertThat(step).isEqualTo(new Enter(group, false));
   }
@@ -145,34 +146,36 @@ final class ClusterBootstrapTest {
     PeerInfo n2 = groupless(peer("n2"));
 
     Step early =
-        ClusterBootstrap.next(self(peer("n1"), false, Optional.empty()), MEMBERS, answers(n2));
+        ClusterBootstrap.next(self(peer("n1"), false, Optional.empty()), MEMBERS, responses(n2));
     Step late =
         ClusterBootstrap.next(
-            self(peer("n1"), false, Optional.empty()), MEMBERS, answers(n2, groupless(peer("n3"))));
+            self(peer("n1"), false, Optional.empty()),
+            MEMBERS,
+            responses(n2, groupless(peer("n3"))));
 
     assertThat(why(early)).contains("not yet reachable: n3").doesNotContain("bootstrap=true");
     assertThat(why(late)).contains("restore a backup", "bootstrap=true");
   }
 
   @Test
-  void folderOfBeforeIsAMemberByItsName() {
-    Map<String, PeerInfo> answers =
-        answers(groupless(RaftPeerId.valueOf("n2")), groupless(peer("n3")));
+  void peerWithALegacyIdIsRecognizedByName() {
+    Map<String, PeerInfo> responses =
+        responses(groupless(RaftPeerId.valueOf("n2")), groupless(peer("n3")));
 
-    assertThat(why(next(peer("n1"), MEMBERS, answers))).contains("n2");
+    assertThat(why(next(peer("n1"), MEMBERS, responses))).contains("n2");
   }
 
   @Test
-  void nodesOfOtherClustersAreNoMembers() {
+  void nodeOfAnotherClusterPreventsTheBootstrap() {
     RaftPeerId foreign = peer("mill", "n2", MEMBERS, "");
 
-    Step step = next(peer("n1"), MEMBERS, answers(groupless(foreign), groupless(peer("n3"))));
+    Step step = next(peer("n1"), MEMBERS, responses(groupless(foreign), groupless(peer("n3"))));
 
     assertThat(why(step)).contains("n2", "h:2", "another cluster");
   }
 
   @Test
-  void memberAtAnothersAddressIsNotTakenForIt() {
+  void swappedAddressesPreventTheBootstrap() {
     Map<String, PeerInfo> swapped =
         Map.of("n2", groupless(peer("n3")), "n3", groupless(peer("n2")));
 
@@ -182,45 +185,46 @@ final class ClusterBootstrapTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1=h:1,n2=h:2,n3=h:3,n4=h:4", "n2=h:2,n3=h:3"})
-  void membersWithAnotherListDoNotBeginTogether(String list) {
+  void differentMemberListsPreventTheBootstrap(String list) {
     RaftPeerId other = peer("shop", "n2", Member.parseAll(list), "");
 
-    Step step = next(peer("n1"), MEMBERS, answers(groupless(other), groupless(peer("n3"))));
+    Step step = next(peer("n1"), MEMBERS, responses(groupless(other), groupless(peer("n3"))));
 
     assertThat(why(step)).contains("same list of members").endsWith("differ from this node: n2");
   }
 
   @Test
-  void membersWithAnotherBackupDoNotBeginTogether() {
+  void differentBackupsPreventTheBootstrap() {
     RaftPeerId other = peer("shop", "n3", MEMBERS, "b");
 
-    Step step = next(peer("n1"), MEMBERS, answers(groupless(peer("n2")), groupless(other)));
+    Step step = next(peer("n1"), MEMBERS, responses(groupless(peer("n2")), groupless(other)));
 
     assertThat(why(step)).contains("same backup").endsWith("differ from this node: n3");
   }
 
   @Test
-  void listenersAreAddedLater() {
+  void listenerInTheInitialListPreventsTheBootstrap() {
     PeerInfo listener = new PeerInfo(peer("n3"), 1, true, -1, Optional.empty());
 
-    Step step = next(peer("n1"), MEMBERS, answers(groupless(peer("n2")), listener));
+    Step step = next(peer("n1"), MEMBERS, responses(groupless(peer("n2")), listener));
 
     assertThat(why(step)).contains("bootstraps without listeners", "without n3");
   }
 
   @Test
-  void twoGroupsOfOneNameAreLeftToTheOperator() {
+  void nodeWaitsIfItFindsTwoGroupsWithOneName() {
     RaftPeerId n2 = peer("n2");
     RaftPeerId n3 = peer("n3");
-    RaftGroup one = group(next(peer("n1"), MEMBERS, answers(groupless(n2), groupless(peer("n3")))));
+    RaftGroup one =
+        group(next(peer("n1"), MEMBERS, responses(groupless(n2), groupless(peer("n3")))));
     RaftGroup other =
-        group(next(peer("n1"), MEMBERS, answers(groupless(peer("n2")), groupless(n3))));
+        group(next(peer("n1"), MEMBERS, responses(groupless(peer("n2")), groupless(n3))));
 
     Step step =
         next(
             peer("n1"),
             MEMBERS,
-            answers(
+            responses(
                 new PeerInfo(n2, 1, false, 7, Optional.of(one)),
                 new PeerInfo(n3, 1, false, 7, Optional.of(other))));
 
@@ -232,7 +236,7 @@ final class ClusterBootstrapTest {
     List<Member> alone = MEMBERS.subList(0, 1);
     RaftPeerId n2 = peer("n2");
     RaftGroup group =
-        group(next(peer("n1"), MEMBERS, answers(groupless(n2), groupless(peer("n3")))));
+        group(next(peer("n1"), MEMBERS, responses(groupless(n2), groupless(peer("n3")))));
     PeerInfo caller = new PeerInfo(n2, 1, false, 7, Optional.of(group));
     Self self =
         new Self(peer("n1"), true, Optional.empty(), false, Optional.of(caller), Optional.empty());
@@ -255,14 +259,14 @@ final class ClusterBootstrapTest {
   void addressAtWhichAPeerRespondedOverridesTheReportedOne() {
     RaftPeerId n2 = peer("n2");
     RaftPeerId n3 = peer("n3");
-    RaftGroup logged = group(next(peer("n1"), MEMBERS, answers(groupless(n2), groupless(n3))));
+    RaftGroup logged = group(next(peer("n1"), MEMBERS, responses(groupless(n2), groupless(n3))));
 
     RaftGroup entered =
         group(
             next(
                 peer("n1"),
                 Member.parseAll("n1=g:1,n2=g:2,n3=g:3"),
-                answers(new PeerInfo(n2, 1, false, 7, Optional.of(logged)))));
+                responses(new PeerInfo(n2, 1, false, 7, Optional.of(logged)))));
 
     assertThat(entered.getPeer(n2).getAddress()).isEqualTo("g:2");
     assertThat(entered.getPeer(n3).getAddress()).isEqualTo("h:3");
@@ -272,7 +276,7 @@ final class ClusterBootstrapTest {
   void copyThatAgreedToAnotherGroupDoesNotVote() {
     RaftPeerId n1 = peer("n1");
     RaftPeerId n2 = peer("n2");
-    RaftGroup group = group(next(n1, MEMBERS, answers(groupless(n2), groupless(peer("n3")))));
+    RaftGroup group = group(next(n1, MEMBERS, responses(groupless(n2), groupless(peer("n3")))));
     Self copy =
         new Self(
             n1,
@@ -284,7 +288,7 @@ final class ClusterBootstrapTest {
 
     Step step =
         ClusterBootstrap.next(
-            copy, MEMBERS, answers(new PeerInfo(n2, 1, false, 7, Optional.of(group))));
+            copy, MEMBERS, responses(new PeerInfo(n2, 1, false, 7, Optional.of(group))));
 
     assertThat(why(step)).contains("is a copy", "empty directory");
   }
@@ -293,14 +297,14 @@ final class ClusterBootstrapTest {
   void interruptedBootstrapIsNotResumedWithBootstrapOff() {
     RaftPeerId n1 = peer("n1");
     RaftPeerId n2 = peer("n2");
-    RaftGroup group = group(next(n1, MEMBERS, answers(groupless(n2), groupless(peer("n3")))));
+    RaftGroup group = group(next(n1, MEMBERS, responses(groupless(n2), groupless(peer("n3")))));
     Self self =
         new Self(
             n1, false, Optional.of(group.getGroupId()), true, Optional.empty(), Optional.empty());
 
     Step step =
         ClusterBootstrap.next(
-            self, MEMBERS, answers(new PeerInfo(n2, 1, false, 7, Optional.of(group))));
+            self, MEMBERS, responses(new PeerInfo(n2, 1, false, 7, Optional.of(group))));
 
     assertThat(why(step)).contains("interrupted bootstrap");
   }
@@ -308,14 +312,14 @@ final class ClusterBootstrapTest {
   @Test
   void bootstrapCompletesAfterAnySequenceOfCrashes() {
     for (int seed = 0; seed < 1_000; seed++) {
-      Random chance = new Random(seed);
+      Random seeded = new Random(seed);
       List<Node> nodes = MEMBERS.stream().map(member -> new Node(member.id())).toList();
       for (int step = 0; step < 100; step++) {
-        nodes.get(chance.nextInt(3)).act(chance, nodes.get(chance.nextInt(3)));
+        nodes.get(seeded.nextInt(3)).act(seeded, nodes.get(seeded.nextInt(3)));
       }
       for (int round = 0; round < 3; round++) {
         for (Node node : nodes) {
-          nodes.forEach(node::hear);
+          nodes.forEach(node::poll);
           node.decide();
         }
       }
@@ -329,21 +333,21 @@ final class ClusterBootstrapTest {
   @Test
   void noTwoGroupsEverHaveAMajority() {
     for (int seed = 0; seed < 1_000; seed++) {
-      Random chance = new Random(seed);
+      Random seeded = new Random(seed);
       List<Node> nodes = MEMBERS.stream().map(member -> new Node(member.id())).toList();
       for (int step = 0; step < 150; step++) {
-        Node node = nodes.get(chance.nextInt(3));
-        if (chance.nextInt(50) == 0) {
+        Node node = nodes.get(seeded.nextInt(3));
+        if (seeded.nextInt(50) == 0) {
           node.wipe();
         }
-        node.act(chance, nodes.get(chance.nextInt(3)));
-        assertThat(deciding(nodes)).as("seed %s, step %s", seed, step).hasSizeLessThan(2);
+        node.act(seeded, nodes.get(seeded.nextInt(3)));
+        assertThat(groupsWithAQuorum(nodes)).as("seed %s, step %s", seed, step).hasSizeLessThan(2);
       }
     }
   }
 
   /** Returns the groups that have a majority. */
-  private static List<RaftGroup> deciding(List<Node> nodes) {
+  private static List<RaftGroup> groupsWithAQuorum(List<Node> nodes) {
     return nodes.stream()
         .flatMap(node -> node.group.stream())
         .distinct()
@@ -354,7 +358,7 @@ final class ClusterBootstrapTest {
   /** A node with the latest responses of its peers. */
   private final class Node {
     private final String name;
-    private final Map<String, PeerInfo> heard = new HashMap<>();
+    private final Map<String, PeerInfo> received = new HashMap<>();
     private RaftPeerId id;
     private Optional<RaftGroupId> proposed = Optional.empty();
     private Optional<RaftGroup> group = Optional.empty();
@@ -369,12 +373,12 @@ final class ClusterBootstrapTest {
       return group.equals(Optional.of(other)) && other.getPeer(id) != null;
     }
 
-    void act(Random chance, Node other) {
-      int what = chance.nextInt(20);
+    void act(Random seeded, Node other) {
+      int what = seeded.nextInt(20);
       if (what < 2) {
         restart();
       } else if (what < 13) {
-        hear(other);
+        poll(other);
       } else {
         decide();
       }
@@ -387,17 +391,17 @@ final class ClusterBootstrapTest {
     }
 
     void restart() {
-      heard.clear();
+      received.clear();
       restarted = proposed.isPresent();
       if (!restarted && group.isEmpty()) {
         id = peer(name);
       }
     }
 
-    void hear(Node other) {
+    void poll(Node other) {
       if (other != this) {
         String proposal = other.proposed.map(each -> each.getUuid().toString()).orElse("");
-        heard.put(
+        received.put(
             other.name,
             new PeerInfo(
                 other.id,
@@ -423,7 +427,7 @@ final class ClusterBootstrapTest {
           ClusterBootstrap.next(
               new Self(id, true, proposed, restarted, Optional.empty(), Optional.empty()),
               MEMBERS,
-              heard);
+              received);
       if (step instanceof Propose propose) {
         proposed = Optional.of(propose.group());
       } else if (step instanceof Enter enter) {

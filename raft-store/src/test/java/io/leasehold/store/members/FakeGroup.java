@@ -11,7 +11,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
 
-/** The members, and those before them while a change is under way. */
+/** A Raft configuration with the current peers and, during joint consensus, the previous ones. */
 record FakeGroup(List<RaftPeer> now, List<RaftPeer> before) implements RaftConfiguration {
   static List<RaftPeer> voters(String... ids) {
     return Arrays.stream(ids).map(FakeGroup::peer).toList();

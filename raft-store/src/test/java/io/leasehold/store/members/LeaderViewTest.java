@@ -23,7 +23,7 @@ class LeaderViewTest {
     "5 10 800 900, 10",
     "5 700 800 900, 700"
   })
-  void theMajorityIsAsSilentAsItsMostSilentMember(String others, long expectedMillis) {
+  void majoritySilenceIsTheTimeSinceAQuorumLastResponded(String others, long expectedMillis) {
     LeaderView lead = new LeaderView(HOUR, silentFor(others));
 
     assertThat(lead.silenceOfMajority()).isEqualTo(Duration.ofMillis(expectedMillis));
@@ -31,7 +31,7 @@ class LeaderViewTest {
 
   @ParameterizedTest(name = "leading for {0} ms")
   @CsvSource({"999, ''", "1000, m1"})
-  void aNewLeaderHasOnlyAskedSoFar(long leadsForMillis, String expected) {
+  void newLeaderReportsNoSilentFollowersBeforeTheThreshold(long leadsForMillis, String expected) {
     LeaderView lead = new LeaderView(Duration.ofMillis(leadsForMillis), silentFor("10 5000"));
 
     assertThat(String.join(" ", lead.silentFor(Duration.ofSeconds(1)))).isEqualTo(expected);
@@ -49,7 +49,7 @@ class LeaderViewTest {
   }
 
   @Test
-  void heirIsTheMemberWithTheMostOfTheLogAmongThoseThatAnswer() {
+  void transfereeIsTheResponsiveFollowerWithTheLongestLog() {
     LeaderView lead =
         new LeaderView(
             HOUR,
@@ -62,7 +62,7 @@ class LeaderViewTest {
   }
 
   @Test
-  void whatAllHaveIsWhatThoseHaveThatAnswer() {
+  void sharedIndexIgnoresUnresponsiveFollowers() {
     LeaderView lead =
         new LeaderView(
             HOUR,
@@ -76,7 +76,7 @@ class LeaderViewTest {
   }
 
   @Test
-  void thereIsNoHeirWhenNobodyAnswersOrHasAnythingOfTheLog() {
+  void unresponsiveOrEmptyFollowerIsNeverTheTransferee() {
     LeaderView lead =
         new LeaderView(HOUR, List.of(follower("silent", 301, 43), follower("new", 10, -1)));
 

@@ -16,11 +16,11 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.NotSslRecordException;
 import org.junit.jupiter.api.Test;
 
-/** What a member says of the others. */
+/** A member's warnings about its peers. */
 final class MemberWatchTest {
 
   private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 1));
-  private static final Duration QUESTIONS = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
   private final VirtualTime time = new VirtualTime();
   private final PauseDetector pauses = new PauseDetector("n1", time);
@@ -32,7 +32,7 @@ final class MemberWatchTest {
         RaftPeerId.valueOf(peer), 1, false, 1, group.map(id -> RaftGroup.valueOf(id, List.of())));
   }
 
-  private void answers(String member) {
+  private void respond(String member) {
     watch.answered(member, peerInfo(member, Optional.of(GROUP)), GROUP);
   }
 
@@ -41,25 +41,25 @@ final class MemberWatchTest {
   }
 
   @Test
-  void saysNothingOfThoseThatAnswer() {
+  void responsiveMembersCauseNoWarning() {
     for (int i = 0; i < 10; i++) {
       watch.asked(List.of("n2", "n3"));
-      answers("n2");
-      answers("n3");
-      time.advance(QUESTIONS);
+      respond("n2");
+      respond("n3");
+      time.advance(POLL_INTERVAL);
     }
 
     assertThat(watch.warnings(Optional.empty(), 0)).isEmpty();
   }
 
   @Test
-  void saysForHowLongAMemberHasBeenSilent() {
+  void unresponsiveMemberIsReportedWithTheDuration() {
     watch.asked(List.of("n2", "n3"));
-    answers("n2");
-    answers("n3");
+    respond("n2");
+    respond("n3");
     time.advance(MemberWatch.SILENCE_MAX.minusMillis(1));
     assertThat(watch.warnings(Optional.empty(), 0)).isEmpty();
-    answers("n2");
+    respond("n2");
     time.advance(Duration.ofMillis(1));
 
     assertThat(watch.warnings(Optional.empty(), 0))
@@ -68,9 +68,9 @@ final class MemberWatchTest {
   }
 
   @Test
-  void blamesNobodyForItsOwnBreak() {
+  void localPauseDoesNotCountAgainstPeers() {
     watch.asked(List.of("n2"));
-    answers("n2");
+    respond("n2");
     pauses.tick();
     time.advance(MemberWatch.SILENCE_MAX);
     assertThat(watch.warnings(Optional.empty(), 0)).hasSize(1);
@@ -86,7 +86,7 @@ final class MemberWatchTest {
   }
 
   @Test
-  void saysWhichFilesToSeeWhenTlsIsInTheWay() {
+  void tlsFailureIsReportedWithTheFilesToCheck() {
     watch.asked(List.of("n2", "n3", "n4", "n5"));
     watch.unanswered(
         "n2", new IOException("io", new SSLException("Received fatal alert: unknown_ca")));
@@ -106,13 +106,13 @@ final class MemberWatchTest {
         .containsEntry(
             "n4", "has not responded for 11 s: it uses plaintext: configure its TLS files")
         .containsEntry("n5", "has not responded for 11 s: check that it is running and reachable");
-    answers("n2");
+    respond("n2");
     time.advance(MemberWatch.SILENCE_MAX);
     assertThat(watch.warnings(Optional.empty(), 0).get("n2")).endsWith("and reachable");
   }
 
   @Test
-  void saysSoAlsoOfOneThatHasNeverAnswered() {
+  void memberThatNeverRespondedIsReported() {
     watch.asked(List.of("n2"));
     time.advance(MemberWatch.SILENCE_MAX);
     watch.asked(List.of("n2"));
@@ -121,17 +121,17 @@ final class MemberWatchTest {
   }
 
   @Test
-  void forgetsWhoIsNoMemberAnyMore() {
+  void removedMemberIsNoLongerReported() {
     watch.asked(List.of("n2", "n3"));
     time.advance(MemberWatch.SILENCE_MAX);
     watch.asked(List.of("n2"));
-    answers("n3"); // late
+    respond("n3"); // a late response
 
     assertThat(watch.warnings(Optional.empty(), 0)).containsOnlyKeys("n2");
   }
 
   @Test
-  void saysWhoWaitsOrIsAnotherThanTheMember() {
+  void waitingWipedAndForeignNodesAreReported() {
     watch.asked(List.of("n2", "n3", "n4"));
     watch.answered("n2", peerInfo("n2", Optional.empty()), GROUP);
     watch.answered("n3", peerInfo("n3-anew", Optional.empty()), GROUP);
@@ -160,7 +160,7 @@ final class MemberWatchTest {
   }
 
   @Test
-  void leaderSaysWhoIsFarBehind() {
+  void leaderReportsFollowersThatLagFarBehind() {
     watch.asked(List.of("n2", "n3"));
     long last = MemberWatch.ENTRIES_BEHIND_MAX + 100;
     LeaderView.Follower near = new LeaderView.Follower("n2", true, Duration.ZERO, 100);
@@ -171,16 +171,16 @@ final class MemberWatchTest {
         .hasEntrySatisfying("n3", n3 -> assertThat(n3).startsWith("is 10001 log entries behind"));
   }
 
-  /** Of whoever has not answered it yet it knows nothing. */
+  /** The match index of a follower is unknown until it has responded. */
   @Test
-  void newLeaderDoesNotSayHowFarOthersAre() {
+  void newLeaderReportsNoLag() {
     watch.asked(List.of("n2"));
     LeaderView.Follower unknown = new LeaderView.Follower("n2", true, Duration.ZERO, -1);
 
     assertThat(watch.warnings(lead(Duration.ofSeconds(4), unknown), 1_000_000)).isEmpty();
   }
 
-  private static String otherDirectory(String name, PeerInfo answer) {
+  private static String otherDirectory(String name, PeerInfo response) {
     return "runs with a different data directory";
   }
 }

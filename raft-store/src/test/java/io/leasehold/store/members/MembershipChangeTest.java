@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A follower may have the leader's answer before it has the entry that ends the joint phase. */
+/** A follower may get the leader's response before the entry that ends joint consensus. */
 final class MembershipChangeTest {
 
   private static final String N1 = "n1@000011110000000000aa";
@@ -28,10 +28,11 @@ final class MembershipChangeTest {
   static Stream<Arguments> changes() {
     List<RaftPeer> withListener = List.of(peer(N1), listener(N2));
     return Stream.of(
-        arguments("a voter goes", Change.removing("n2"), voters(N1, N2), voters(N1)),
-        arguments("a listener goes", Change.removing("n2"), withListener, voters(N1)),
-        arguments("a voter comes", Change.adding(peer(N2), true), voters(N1), voters(N1, N2)),
-        arguments("a listener comes", Change.adding(listener(N2), false), voters(N1), withListener),
+        arguments("a voter is removed", Change.removing("n2"), voters(N1, N2), voters(N1)),
+        arguments("a listener is removed", Change.removing("n2"), withListener, voters(N1)),
+        arguments("a voter is added", Change.adding(peer(N2), true), voters(N1), voters(N1, N2)),
+        arguments(
+            "a listener is added", Change.adding(listener(N2), false), voters(N1), withListener),
         arguments(
             "a voter is replaced",
             Change.adding(peer(NEW_N2), true),

@@ -16,7 +16,7 @@ final class PeerLivenessLogTest {
 
   private final VirtualTime time = new VirtualTime();
   private final PauseDetector pauses = new PauseDetector("n1", time);
-  private final PeerLivenessLog news = new PeerLivenessLog(pauses);
+  private final PeerLivenessLog log = new PeerLivenessLog(pauses);
 
   @BeforeEach
   void runForAWhile() {
@@ -33,13 +33,13 @@ final class PeerLivenessLogTest {
   }
 
   private List<String> since(Duration leads, LeaderView.Follower... followers) {
-    return news.since(Optional.of(new LeaderView(leads, List.of(followers)))).stream()
+    return log.since(Optional.of(new LeaderView(leads, List.of(followers)))).stream()
         .map(PeerLivenessLog.Item::text)
         .toList();
   }
 
   @Test
-  void silenceIsToldOnceAndItsEndOnce() {
+  void outageAndRecoveryAreEachLoggedOnce() {
     assertThat(since(follower("n2", Duration.ZERO), follower("n3", LONG)))
         .singleElement()
         .asString()
@@ -51,7 +51,7 @@ final class PeerLivenessLogTest {
   }
 
   @Test
-  void nobodyIsSilentToWhoStoodStill() {
+  void localPauseDoesNotCountAgainstFollowers() {
     pauses.tick();
 
     assertThat(since(follower("n2", LONG))).isEmpty();
@@ -64,26 +64,26 @@ final class PeerLivenessLogTest {
   }
 
   @Test
-  void shortSilenceIsNoNews() {
+  void shortOutageIsNotLogged() {
     assertThat(since(follower("n2", PeerLivenessLog.SILENT.minusMillis(1)))).isEmpty();
   }
 
   @Test
-  void newLeaderHasOnlyJustAsked() {
+  void newLeaderLogsNoOutageBeforeTheThreshold() {
     assertThat(since(PeerLivenessLog.SILENT.minusMillis(1), follower("n2", LONG))).isEmpty();
     assertThat(since(PeerLivenessLog.SILENT, follower("n2", LONG))).hasSize(1);
   }
 
   @Test
-  void memberThatIsTakenOutDoesNotAnswerAgain() {
+  void removedMemberIsNotLoggedAsRecovered() {
     assertThat(since(follower("n2", Duration.ZERO), follower("n3", LONG))).hasSize(1);
     assertThat(since(follower("n2", Duration.ZERO))).isEmpty();
   }
 
   @Test
-  void whoeverLeadsAgainTellsAgain() {
+  void reelectedLeaderLogsAnOutageAgain() {
     assertThat(since(follower("n2", LONG))).hasSize(1);
-    assertThat(news.since(Optional.empty())).isEmpty();
+    assertThat(log.since(Optional.empty())).isEmpty();
     assertThat(Stream.of(since(follower("n2", LONG))).flatMap(List::stream)).hasSize(1);
   }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What somebody else may send to a node's port, and what comes of it: nothing. */
+/** Invalid messages sent directly to a node's Raft port have no effect. */
 final class RawMessageIT {
 
   private static final SessionId SESSION = new SessionId(1, 1);
@@ -45,8 +45,8 @@ final class RawMessageIT {
     config = StoreConfig.of("raw", "n1", List.of(member), root.resolve("n1"));
     node = SingleNodes.start(config);
     RaftPeerId peer;
-    try (MemberLink stranger = link(member, "stranger")) {
-      peer = stranger.fetchInfo(Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS).peer();
+    try (MemberLink nonMember = link(member, "stranger")) {
+      peer = nonMember.fetchInfo(Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS).peer();
     }
     link = link(member, peer.toString()); // only members are served
     Batch opening =
@@ -71,7 +71,7 @@ final class RawMessageIT {
   }
 
   @Test
-  void bytesThatAreNoBatchAreRefusedAndHaveNoEffect() throws Exception {
+  void malformedBatchIsRejectedAndHasNoEffect() throws Exception {
     long before = node.status().appliedIndex();
 
     RaftClientReply reply = send(ByteString.copyFromUtf8("not a batch"));
@@ -83,7 +83,7 @@ final class RawMessageIT {
   }
 
   @Test
-  void onlyTheLeaderItselfMayExpire() throws Exception {
+  void expiryFromTheNetworkIsRejected() throws Exception {
     long before = node.status().appliedIndex();
     Batch batch = Batch.ofStore(List.of(new Command.ExpireSession(SESSION)));
 
@@ -95,7 +95,7 @@ final class RawMessageIT {
   }
 
   @Test
-  void aBatchThatIsTooLargeIsRefusedAndTheNextOneIsNot() throws Exception {
+  void oversizedBatchIsRejectedAndTheNextBatchSucceeds() throws Exception {
     RaftClientReply tooLarge = send(ByteString.copyFrom(new byte[BatchCodec.BYTES_MAX + 1]));
     RaftClientReply next = send(bytes(Batch.of(SESSION, 1_000, List.of())));
 

@@ -82,18 +82,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Who may come to a member's port and be refused: each is counted, logged once, and nobody who
- * holds a lease notices.
+ * Rejection of peers at the Raft port. Rejections are counted, are logged once, and do not affect
+ * lease holders.
  */
 @SuppressWarnings("NullAway.Init") // each test starts the node first
 final class RefusedPeersIT {
 
-  /** No other test's: what their nodes refuse meanwhile is logged by the same logger. */
+  /** A unique name, because the nodes of concurrent tests use the same logger. */
   private static final String NODE = "guarded";
 
   private static final SessionId SESSION = new SessionId(1, 1);
 
-  /** A minute of them is asked for by {@code -Dseconds=60}. */
+  /** How long to send random bytes. Use {@code -Dseconds=60} for a longer run. */
   private static final int SECONDS = Integer.getInteger("seconds", 3);
 
   @TempDir static Path certificateFolder;
@@ -124,7 +124,7 @@ final class RefusedPeersIT {
     node.close();
   }
 
-  private void startInTheClear() {
+  private void startWithPlaintext() {
     start(StoreConfig.of("test", NODE, List.of(member), root.resolve(NODE)));
   }
 
@@ -153,7 +153,7 @@ final class RefusedPeersIT {
     assertThat(reply.status()).isEqualTo(BatchReply.Status.APPLIED);
   }
 
-  /** That it was counted, and logged once, and that of another kind nothing was. */
+  /** Asserts that only this kind of rejection was counted, and that it was logged once. */
   private void assertRefused(PeerRefusal kind, int atLeast) throws Exception {
     await("all are counted, and one is logged")
         .atMost(Duration.ofSeconds(10))
@@ -197,7 +197,7 @@ final class RefusedPeersIT {
     assertThat(channel.awaitTermination(5, TimeUnit.SECONDS)).isTrue();
   }
 
-  private void knockTwice(Optional<SslContext> tls) throws Exception {
+  private void assertTwoCallsFail(Optional<SslContext> tls) throws Exception {
     for (int i = 0; i < 2; i++) {
       ManagedChannel channel = channel(tls);
       try {
@@ -213,46 +213,46 @@ final class RefusedPeersIT {
   }
 
   @Test
-  void aPeerInTheClear() throws Exception {
+  void plaintextPeerIsRejectedByATlsNode() throws Exception {
     startWithTls();
 
-    knockTwice(Optional.empty());
+    assertTwoCallsFail(Optional.empty());
 
     assertRefused(PeerRefusal.PLAIN_TEXT, 2);
   }
 
   @Test
-  void aPeerWithTlsAtANodeWithoutIt() throws Exception {
-    startInTheClear();
+  void tlsPeerIsRejectedByAPlaintextNode() throws Exception {
+    startWithPlaintext();
 
-    knockTwice(tls(second));
+    assertTwoCallsFail(tls(second));
 
     assertRefused(PeerRefusal.TLS, 2);
   }
 
   @Test
-  void aPeerWithoutACertificate() throws Exception {
+  void peerWithoutACertificateIsRejected() throws Exception {
     startWithTls();
 
-    knockTwice(tls(SslContextBuilder.forClient()));
+    assertTwoCallsFail(tls(SslContextBuilder.forClient()));
 
     assertRefused(PeerRefusal.CERTIFICATE, 2);
   }
 
   @Test
-  void aPeerWithTheCertificateOfAForeignAuthority() throws Exception {
+  void certificateFromAnUntrustedCaIsRejected() throws Exception {
     startWithTls();
 
-    knockTwice(tls(certificates.authority("foreign").node("n2", "foreign")));
+    assertTwoCallsFail(tls(certificates.authority("foreign").node("n2", "foreign")));
 
     assertRefused(PeerRefusal.CERTIFICATE, 2);
   }
 
   @Test
-  void aPeerWithAnExpiredCertificate() throws Exception {
+  void expiredCertificateIsRejected() throws Exception {
     startWithTls();
 
-    knockTwice(
+    assertTwoCallsFail(
         tls(
             certificates.certificate(
                 "expired", "ca", "leasehold:test/n2", "-startdate", "-2d", "-validity", "1")));
@@ -263,10 +263,10 @@ final class RefusedPeersIT {
   }
 
   @Test
-  void aPeerWithTheCertificateOfAnotherCluster() throws Exception {
+  void certificateOfAnotherClusterIsRejected() throws Exception {
     startWithTls();
 
-    knockTwice(tls(certificates.certificate("stray", "ca", "leasehold:test2/n2")));
+    assertTwoCallsFail(tls(certificates.certificate("stray", "ca", "leasehold:test2/n2")));
 
     assertRefused(PeerRefusal.CERTIFICATE, 2);
   }
@@ -283,7 +283,7 @@ final class RefusedPeersIT {
   }
 
   @Test
-  void aMemberThatSpeaksForAnother() throws Exception {
+  void memberThatImpersonatesAnotherIsRejected() throws Exception {
     startWithTls();
     long term = node.status().term();
     ManagedChannel channel = channel(tls(second));
@@ -317,13 +317,13 @@ final class RefusedPeersIT {
   }
 
   @Test
-  void aNodeOfTheClusterThatIsNoMember() throws Exception {
+  void nonMemberWithAValidCertificateIsRejected() throws Exception {
     startWithTls();
     CompletableFuture<Throwable> ended = new CompletableFuture<>();
     ManagedChannel channel = channel(tls(second));
     try {
       RaftClientProtocolServiceGrpc.newStub(channel)
-          .unordered(new Ending(ended))
+          .unordered(new FailureObserver(ended))
           .onNext(RaftClientRequestProto.getDefaultInstance());
 
       assertThat(ended.get(10, TimeUnit.SECONDS))
@@ -335,15 +335,17 @@ final class RefusedPeersIT {
     assertRefused(PeerRefusal.NOT_OFFERED, 1);
   }
 
-  /** Who was taken out may not know it, and in the clear nothing else keeps it from leases. */
+  /**
+   * A removed member may be unaware of its removal. Without TLS, only this check denies it leases.
+   */
   @Test
-  void aBatchOfWhoIsNoMember() throws Exception {
-    startInTheClear();
+  void batchFromANonMemberIsRejected() throws Exception {
+    startWithPlaintext();
     CompletableFuture<Throwable> ended = new CompletableFuture<>();
     ManagedChannel channel = channel(Optional.empty());
     try {
       RaftClientProtocolServiceGrpc.newStub(channel)
-          .unordered(new Ending(ended))
+          .unordered(new FailureObserver(ended))
           .onNext(
               RaftClientRequestProto.newBuilder()
                   .setWrite(WriteRequestTypeProto.getDefaultInstance())
@@ -359,8 +361,8 @@ final class RefusedPeersIT {
   }
 
   @Test
-  void aPeerOfAnotherCluster() throws Exception {
-    startInTheClear();
+  void peerOfAnotherClusterIsRejected() throws Exception {
+    startWithPlaintext();
     ManagedChannel channel = channel(Optional.empty());
     try {
       PeerInfo asked =
@@ -385,13 +387,13 @@ final class RefusedPeersIT {
   }
 
   @Test
-  void whoAsksForAMethodThatNobodyHas() throws Exception {
-    startInTheClear();
+  void unknownMethodIsRejected() throws Exception {
+    startWithPlaintext();
     ManagedChannel channel = channel(Optional.empty());
     try {
       for (String method : List.of("no.such.Service/method", "noService")) {
         assertThat(sendInFrame(channel, method, new byte[] {1}))
-            .as("said by the guard, which knows who calls")
+            .as("rejected by the guard, which knows the caller")
             .hasMessageContaining("PERMISSION_DENIED")
             .hasMessageContaining(method + " is not offered");
       }
@@ -403,9 +405,9 @@ final class RefusedPeersIT {
   }
 
   @Test
-  void whoAsksForWhatOnlyMembersMay() throws Exception {
-    startInTheClear();
-    ManagedChannel channel = channel(Optional.empty()); // as n2, which is no member
+  void adminRequestFromANonMemberIsRejected() throws Exception {
+    startWithPlaintext();
+    ManagedChannel channel = channel(Optional.empty()); // calls as n2, which is not a member
     try {
       var admin = AdminProtocolServiceGrpc.newBlockingStub(channel);
       assertThatThrownBy(() -> admin.groupList(GroupListRequestProto.getDefaultInstance()))
@@ -427,13 +429,13 @@ final class RefusedPeersIT {
   }
 
   @Test
-  void aMessageOfAHundredMegabytes() throws Exception {
-    startInTheClear();
+  void hundredMegabyteMessageIsRejected() throws Exception {
+    startWithPlaintext();
     CompletableFuture<Throwable> ended = new CompletableFuture<>();
     ManagedChannel channel = channel(Optional.empty());
-    try (Stacks stacks = Stacks.listen()) {
+    try (GrpcLog grpcLog = GrpcLog.listen()) {
       StreamObserver<RaftClientRequestProto> requests =
-          RaftClientProtocolServiceGrpc.newStub(channel).unordered(new Ending(ended));
+          RaftClientProtocolServiceGrpc.newStub(channel).unordered(new FailureObserver(ended));
       RaftClientRequestProto.Builder large = RaftClientRequestProto.newBuilder();
       large
           .getMessageBuilder()
@@ -442,7 +444,7 @@ final class RefusedPeersIT {
       requests.onNext(large.build());
 
       assertThat(ended.get(10, TimeUnit.SECONDS)).hasMessageContaining("RESOURCE_EXHAUSTED");
-      assertThat(stacks.lines).isEmpty();
+      assertThat(grpcLog.lines).isEmpty();
     } finally {
       close(channel);
     }
@@ -450,29 +452,31 @@ final class RefusedPeersIT {
     assertRefused(PeerRefusal.TOO_LARGE, 1);
   }
 
-  /** As many as a few connections may leave behind, of the largest size that members send. */
+  /** Sends as many messages as a few connections allow, of the largest size that members send. */
   @Test
-  void whoLeavesItsMessagesUnfinished() throws Exception {
-    startInTheClear();
+  void unfinishedMessagesBeyondTheMemoryLimitAreRejected() throws Exception {
+    startWithPlaintext();
     List<ManagedChannel> channels =
         Stream.generate(() -> channel(Optional.empty())).limit(5).toList();
-    for (ManagedChannel channel : channels) { // a call that waits for one writes on gRPC's threads
+    for (ManagedChannel channel : channels) { // connect first, or writes run on gRPC's threads
       PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5))
           .get(10, TimeUnit.SECONDS);
     }
     AtomicInteger unfinished = new AtomicInteger();
-    try (BeginningsOfMessages beginnings = new BeginningsOfMessages()) {
+    try (PartialMessages partial = new PartialMessages()) {
       for (int i = 0; i < 60; i++) {
         unfinished.incrementAndGet();
-        beginnings.send(channels.get(i % channels.size()), unfinished::decrementAndGet);
+        partial.send(channels.get(i % channels.size()), unfinished::decrementAndGet);
       }
 
-      await("all have begun").atMost(Duration.ofSeconds(10)).until(() -> beginnings.sent() == 60);
-      for (ManagedChannel channel : channels) { // what has been written goes out with the next call
+      await("all partial messages are written")
+          .atMost(Duration.ofSeconds(10))
+          .until(() -> partial.sent() == 60);
+      for (ManagedChannel channel : channels) { // the next call flushes the written bytes
         var unused = PeerInfoService.ask(channel, PeerQuestion.PLAIN, Duration.ofSeconds(5));
       }
 
-      await("what is left of them is little for a small JVM")
+      await("the remaining messages use at most 32 MB")
           .atMost(Duration.ofSeconds(10))
           .until(() -> unfinished.get() * 3 <= 32);
       assertRefused(PeerRefusal.UNFINISHED, 1);
@@ -482,10 +486,10 @@ final class RefusedPeersIT {
   }
 
   /**
-   * Sends the first 3 MB of messages of 4 MB, each on a thread of its own; the rest gRPC would send
-   * with the end.
+   * Sends the first 3 MB of 4 MB messages, each on its own thread. gRPC buffers the rest until the
+   * message is complete.
    */
-  private static final class BeginningsOfMessages implements AutoCloseable {
+  private static final class PartialMessages implements AutoCloseable {
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger sent = new AtomicInteger();
@@ -497,8 +501,8 @@ final class RefusedPeersIT {
                   .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                   .setFullMethodName(
                       RaftServerProtocolServiceGrpc.getAppendEntriesMethod().getFullMethodName())
-                  .setRequestMarshaller(new Beginning())
-                  .setResponseMarshaller(new Beginning())
+                  .setRequestMarshaller(new PartialMarshaller())
+                  .setResponseMarshaller(new PartialMarshaller())
                   .build(),
               CallOptions.DEFAULT);
       call.start(
@@ -512,7 +516,7 @@ final class RefusedPeersIT {
       threads.execute(() -> call.sendMessage(new byte[0]));
     }
 
-    /** How many have been. */
+    /** Returns the number of partial messages written. */
     int sent() {
       return sent.get();
     }
@@ -522,11 +526,11 @@ final class RefusedPeersIT {
       threads.shutdownNow();
     }
 
-    private final class Beginning implements MethodDescriptor.Marshaller<byte[]> {
+    private final class PartialMarshaller implements MethodDescriptor.Marshaller<byte[]> {
 
       @Override
       public InputStream stream(byte[] value) {
-        return new Endless();
+        return new BlockingStream();
       }
 
       @Override
@@ -535,8 +539,8 @@ final class RefusedPeersIT {
       }
     }
 
-    /** Says how long it is, and stands still before its end. */
-    private final class Endless extends InputStream implements KnownLength {
+    /** A stream that declares its length and blocks before its end. */
+    private final class BlockingStream extends InputStream implements KnownLength {
 
       private int left = 4 << 20;
 
@@ -547,7 +551,7 @@ final class RefusedPeersIT {
 
       @Override
       public int read() {
-        throw new UnsupportedOperationException("one by one");
+        throw new UnsupportedOperationException("single-byte reads");
       }
 
       @Override
@@ -566,8 +570,8 @@ final class RefusedPeersIT {
     }
   }
 
-  /** The stacks of gRPC that strangers' messages cause. */
-  private static final class Stacks extends Handler implements AutoCloseable {
+  /** Records the stack traces that gRPC logs for invalid messages. */
+  private static final class GrpcLog extends Handler implements AutoCloseable {
 
     private static final List<java.util.logging.Logger> LOGGERS =
         List.of(
@@ -577,10 +581,10 @@ final class RefusedPeersIT {
 
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
 
-    static Stacks listen() {
-      Stacks stacks = new Stacks();
-      LOGGERS.forEach(logger -> logger.addHandler(stacks));
-      return stacks;
+    static GrpcLog listen() {
+      GrpcLog grpcLog = new GrpcLog();
+      LOGGERS.forEach(logger -> logger.addHandler(grpcLog));
+      return grpcLog;
     }
 
     @Override
@@ -597,7 +601,7 @@ final class RefusedPeersIT {
     }
   }
 
-  /** Calls a method, with these bytes in the place of its message. */
+  /** Calls a method with raw bytes as its message. */
   private static Throwable sendInFrame(ManagedChannel channel, String method, byte[] bytes)
       throws Exception {
     MethodDescriptor.Marshaller<byte[]> asIs =
@@ -634,25 +638,25 @@ final class RefusedPeersIT {
 
           @Override
           public void onCompleted() {
-            ended.complete(new IllegalStateException("it was answered"));
+            ended.complete(new IllegalStateException("the call succeeded unexpectedly"));
           }
         });
     return ended.get(10, TimeUnit.SECONDS);
   }
 
   @Test
-  void nonsenseInFramesOfGrpc() throws Exception {
-    startInTheClear();
-    byte[] nonsense = {(byte) 0xff, (byte) 0xff, 1};
+  void malformedGrpcMessageIsRejectedWithoutAStackTrace() throws Exception {
+    startWithPlaintext();
+    byte[] malformed = {(byte) 0xff, (byte) 0xff, 1};
     ManagedChannel channel = channel(Optional.empty());
-    try (Stacks stacks = Stacks.listen()) {
+    try (GrpcLog grpcLog = GrpcLog.listen()) {
       for (String method :
           List.of(
               CallerGuard.PEER_INFO_METHOD,
               RaftServerProtocolServiceGrpc.getRequestVoteMethod().getFullMethodName(),
               RaftServerProtocolServiceGrpc.getAppendEntriesMethod().getFullMethodName(),
               RaftClientProtocolServiceGrpc.getUnorderedMethod().getFullMethodName())) {
-        assertThat(sendInFrame(channel, method, nonsense))
+        assertThat(sendInFrame(channel, method, malformed))
             .isInstanceOf(StatusRuntimeException.class);
       }
       assertThat(
@@ -663,13 +667,13 @@ final class RefusedPeersIT {
           .hasMessageContaining("the request has no type");
 
       assertRefused(PeerRefusal.UNREADABLE, 5);
-      assertThat(stacks.lines).isEmpty();
+      assertThat(grpcLog.lines).isEmpty();
     } finally {
       close(channel);
     }
   }
 
-  private record Ending(CompletableFuture<Throwable> ended)
+  private record FailureObserver(CompletableFuture<Throwable> ended)
       implements StreamObserver<RaftClientReplyProto> {
 
     @Override
@@ -685,8 +689,8 @@ final class RefusedPeersIT {
   }
 
   @Test
-  void randomBytesInTheClear() throws Exception {
-    startInTheClear();
+  void randomBytesAreRejectedByAPlaintextNode() throws Exception {
+    startWithPlaintext();
 
     sendRandomBytes();
 
@@ -694,7 +698,7 @@ final class RefusedPeersIT {
   }
 
   @Test
-  void randomBytesToTls() throws Exception {
+  void randomBytesAreRejectedByATlsNode() throws Exception {
     startWithTls();
 
     sendRandomBytes();
@@ -708,7 +712,7 @@ final class RefusedPeersIT {
     while (System.nanoTime() < end) {
       byte[] bytes = new byte[1 + random.nextInt(20_000)];
       random.nextBytes(bytes);
-      bytes[0] = 'x'; // or it may be the beginning of something
+      bytes[0] = 'x'; // must not look like the start of TLS or HTTP/2
       try (Socket socket = new Socket(member.host(), member.port())) {
         socket.setSoTimeout(2_000);
         OutputStream out = socket.getOutputStream();
@@ -719,7 +723,7 @@ final class RefusedPeersIT {
           // until the node closes the connection
         }
       } catch (IOException e) {
-        // It may do so while bytes are under way.
+        // The node may close the connection during the write.
       }
       requireThatHoldersAreServed();
     }

@@ -46,7 +46,7 @@ final class ReplacementPolicyTest {
   private final ReplacementPolicy policy =
       new ReplacementPolicy(Duration.ofSeconds(DELAY_SECONDS), limit, time);
   private final Map<String, ConfiguredMember> others = new TreeMap<>();
-  private final Map<String, PeerInfo> answers = new HashMap<>();
+  private final Map<String, PeerInfo> responses = new HashMap<>();
   private final Set<String> acknowledging = new HashSet<>();
 
   @BeforeEach
@@ -80,11 +80,11 @@ final class ReplacementPolicyTest {
   private void configure(String name, int directory, boolean votes) {
     RaftPeerId peer = peer(name, directory);
     others.put(name, new ConfiguredMember(new Member(name, "host", 1), peer, votes));
-    answers.put(name, info(peer, !votes, false, GROUP));
+    responses.put(name, info(peer, !votes, false, GROUP));
   }
 
   private void wipe(String name, int directory) {
-    answers.put(name, info(peer(name, directory), !others.get(name).votes(), true, GROUP));
+    responses.put(name, info(peer(name, directory), !others.get(name).votes(), true, GROUP));
   }
 
   /** Polls once a second. */
@@ -102,7 +102,10 @@ final class ReplacementPolicyTest {
       steps.addAll(
           policy.decide(
               new Poll(
-                  GROUP, List.copyOf(others.values()), answers, new LeaderView(LONG, followers))));
+                  GROUP,
+                  List.copyOf(others.values()),
+                  responses,
+                  new LeaderView(LONG, followers))));
     }
     return steps;
   }
@@ -140,8 +143,8 @@ final class ReplacementPolicyTest {
     return Named.of(what, change);
   }
 
-  private static Named<Consumer<ReplacementPolicyTest>> answering(String what, PeerInfo answer) {
-    return when(what, test -> test.answers.put("n3", answer));
+  private static Named<Consumer<ReplacementPolicyTest>> responding(String what, PeerInfo response) {
+    return when(what, test -> test.responses.put("n3", response));
   }
 
   static Stream<Named<Consumer<ReplacementPolicyTest>>> obstacles() {
@@ -149,12 +152,12 @@ final class ReplacementPolicyTest {
     return Stream.of(
         when("removed", test -> test.others.remove("n3")),
         when("the former peer acknowledges entries", test -> test.acknowledging.add("n3")),
-        answering("the original directory", info(peer("n3", 0), false, false, GROUP)),
-        answering("a former member or an older version", info(fresh, false, false, GROUP)),
-        answering("another role", info(fresh, true, true, GROUP)),
-        answering("another name", info(peer("n4", 1), false, true, GROUP)),
-        answering("another group", info(fresh, false, true, RaftGroupId.valueOf(new UUID(2, 2)))),
-        answering("no group", new PeerInfo(fresh, 2, false, -1, Optional.empty())));
+        responding("the original directory", info(peer("n3", 0), false, false, GROUP)),
+        responding("a former member or an older version", info(fresh, false, false, GROUP)),
+        responding("another role", info(fresh, true, true, GROUP)),
+        responding("another name", info(peer("n4", 1), false, true, GROUP)),
+        responding("another group", info(fresh, false, true, RaftGroupId.valueOf(new UUID(2, 2)))),
+        responding("no group", new PeerInfo(fresh, 2, false, -1, Optional.empty())));
   }
 
   @ParameterizedTest
@@ -169,7 +172,7 @@ final class ReplacementPolicyTest {
     return Stream.concat(
         obstacles(),
         Stream.of(
-            answering("another new directory", info(peer("n3", 2), false, true, GROUP)),
+            responding("another new directory", info(peer("n3", 2), false, true, GROUP)),
             when("a local pause", test -> test.time.advance(ReplacementPolicy.GAP_MAX)),
             when("a leader change", test -> test.policy.reset("leadership has changed"))));
   }
@@ -195,7 +198,7 @@ final class ReplacementPolicyTest {
     for (int second = 1; second <= POLLS_TO_REPLACE; second++) {
       wipe("n3", 1);
       if (second % 5 == 0) {
-        answers.remove("n3");
+        responses.remove("n3");
       }
       steps.addAll(poll(1));
     }
@@ -206,7 +209,7 @@ final class ReplacementPolicyTest {
   @Test
   void nodeThatHasStoppedRespondingIsNotAdded() {
     poll(1);
-    answers.remove("n3");
+    responses.remove("n3");
 
     assertThat(poll(200)).isEmpty();
   }
@@ -232,7 +235,7 @@ final class ReplacementPolicyTest {
   }
 
   @Test
-  void wipedVotersAndListenersAreNoMajority() {
+  void wipedVotersAndListenersDoNotCountTowardsAQuorum() {
     wipe("n2", 1);
     configure("n4", 0, false);
     assertThat(poll(200)).hasSize(2).allMatch(Waiting.class::isInstance);
@@ -243,9 +246,9 @@ final class ReplacementPolicyTest {
   }
 
   @Test
-  void halfOfTheVotersAreNoMajority() {
+  void halfOfTheVotersAreNotAQuorum() {
     configure("n4", 0, true);
-    answers.remove("n4");
+    responses.remove("n4");
 
     assertThat(poll(200)).noneMatch(Replace.class::isInstance);
   }

@@ -16,7 +16,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Who the members are, by their names. */
+/** Lookup of the current members by name. */
 final class RosterTest {
 
   private static final List<Member> LIST = Member.parseAll("n1=h:1,n2=h:2,n3=h:3");
@@ -42,24 +42,24 @@ final class RosterTest {
   }
 
   @Test
-  void beforeThereIsAGroupItIsTheList() {
+  void configuredListAppliesBeforeTheGroupExists() {
     assertThat(roster.members()).isEqualTo(LIST);
     assertThat(roster.others()).containsExactly("n2", "n3");
     assertThat(roster.isMember()).isFalse();
   }
 
   @Test
-  void groupIsWhoeverIsInItWhereverThatIs() {
+  void raftConfigurationOverridesTheConfiguredList() {
     roster.update(new FakeGroup(voters(N1, N2, N4), voters()), false);
 
     assertThat(roster.members()).isEqualTo(Member.parseAll("n1=h:1,n2=h:2,n4=g:9"));
     assertThat(roster.isMember()).isTrue();
     assertThat(roster.peer("n2")).isEqualTo(RaftPeerId.valueOf(N2));
-    assertThat(roster.link("n3")).as("it is none any more").isEmpty();
+    assertThat(roster.link("n3")).as("the link to the removed member").isEmpty();
   }
 
   @Test
-  void linkToAMemberThatStaysStays() {
+  void linkToAnUnchangedMemberIsReused() {
     MemberLink before = roster.link("n2").orElseThrow();
 
     roster.update(new FakeGroup(voters(N1, N2, N4), voters()), false);
@@ -69,7 +69,7 @@ final class RosterTest {
   }
 
   @Test
-  void whileOneTakesTheOthersPlaceTheNewOneIsMeant() {
+  void nameResolvesToTheNewPeerDuringAReplacement() {
     roster.update(new FakeGroup(voters(N1, N2, NEW_N3), voters(N1, N2, N3)), false);
 
     assertThat(roster.peer("n3")).isEqualTo(RaftPeerId.valueOf(NEW_N3));
@@ -77,7 +77,7 @@ final class RosterTest {
   }
 
   @Test
-  void anotherFolderOfThisNodeIsNotThisNode() {
+  void nodeIsNotAMemberIfTheGroupListsAnotherOfItsDirectories() {
     roster.update(new FakeGroup(voters("n1@000011110000000000ff", N2, N3), voters()), false);
 
     assertThat(roster.isMember()).isFalse();
@@ -85,13 +85,13 @@ final class RosterTest {
   }
 
   @Test
-  void whoOnlyListensUntilItIsAMemberIsNone() {
+  void provisionalListenerIsNotAMember() {
     FakeGroup group = new FakeGroup(List.of(peer(N2), peer(N3), listener(N1)), voters());
 
     roster.update(group, true);
 
     assertThat(roster.isMember()).isFalse();
-    assertThat(roster.update(group, true)).as("it is the same").isFalse();
+    assertThat(roster.update(group, true)).as("an unchanged configuration").isFalse();
   }
 
   @Test
@@ -103,7 +103,7 @@ final class RosterTest {
     assertThat(roster.members()).hasSize(3);
   }
 
-  /** What is known of the first three; who comes later is where the group has it. */
+  /** Returns the configured address for the first three peers, and the group's for later ones. */
   private static String addressOf(RaftPeer peer) {
     int known = List.of(N1, N2, N3).indexOf(peer.getId().toString());
     return known < 0 ? peer.getAddress() : LIST.get(known).address();

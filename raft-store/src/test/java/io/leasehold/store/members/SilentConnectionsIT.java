@@ -41,7 +41,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Somebody opens connections to a member's port, and says nothing. */
+/** A flood of connections that send nothing does not lock members out of the Raft port. */
 final class SilentConnectionsIT {
 
   private static final SessionId SESSION = new SessionId(1, 1);
@@ -65,14 +65,14 @@ final class SilentConnectionsIT {
   }
 
   @Test
-  void inTheClearAMemberGetsInAllTheSame() throws Exception {
+  void plaintextMemberConnectsDuringTheFlood() throws Exception {
     StoreConfig config = config();
 
     check(config, Optional.empty());
   }
 
   @Test
-  void withTlsAMemberGetsInAllTheSame() throws Exception {
+  void tlsMemberConnectsDuringTheFlood() throws Exception {
     SslContext ofMember =
         GrpcSslContexts.configure(
                 SslContextBuilder.forClient()
@@ -91,7 +91,7 @@ final class SilentConnectionsIT {
 
   private static void check(StoreConfig config, Optional<SslContext> tls) throws Exception {
     try (StoreNode node = SingleNodes.start(config);
-        Stranger stranger = new Stranger(config.self())) {
+        ConnectionFlood flood = new ConnectionFlood(config.self())) {
       Batch opening =
           Batch.of(
               SESSION, 1, List.of(new Command.OpenSession("n1", Duration.ofMinutes(5).toNanos())));
@@ -99,13 +99,13 @@ final class SilentConnectionsIT {
           .atMost(LIMIT)
           .ignoreExceptions()
           .until(() -> propose(node, opening) != null);
-      stranger.start();
-      await("it has as many as it wants")
+      flood.start();
+      await("the flood has opened all its connections")
           .atMost(LIMIT.multipliedBy(2))
-          .until(() -> stranger.opened() >= KEPT);
+          .until(() -> flood.opened() >= KEPT);
 
       for (int i = 0; i < 10; i++) {
-        await("a member gets in")
+        await("a member connects")
             .atMost(LIMIT)
             .ignoreExceptions()
             .until(() -> info(config.self(), tls));
@@ -113,10 +113,10 @@ final class SilentConnectionsIT {
       BatchReply reply = propose(node, Batch.of(SESSION, 1_000, List.of()));
 
       assertThat(reply.status()).isEqualTo(BatchReply.Status.APPLIED);
-      stranger.stop();
-      await("those that have had their moment are closed")
+      flood.stop();
+      await("connections past their grace period are closed")
           .atMost(LIMIT)
-          .until(() -> info(config.self(), tls) && stranger.left() <= WAITING_MAX);
+          .until(() -> info(config.self(), tls) && flood.stillOpen() <= WAITING_MAX);
       assertThat(PeerRefusal.values())
           .filteredOn(each -> node.refused(each) > 0)
           .containsExactly(PeerRefusal.TOO_MANY);
@@ -143,7 +143,7 @@ final class SilentConnectionsIT {
   }
 
   /** Opens 500 connections in each second, and keeps the last 2,000. */
-  private static final class Stranger implements AutoCloseable {
+  private static final class ConnectionFlood implements AutoCloseable {
 
     private final Member member;
     private final InetAddress from = ownAddress();
@@ -151,11 +151,13 @@ final class SilentConnectionsIT {
     private final Queue<Socket> sockets = new ArrayDeque<>();
     private final AtomicInteger opened = new AtomicInteger();
 
-    Stranger(Member member) {
+    ConnectionFlood(Member member) {
       this.member = member;
     }
 
-    /** Not the members' one, where loopback has several: they share no places then. */
+    /**
+     * Prefers a loopback address other than the members', so that the flood counts as another host.
+     */
     private static InetAddress ownAddress() {
       try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.2"))) {
         return socket.getInetAddress();
@@ -180,28 +182,28 @@ final class SilentConnectionsIT {
           sockets.remove().close();
         }
       } catch (IOException e) {
-        // and tries again
+        // The next run retries.
       }
     }
 
     void stop() {
       thread.shutdownNow();
-      await("it has stopped").atMost(LIMIT).until(thread::isTerminated);
+      await("the flood has stopped").atMost(LIMIT).until(thread::isTerminated);
     }
 
-    /** How many of the connections the node has not closed; after it has been stopped. */
-    int left() throws IOException {
+    /** Counts the connections that the node has not closed. Call {@link #stop} first. */
+    int stillOpen() throws IOException {
       int open = 0;
       for (Socket socket : sockets) {
         socket.setSoTimeout(1);
         try {
           while (socket.getInputStream().read(new byte[1_000]) >= 0) {
-            // what the node sends first of all
+            // Skips the node's initial bytes.
           }
         } catch (SocketTimeoutException e) {
           open++;
         } catch (IOException e) {
-          // closed
+          // The node has closed the connection.
         }
       }
       return open;
