@@ -16,12 +16,12 @@ class MicrometerRegistriesTest {
   private final MicrometerRegistries registries = new MicrometerRegistries(meters);
 
   @Test
-  void ratisFindsThem() {
+  void ratisLoadsTheMicrometerRegistries() {
     assertThat(MetricRegistries.global()).isInstanceOf(MicrometerRegistries.class);
   }
 
   @Test
-  void timesAreToldWithTheMember() {
+  void timersAreTaggedWithTheMember() {
     RatisMetricRegistry registry = registries.create(info("n1@group", "log_worker"));
 
     long nanos = registry.timer("flushTime").time().stop();
@@ -45,7 +45,7 @@ class MicrometerRegistriesTest {
   }
 
   @Test
-  void gaugeOfNoNumberOrWithoutAnAnswerShowsNoValue() {
+  void nonNumericOrFailingGaugeReportsNaN() {
     RatisMetricRegistry registry = registries.create(info("n1@group", "server"));
     registry.gauge("index", () -> () -> 42L);
     registry.gauge("leader", () -> () -> "n2");
@@ -62,7 +62,7 @@ class MicrometerRegistriesTest {
   }
 
   @Test
-  void metersOfAMemberEndWithTheLastUserOfThem() {
+  void metersAreRemovedWithTheLastReferenceToTheirRegistry() {
     MetricRegistryInfo info = info("n1@group", "server");
     RatisMetricRegistry registry = registries.create(info);
     assertThat(registries.create(info)).isSameAs(registry);
@@ -80,7 +80,7 @@ class MicrometerRegistriesTest {
   }
 
   @Test
-  void meterThatWasRemovedBeginsAnew() {
+  void removedCounterRestartsFromZero() {
     RatisMetricRegistry registry = registries.create(info("n1@group", "server"));
     registry.counter("pending").inc(5);
 
