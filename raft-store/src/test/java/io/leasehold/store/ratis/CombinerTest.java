@@ -43,8 +43,8 @@ final class CombinerTest {
     CompletionStage<BatchReply> third = propose(3, Duration.ZERO);
     assertThat(sizes()).containsExactly(1);
 
-    answer(0, 1);
-    answer(1, 2, 3);
+    respond(0, 1);
+    respond(1, 2, 3);
 
     assertThat(sizes()).containsExactly(1, 2);
     assertThat(third).isCompletedWithValue(reply(3));
@@ -57,7 +57,7 @@ final class CombinerTest {
       propose(session, Duration.ZERO, RELEASE);
     }
     time.advance(Combiner.LINGER_MAX.multipliedBy(2));
-    answer(0, 1);
+    respond(0, 1);
     assertThat(sizes()).containsExactly(1);
 
     if (returns) {
@@ -75,7 +75,7 @@ final class CombinerTest {
     time.advance(DELAY.minusNanos(1));
     assertThat(sent).isEmpty();
     time.advance(Duration.ofNanos(1));
-    answer(0, 1, 2);
+    respond(0, 1, 2);
 
     propose(1, DELAY);
     propose(2, Duration.ZERO);
@@ -91,7 +91,7 @@ final class CombinerTest {
     assertThat(sent).hasSize(2);
 
     propose(3, Duration.ZERO);
-    answer(0, 1);
+    respond(0, 1);
 
     assertThat(sent).as("the second is still in flight").hasSize(2);
   }
@@ -104,7 +104,7 @@ final class CombinerTest {
     }
     assertThat(sizes()).containsExactly(1, 1);
 
-    answer(0, 1);
+    respond(0, 1);
 
     assertThat(sizes()).containsExactly(1, 1, 8);
   }
@@ -113,7 +113,7 @@ final class CombinerTest {
   void lostEntriesStopCountingOnceALaterOneCompletes() {
     queueBehindTwoEntries();
     time.advance(Combiner.BACKLOG_STALL);
-    answer(2, 3);
+    respond(2, 3);
 
     propose(4, Duration.ZERO);
 
@@ -179,9 +179,9 @@ final class CombinerTest {
     CompletionStage<BatchReply> bad = propose(1, DELAY);
     CompletionStage<BatchReply> good = propose(2, Duration.ZERO);
 
-    answer(0);
+    respond(0);
     reject(1);
-    answer(2, 2);
+    respond(2, 2);
 
     assertThat(failure(bad).certainlyNotApplied()).isTrue();
     assertThat(good).isCompletedWithValue(reply(2));
@@ -193,8 +193,8 @@ final class CombinerTest {
     CompletionStage<BatchReply> fetched = propose(2, DELAY);
     CompletionStage<BatchReply> unfetched = propose(3, Duration.ZERO);
 
-    answer(0, 1);
-    answer(1, 2);
+    respond(0, 1);
+    respond(1, 2);
     reject(2);
 
     assertThat(fetched).isCompletedWithValue(reply(2));
@@ -217,7 +217,7 @@ final class CombinerTest {
     return combiner.propose(Batch.of(new SessionId(0, session), 7, List.of(commands)), 0, delay);
   }
 
-  private void answer(int entry, int... sessions) {
+  private void respond(int entry, int... sessions) {
     sent.get(entry)
         .replies()
         .complete(IntStream.of(sessions).mapToObj(CombinerTest::reply).toList());

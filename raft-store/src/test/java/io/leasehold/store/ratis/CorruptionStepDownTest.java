@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** When a leader gives way because of its table. */
+/** A leader with a corrupt table transfers leadership. */
 final class CorruptionStepDownTest {
 
   private static final StoreConfig CONFIG =
@@ -23,39 +23,39 @@ final class CorruptionStepDownTest {
   private final VirtualTime time = new VirtualTime();
   private final Server server = new Server();
   private boolean isDamaged = true;
-  private final CorruptionStepDown table =
+  private final CorruptionStepDown stepDown =
       new CorruptionStepDown(CONFIG, () -> isDamaged, server, time);
 
   @Test
-  void leaderGivesWayToTheNearest() {
+  void leadershipGoesToTheMostUpToDateFollower() {
     server.lead(follower("n2", 11), follower("n3", 12));
 
-    table.tick();
+    stepDown.tick();
 
-    assertThat(server.asked).containsExactly("transfer to n3");
+    assertThat(server.requests).containsExactly("transfer to n3");
   }
 
   @Test
-  void leaderThatMayNotTransferHasTheNearestStand() {
+  void failedTransferAsksTheFollowerToCampaign() {
     server.transfers = false;
     server.lead(follower("n2", 11));
 
-    table.tick();
+    stepDown.tick();
 
-    assertThat(server.asked).containsExactly("transfer to n2", "stand, n2");
+    assertThat(server.requests).containsExactly("transfer to n2", "stand, n2");
   }
 
   @Test
-  void leaderThatIsElectedAgainAndAgainGivesWayEverMoreSeldom() {
+  void repeatedStepDownsBackOffExponentially() {
     server.lead(follower("n2", 11));
     List<Duration> at = new ArrayList<>();
 
     for (Duration since = Duration.ZERO;
         since.compareTo(Duration.ofMinutes(4)) < 0;
         since = since.plusSeconds(1)) {
-      int asked = server.asked.size();
-      table.tick();
-      if (server.asked.size() > asked) {
+      int requests = server.requests.size();
+      stepDown.tick();
+      if (server.requests.size() > requests) {
         at.add(since);
       }
       time.advance(Duration.ofSeconds(1));
@@ -67,24 +67,24 @@ final class CorruptionStepDownTest {
   }
 
   @Test
-  void leaderOfNobodyElseGoesOn() {
+  void leaderWithoutAResponsiveFollowerKeepsLeading() {
     server.lead(new LeaderView.Follower("n2", true, Duration.ofMinutes(1), 11));
-    table.tick();
-    assertThat(server.asked).isEmpty();
+    stepDown.tick();
+    assertThat(server.requests).isEmpty();
 
     server.lead(follower("n2", 11));
-    table.tick();
-    assertThat(server.asked).isNotEmpty();
+    stepDown.tick();
+    assertThat(server.requests).isNotEmpty();
   }
 
   @Test
-  void leaderWithASoundTableGoesOn() {
+  void leaderWithAnIntactTableKeepsLeading() {
     isDamaged = false;
     server.lead(follower("n2", 11));
 
-    table.tick();
+    stepDown.tick();
 
-    assertThat(server.asked).isEmpty();
+    assertThat(server.requests).isEmpty();
   }
 
   private static LeaderView.Follower follower(String id, long matchIndex) {
@@ -94,7 +94,7 @@ final class CorruptionStepDownTest {
   private static final class Server implements CorruptionStepDown.Server {
     boolean transfers = true;
     private Optional<LeaderView> lead = Optional.empty();
-    final List<String> asked = new ArrayList<>();
+    final List<String> requests = new ArrayList<>();
 
     void lead(LeaderView.Follower... followers) {
       lead = Optional.of(new LeaderView(Duration.ofHours(1), List.of(followers)));
@@ -107,13 +107,13 @@ final class CorruptionStepDownTest {
 
     @Override
     public CompletableFuture<Boolean> transfer(String to, Duration limit) {
-      asked.add("transfer to " + to);
+      requests.add("transfer to " + to);
       return CompletableFuture.completedFuture(transfers);
     }
 
     @Override
     public void requestCampaign(String other) {
-      asked.add("stand, " + other);
+      requests.add("stand, " + other);
     }
   }
 }

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** When a leader hands over because of its disk. */
+/** A leader whose disk stalls transfers leadership. */
 final class DiskStallDetectorTest {
 
   private static final Duration TICK = Duration.ofMillis(200);
@@ -35,19 +35,19 @@ final class DiskStallDetectorTest {
   }
 
   @Test
-  void leaderWhoseDiskStandsStillHandsOverToOneWhoseDiskWorks() {
+  void stalledLeaderTransfersLeadershipToTheMostUpToDateFollower() {
     server.last = 12;
     server.lead(follower("n2", 11), follower("n3", 12));
 
     pass(CONFIG.electionTimeoutMax());
-    assertThat(server.askedToLead).isEmpty();
+    assertThat(server.transferees).isEmpty();
     pass(TICK);
 
-    assertThat(server.askedToLead).containsExactly("n3");
+    assertThat(server.transferees).containsExactly("n3");
   }
 
   @Test
-  void saysForHowLongItStandsStill() {
+  void reportsTheStallDuration() {
     server.last = 11;
     server.flushed = 11;
     pass(Duration.ofSeconds(2));
@@ -63,60 +63,60 @@ final class DiskStallDetectorTest {
   }
 
   @Test
-  void whoHasNotLedInTheEndIsAskedAgainLater() {
+  void failedTransferIsRetried() {
     server.last = 12;
     server.lead(follower("n2", 11));
 
     pass(Duration.ofSeconds(6));
-    assertThat(server.askedToLead).containsExactly("n2");
+    assertThat(server.transferees).containsExactly("n2");
     pass(TICK.multipliedBy(2));
-    assertThat(server.askedToLead).containsExactly("n2", "n2");
+    assertThat(server.transferees).containsExactly("n2", "n2");
   }
 
   @Test
-  void nobodyIsAskedWhoseLogIsNotFurtherOnDisk() {
+  void leaderStaysIfNoFollowerHasFlushedMore() {
     server.last = 12;
     server.lead(follower("n2", 10), follower("n3", -1));
 
     pass(Duration.ofMinutes(1));
 
-    assertThat(server.askedToLead).isEmpty();
+    assertThat(server.transferees).isEmpty();
   }
 
   @Test
-  void nobodyIsAskedWhileNothingIsToBeWritten() {
+  void idleLogIsNotAStall() {
     server.last = 10;
     server.lead(follower("n2", 10), follower("n3", 10));
 
     pass(Duration.ofMinutes(1));
-    server.last = 11; // a first entry after a long rest has not waited yet
+    server.last = 11; // the idle time before this entry does not count as a stall
     pass(CONFIG.electionTimeoutMax());
 
-    assertThat(server.askedToLead).isEmpty();
+    assertThat(server.transferees).isEmpty();
   }
 
   @Test
-  void slowDiskThatMovesIsLeftInPeace() {
+  void slowDiskThatMakesProgressIsNotAStall() {
     server.lead(follower("n2", 1_000), follower("n3", 1_000));
     for (long entry = 11; entry < 100; entry++) {
       server.last = entry + 5;
       server.flushed = entry;
       pass(CONFIG.electionTimeoutMax().minus(TICK));
     }
-    assertThat(server.askedToLead).isEmpty();
+    assertThat(server.transferees).isEmpty();
   }
 
   @Test
-  void followerHasNothingToHandOver() {
+  void stalledFollowerRequestsNoTransfer() {
     server.last = 12;
 
     pass(Duration.ofMinutes(1));
 
-    assertThat(server.askedToLead).isEmpty();
+    assertThat(server.transferees).isEmpty();
   }
 
   @Test
-  void whoeverAsksIsWarnedAsLongAsItStandsStill() {
+  void warningLastsUntilTheStallEnds() {
     server.last = 12;
     pass(CONFIG.electionTimeoutMax());
     assertThat(disk.warning()).isEmpty();
@@ -140,7 +140,7 @@ final class DiskStallDetectorTest {
     long last = 10;
     long flushed = 10;
     Optional<LeaderView> lead = Optional.empty();
-    final List<String> askedToLead = new ArrayList<>();
+    final List<String> transferees = new ArrayList<>();
 
     void lead(LeaderView.Follower... followers) {
       lead = Optional.of(new LeaderView(Duration.ofHours(1), List.of(followers)));
@@ -163,7 +163,7 @@ final class DiskStallDetectorTest {
 
     @Override
     public CompletableFuture<Boolean> transfer(String to, Duration limit) {
-      askedToLead.add(to);
+      transferees.add(to);
       return CompletableFuture.completedFuture(false);
     }
   }

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The times of the index are early, never late, and settle where they are looked at. */
+/**
+ * Due times in the index may be early but never late, and are exact once checked against the table.
+ */
 final class ExpiryIndexTest {
 
   private static final SessionId A = new SessionId(1, 1);
@@ -63,14 +65,14 @@ final class ExpiryIndexTest {
   }
 
   @Test
-  void aRenewalMovesWhatIsDue() {
+  void renewalPostponesTheDueTime() {
     index.apply(List.of(put(A, 0, 1_000), claim(A, "x", 200), put(A, 150, 1_000)));
 
     assertThat(index.nextDueNanos()).hasValue(350);
   }
 
   @Test
-  void aClaimThatHasEndedIsFoundOutWhenItWouldHaveBeenDue() {
+  void removedClaimIsDiscoveredAtItsDueTime() {
     index.apply(List.of(put(A, 0, 1_000), claim(A, "gone", 200), claim(A, "stays", 500)));
 
     ExpiryIndex.Suspect suspect = index.dueBy(200).get(0);
@@ -80,7 +82,7 @@ final class ExpiryIndexTest {
   }
 
   @Test
-  void whatWasObservedIsVoidIfAClaimHasComeMeanwhile() {
+  void observationIsIgnoredIfAClaimWasAddedMeanwhile() {
     index.apply(List.of(put(A, 0, 1_000), claim(A, "gone", 200)));
     ExpiryIndex.Suspect suspect = index.dueBy(200).get(0);
 
@@ -91,7 +93,7 @@ final class ExpiryIndexTest {
   }
 
   @Test
-  void aRevokedClaimIsDueWhenItsFrozenExpiryIs() {
+  void revokedClaimIsDueAtItsFixedExpiry() {
     Claim claim = new Claim(A, 500, "x", 1);
     index.apply(List.of(put(A, 0, 10_000), new Change.PutRevoked(claim, 400)));
 
@@ -101,7 +103,7 @@ final class ExpiryIndexTest {
   }
 
   @Test
-  void aSessionThatHasEndedIsForgotten() {
+  void endedSessionIsRemoved() {
     index.apply(List.of(put(A, 0, 10), put(B, 0, 20), new Change.RemoveSession(A)));
 
     assertThat(index.nextDueNanos()).hasValue(20);
@@ -110,42 +112,42 @@ final class ExpiryIndexTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void isNeverLateAndExactOnceSettled(long seed) {
+  void dueTimeIsNeverLateAndIsExactAfterAnObservation(long seed) {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
-    Map<SessionId, Known> sessions = new TreeMap<>();
+    Map<SessionId, SessionModel> sessions = new TreeMap<>();
     long now = 0;
     for (int step = 0; step < 2_000; step++) {
       now += random.nextInt(5);
       SessionId id = new SessionId(0, random.nextInt(5));
-      Known known = sessions.get(id);
+      SessionModel model = sessions.get(id);
       int choice = random.nextInt(4);
-      if (known == null || choice == 0) {
-        sessions.computeIfAbsent(id, unused -> new Known()).renewed = now;
+      if (model == null || choice == 0) {
+        sessions.computeIfAbsent(id, unused -> new SessionModel()).renewed = now;
         index.apply(List.of(put(id, now, SESSION_TTL)));
       } else if (choice == 1) {
         Claim claim = new Claim(id, 1 + random.nextInt(50), "l" + random.nextInt(9), 1);
-        known.claims.add(claim);
+        model.claims.add(claim);
         index.apply(List.of(new Change.PutClaim(claim)));
-      } else if (choice == 2 && !known.claims.isEmpty()) {
-        index.apply(List.of(new Change.RemoveClaim(known.claims.pollFirst())));
+      } else if (choice == 2 && !model.claims.isEmpty()) {
+        index.apply(List.of(new Change.RemoveClaim(model.claims.pollFirst())));
       } else if (choice == 3) {
         sessions.remove(id);
         index.apply(List.of(new Change.RemoveSession(id)));
       }
 
-      OptionalLong due = sessions.values().stream().mapToLong(Known::due).min();
+      OptionalLong due = sessions.values().stream().mapToLong(SessionModel::due).min();
       assertThat(index.nextDueNanos().orElse(Long.MAX_VALUE))
           .isLessThanOrEqualTo(due.orElse(Long.MAX_VALUE));
       for (ExpiryIndex.Suspect suspect : index.dueBy(Long.MAX_VALUE)) {
-        Known suspected = sessions.getOrDefault(suspect.session(), new Known());
+        SessionModel suspected = sessions.getOrDefault(suspect.session(), new SessionModel());
         index.observe(suspect, suspected.ttlMin());
       }
       assertThat(index.nextDueNanos()).isEqualTo(due);
     }
   }
 
-  /** The plain way to know what is due. */
-  private static final class Known {
+  /** A reference model of one session's due time. */
+  private static final class SessionModel {
     private final TreeSet<Claim> claims = new TreeSet<>();
     private long renewed;
 

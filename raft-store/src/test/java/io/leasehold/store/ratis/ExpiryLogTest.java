@@ -13,7 +13,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Which expiries are news. */
+/** Logging of expired leases. */
 final class ExpiryLogTest {
 
   private final VirtualTime time = new VirtualTime();
@@ -21,7 +21,7 @@ final class ExpiryLogTest {
   @AutoClose private final RecordedLog logged = RecordedLog.of(ExpiryLog.class);
 
   @Test
-  void whatExpiredWhileTheNodeWasAwayIsNotTold() {
+  void expiriesReplayedDuringCatchUpAreNotLogged() {
     expire(4);
     log.beginAfter(() -> 5);
     expire(5);
@@ -30,7 +30,7 @@ final class ExpiryLogTest {
   }
 
   @Test
-  void aFollowerThatIsAlwaysAnEntryBehindTells() {
+  void followerThatAlwaysLagsByOneEntryStillLogsExpiries() {
     log.beginAfter(() -> 5);
     log.beginAfter(() -> 7);
     expire(6);

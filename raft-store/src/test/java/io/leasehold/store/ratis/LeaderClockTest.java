@@ -9,7 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.junit.jupiter.api.Test;
 
-/** correctness.md, P1: what a leader's clock starts from, adds, and never uses again. */
+/** How the leader's lease clock starts, advances and resets (correctness.md, P1). */
 final class LeaderClockTest {
 
   private static final Duration TICK = Duration.ofMillis(100);
@@ -20,7 +20,7 @@ final class LeaderClockTest {
   private final LeaderClock clock = new LeaderClock(node, () -> applied, time);
 
   @Test
-  void startsAtWhatHasBeenAppliedAndAddsElapsedTime() {
+  void startsAtTheAppliedLeaseTimeAndAddsElapsedTime() {
     node.lead(3);
 
     assertThat(clock.read()).isEqualTo(new LeaderClock.Reading(1_000, 3));
@@ -30,7 +30,7 @@ final class LeaderClockTest {
   }
 
   @Test
-  void refusesWhileTheNodeIsNotReadyToLead() {
+  void readFailsUntilTheLeaderIsReady() {
     node.term = 3;
     node.ready = false;
 
@@ -39,7 +39,7 @@ final class LeaderClockTest {
   }
 
   @Test
-  void refusesIfTheTermChangesWhileItStarts() {
+  void readFailsIfTheTermChangesDuringInitialization() {
     node.lead(3);
     node.nextTerms.add(3L);
     node.nextTerms.add(4L);
@@ -50,7 +50,7 @@ final class LeaderClockTest {
   }
 
   @Test
-  void startsAnewInALaterTermAndForgetsWhatItToldBefore() {
+  void newTermRestartsFromTheAppliedLeaseTime() {
     node.lead(3);
     for (int i = 0; i < 100; i++) {
       clock.read();
@@ -64,7 +64,7 @@ final class LeaderClockTest {
   }
 
   @Test
-  void doesNotFollowWhatIsAppliedWithinItsTerm() {
+  void ignoresLeaseTimeAppliedDuringItsTerm() {
     node.lead(3);
     clock.read();
 
@@ -86,7 +86,7 @@ final class LeaderClockTest {
   }
 
   @Test
-  void keepsUpWithTimeAsLongAsSomebodyReadsIt() {
+  void regularTicksKeepUpWithElapsedTime() {
     node.lead(3);
     clock.read();
 
@@ -98,7 +98,7 @@ final class LeaderClockTest {
     assertThat(clock.read().nanos()).isEqualTo(1_000 + Duration.ofMinutes(1).toNanos());
   }
 
-  /** Leads when it is told to. */
+  /** Leadership state that the test controls. */
   private static final class Node implements LeaderClock.Leadership {
     private final Deque<Long> nextTerms = new ArrayDeque<>();
     private long term;

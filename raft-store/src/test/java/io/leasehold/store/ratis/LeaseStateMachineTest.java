@@ -73,7 +73,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What Ratis calls, called as Ratis does, without a server. */
+/** Calls the state machine as Ratis does, without a server. */
 final class LeaseStateMachineTest {
 
   private static final SessionId A = new SessionId(1, 0xa);
@@ -86,7 +86,7 @@ final class LeaseStateMachineTest {
   private final BatchCodec batches = new BatchCodec(Limits.DEFAULT);
   private final VirtualTime time = new VirtualTime();
   private final Leadership leadership = new Leadership();
-  private final Told told = new Told();
+  private final RecordingListener listener = new RecordingListener();
   private final Log log = new Log();
   private DataDirectory directory;
   private LeaseStateMachine machine;
@@ -114,7 +114,7 @@ final class LeaseStateMachineTest {
             Clock.fixed(CREATION, ZoneOffset.UTC),
             0,
             () -> sharedFormat,
-            () -> told);
+            () -> listener);
     Storage storage = new Storage(directory.raft().resolve(group.getUuid().toString()));
     storage.format();
     machine.initialize(server(), group, storage);
@@ -133,7 +133,7 @@ final class LeaseStateMachineTest {
     return taker.take().join();
   }
 
-  /** As if this were the log. */
+  /** A fake Raft log that records purges. */
   private static final class Log implements SnapshotTaker.Log {
     volatile long flushed = Long.MAX_VALUE;
     volatile long shared = Long.MAX_VALUE;
@@ -168,7 +168,7 @@ final class LeaseStateMachineTest {
     start();
   }
 
-  /** As if everything up to this entry were in the log. */
+  /** Creates an empty segment whose name says that the log reaches this index. */
   private void logUpTo(long index) throws IOException {
     Files.writeString(log().resolve("log_0-" + index), "");
   }
@@ -180,11 +180,11 @@ final class LeaseStateMachineTest {
   // Applying
 
   @Test
-  void appliesEntriesInTheirOrderAndAnswersEach() {
+  void appliesEntriesInOrderAndRepliesToEach() {
     assertThat(follow(1, open()).replies()).containsExactly(new Reply.SessionOpened());
     assertThat(follow(2, acquire(2, "printer")).replies()).containsExactly(new Reply.Granted(1));
 
-    assertThat(told.news).containsExactly("applied 1", "applied 2");
+    assertThat(listener.calls).containsExactly("applied 1", "applied 2");
     assertThat(machine.appliedIndex()).isEqualTo(2);
     assertThat(machine.getLastAppliedTermIndex().getIndex()).isEqualTo(2);
     assertThat(machine.appliedState().leases()).isEqualTo(1);
@@ -200,13 +200,13 @@ final class LeaseStateMachineTest {
     assertThat(proposal.replies()).isEmpty();
 
     assertThat(machine.applyTransaction(started).join()).isEqualTo(Message.EMPTY);
-    assertThat(proposal.replies()).hasSize(1).isEqualTo(told.replies);
+    assertThat(proposal.replies()).hasSize(1).isEqualTo(listener.replies);
   }
 
   @Test
-  void tellsWhatAnEntryHasDoneOnlyOnceTheTableHasIt() {
+  void listenerIsNotifiedOnlyAfterTheTableIsUpdated() {
     List<Long> indexInTable = new ArrayList<>();
-    told.whenApplied =
+    listener.whenApplied =
         () -> {
           try (TableReader view = machine.reader()) {
             indexInTable.add(view.appliedIndex());
@@ -220,52 +220,52 @@ final class LeaseStateMachineTest {
   }
 
   @Test
-  void passesOverWhatTheTableHasAlreadyAfterARestart() throws IOException {
+  void restartSkipsEntriesThatAreAlreadyInTheTable() throws IOException {
     apply(1, open());
     apply(2, acquire(2, "printer"));
     restart();
-    told.news.clear();
+    listener.calls.clear();
 
     assertThat(apply(1, open())).isEqualTo(Message.EMPTY);
     assertThat(apply(2, acquire(2, "printer"))).isEqualTo(Message.EMPTY);
     assertThat(follow(3, acquire(3, "scanner")).replies()).containsExactly(new Reply.Granted(2));
 
-    assertThat(told.news).containsExactly("applied 3");
+    assertThat(listener.calls).containsExactly("applied 3");
   }
 
   @Test
-  void tellsThatAnEntryWithoutABatchIsPassed() {
+  void entryWithoutABatchAdvancesTheIndexAndNotifiesTheListener() {
     apply(1, open());
 
     machine.notifyTermIndexUpdated(TERM, 2);
 
-    assertThat(told.news).containsExactly("applied 1", "passed 2");
+    assertThat(listener.calls).containsExactly("applied 1", "passed 2");
     assertThat(machine.appliedIndex()).isEqualTo(2);
   }
 
   @Test
-  void batchWithoutEffectIsAnAnswerAndNoFailure() {
+  void batchOfAnUnknownSessionGetsAReplyAndIsNotFatal() {
     assertThat(follow(1, acquire(2, "printer")).status())
         .isEqualTo(BatchReply.Status.SESSION_UNKNOWN);
 
     assertThat(machine.fatalErrors().reason()).isEmpty();
   }
 
-  // What cannot be applied stops the member
+  // Fatal errors
 
   @Test
-  void entryThatIsCorruptStopsTheMemberAndSaysWhichItIs() {
+  void corruptEntryStopsTheMemberAndIsReportedByIndex() {
     apply(1, open());
 
     assertThatThrownBy(() -> apply(2, ByteString.copyFrom("noise", StandardCharsets.UTF_8)))
         .isInstanceOf(UnreadableEntryException.class);
 
-    assertThat(told.news).hasSize(2);
-    assertThat(told.news.get(1))
+    assertThat(listener.calls).hasSize(2);
+    assertThat(listener.calls.get(1))
         .startsWith("failed: this member cannot apply entry 2: log entry 2 is corrupt: ")
         .doesNotContain("disk");
     assertThat(machine.fatalErrors().reason())
-        .contains(told.news.get(1).substring("failed: ".length()));
+        .contains(listener.calls.get(1).substring("failed: ".length()));
     assertThat(machine.appliedIndex()).as("nothing of it is applied").isEqualTo(1);
   }
 
@@ -281,21 +281,21 @@ final class LeaseStateMachineTest {
   }
 
   @Test
-  void failureIsToldOnce() {
+  void failureIsReportedOnce() {
     ByteString noise = ByteString.copyFrom("noise", StandardCharsets.UTF_8);
 
     assertThatThrownBy(() -> apply(1, noise)).isInstanceOf(UnreadableEntryException.class);
     assertThatThrownBy(() -> apply(1, noise)).isInstanceOf(UnreadableEntryException.class);
     machine.notifyLogFailed(new IOException("No space left on device"), null);
 
-    assertThat(told.news).hasSize(1);
+    assertThat(listener.calls).hasSize(1);
   }
 
   @Test
-  void logThatCannotBeWrittenStopsTheMemberAndSaysWhatToDo() {
+  void logWriteFailureStopsTheMemberAndGivesARemedy() {
     machine.notifyLogFailed(new IOException("No space left on device"), null);
 
-    assertThat(told.news)
+    assertThat(listener.calls)
         .containsExactly(
             "failed: this member cannot write its log (No space left on device): fix this I/O error in %s and start this node again"
                 .formatted(root.resolve("n1")));
@@ -304,23 +304,23 @@ final class LeaseStateMachineTest {
   // On the leader
 
   @Test
-  void leaderAppliesWhatItHasStampedAsItsFollowersDo() {
+  void leaderAppliesTheSameStampedBatchThatItLogs() {
     leadership.ready = true;
     apply(1, open());
     time.advance(Duration.ofMillis(7));
 
     TransactionContext started = machine.startTransaction(request(acquire(2, "printer")));
     LogEntryProto entry = started.initLogEntry(TERM, 2);
-    Message answer = machine.applyTransaction(started).join();
+    Message response = machine.applyTransaction(started).join();
 
-    assertThat(reply(answer).replies()).containsExactly(new Reply.Granted(TOKEN_BASE + 1));
+    assertThat(reply(response).replies()).containsExactly(new Reply.Granted(TOKEN_BASE + 1));
     StateMachineLogEntryProto logged = entry.getStateMachineLogEntry();
     assertThat(new EntryCodec(batches).decode(2, logged.getLogData().asReadOnlyByteBuffer()))
         .isEqualTo(started.getStateMachineContext());
   }
 
   @Test
-  void leaderGivesTokensABaseUntilThereIsOne() {
+  void leaderStampsATokenFloorOnlyUntilOneIsApplied() {
     leadership.ready = true;
     apply(1, open());
     propose(2, acquire(2, "printer"));
@@ -332,9 +332,9 @@ final class LeaseStateMachineTest {
         .isZero();
   }
 
-  /** As in the middle of an upgrade: it would stop the members that do not know it. */
+  /** During a rolling upgrade, such a command would stop the older members. */
   @Test
-  void commandThatNotAllMembersKnowDoesNotGetIntoTheLog() {
+  void commandThatSomeMembersCannotReadIsRejected() {
     leadership.ready = true;
     sharedFormat = 0;
 
@@ -373,14 +373,14 @@ final class LeaseStateMachineTest {
   }
 
   @Test
-  void whoDoesNotLeadStampsNothing() {
+  void nonLeaderRejectsProposals() {
     TransactionContext refused = machine.startTransaction(request(open()));
 
     assertThat(refused.getException()).isInstanceOf(LeaderClock.NotLeadingException.class);
   }
 
   @Test
-  void leaderRefusesWhatIsNoBatchOfANode() {
+  void leaderRejectsMalformedOversizedAndSessionlessBatches() {
     leadership.ready = true;
     ByteString noise = ByteString.copyFrom("noise", StandardCharsets.UTF_8);
     ByteString large = ByteString.copyFrom(new byte[BatchCodec.BYTES_MAX + 1]);
@@ -399,7 +399,7 @@ final class LeaseStateMachineTest {
   }
 
   @Test
-  void batchOfThisNodesOwnMayBeInTheLogOnceItIsToBeAppended() {
+  void localProposalIsMarkedAsPossiblyLoggedBeforeTheAppend() {
     leadership.ready = true;
     ProposedMessage message =
         new ProposedMessage(List.of(open()), ByteString.copyFrom(batches.encode(open())));
@@ -412,7 +412,7 @@ final class LeaseStateMachineTest {
   }
 
   @Test
-  void tellsWhoLeads() {
+  void listenerIsNotifiedOfLeadershipChanges() {
     RaftGroupMemberId self = RaftGroupMemberId.valueOf(RaftPeerId.valueOf("n1"), group);
 
     machine.notifyLeaderChanged(self, RaftPeerId.valueOf("n2"));
@@ -420,14 +420,14 @@ final class LeaseStateMachineTest {
     machine.notifyLeaderReady();
     machine.notifyNotLeader(List.of());
 
-    assertThat(told.news)
+    assertThat(listener.calls)
         .containsExactly("leader Optional[n2]", "leader Optional.empty", "leads", "follows");
   }
 
   // Snapshots
 
   @Test
-  void snapshotHasWhatWasAppliedAndNoMore() throws IOException {
+  void snapshotExcludesLaterEntries() throws IOException {
     apply(1, open());
     apply(2, acquire(2, "printer"));
     assertThat(snapshot()).isEqualTo(2);
@@ -436,7 +436,7 @@ final class LeaseStateMachineTest {
     machine.pause();
     machine.reinitialize();
 
-    assertThat(told.news).endsWith("applied 3", "replaced 2");
+    assertThat(listener.calls).endsWith("applied 3", "replaced 2");
     assertThat(machine.appliedIndex()).isEqualTo(2);
     assertThat(machine.getLastAppliedTermIndex().getIndex()).isEqualTo(2);
     assertThat(machine.appliedState().leases()).isEqualTo(1);
@@ -444,24 +444,24 @@ final class LeaseStateMachineTest {
   }
 
   @Test
-  void snapshotOfWhatIsInOneAlreadyIsThatOne() {
+  void snapshotWithoutNewEntriesReusesTheLastOne() {
     apply(1, open());
 
     assertThat(snapshot()).isEqualTo(1);
     assertThat(snapshot()).isEqualTo(1);
-    assertThat(machine.takeSnapshot()).as("as Ratis is told").isEqualTo(1);
+    assertThat(machine.takeSnapshot()).as("the index reported to Ratis").isEqualTo(1);
   }
 
   @Test
-  void thereIsNoSnapshotOfNothing() {
+  void snapshotOfAnEmptyTableFails() {
     assertThatThrownBy(this::snapshot)
         .hasCauseInstanceOf(ProposeException.class)
         .hasMessageContaining("there is no data to snapshot yet");
-    assertThat(machine.takeSnapshot()).as("as Ratis is told").isEqualTo(-1);
+    assertThat(machine.takeSnapshot()).as("the index reported to Ratis").isEqualTo(-1);
   }
 
   @Test
-  void noSnapshotIsTakenWhileTheLeadersIsInstalled() throws IOException {
+  void snapshotRequestFailsDuringAnInstall() throws IOException {
     apply(1, open());
     snapshot();
     apply(2, acquire(2, "printer"));
@@ -473,11 +473,11 @@ final class LeaseStateMachineTest {
     machine.reinitialize();
 
     assertThat(snapshot()).isEqualTo(1);
-    assertThat(told.news).noneMatch(news -> news.startsWith("failed"));
+    assertThat(listener.calls).noneMatch(calls -> calls.startsWith("failed"));
   }
 
   @Test
-  void snapshotThatIsBeingMadeWhenTheLeadersComesIsGivenUp() throws IOException {
+  void installAbortsASnapshotInProgress() throws IOException {
     apply(1, open());
     log.flushed = 0;
     CompletableFuture<Long> waiting = taker.take();
@@ -487,15 +487,15 @@ final class LeaseStateMachineTest {
 
     assertThatThrownBy(waiting::join).hasCauseInstanceOf(ProposeException.class);
     assertThat(machine.snapshots().latest()).isEmpty();
-    assertThat(told.news).noneMatch(news -> news.startsWith("failed"));
+    assertThat(listener.calls).noneMatch(calls -> calls.startsWith("failed"));
   }
 
   @Test
-  void leadersNextSnapshotIsRefusedUntilTheLastIsTheTable() throws IOException {
+  void secondInstallIsRejectedWhileTheFirstIsInProgress() throws IOException {
     apply(1, open());
     snapshot();
     machine.pause();
-    machine.pause(); // Ratis has failed to replace anything the last time
+    machine.pause(); // a retry after Ratis failed before replacing any file
     replaceSnapshots();
 
     assertThatThrownBy(machine::pause)
@@ -505,7 +505,7 @@ final class LeaseStateMachineTest {
   }
 
   @Test
-  void leadersNextSnapshotIsRefusedForAMomentAfterTheLastHasBecomeTheTable() throws IOException {
+  void secondInstallIsRejectedBrieflyAfterTheFirstCompletes() throws IOException {
     apply(1, open());
     snapshot();
     machine.pause();
@@ -516,10 +516,10 @@ final class LeaseStateMachineTest {
     machine.pause();
     machine.reinitialize();
 
-    assertThat(told.news).endsWith("replaced 1", "replaced 1");
+    assertThat(listener.calls).endsWith("replaced 1", "replaced 1");
   }
 
-  /** As Ratis does, here by one that says to be of another entry. */
+  /** Replaces the snapshot as Ratis does, here with one whose name has the wrong index. */
   private void replaceSnapshots() throws IOException {
     Path snapshots = directory.raft().resolve(group.getUuid() + "/sm");
     Files.move(snapshots.resolve("snapshot.3_1"), snapshots.resolve("snapshot.3_9"));
@@ -548,12 +548,12 @@ final class LeaseStateMachineTest {
   }
 
   @Test
-  void errorWhileASnapshotIsTakenStopsTheMemberAndKeepsNobodyWaiting() {
+  void errorDuringASnapshotStopsTheMemberAndFailsTheRequests() {
     SnapshotTaker failing =
         new SnapshotTaker(
             "n1",
             () -> {
-              throw new OutOfMemoryError("as a test has it");
+              throw new OutOfMemoryError("simulated");
             },
             machine.snapshots(),
             new SnapshotSchedule(1 << 20, Duration.ofHours(1), time),
@@ -566,15 +566,15 @@ final class LeaseStateMachineTest {
           .hasCauseInstanceOf(ProposeException.class)
           .hasMessageContaining("cannot take a snapshot");
     }
-    assertThat(told.news).hasSize(1).first().asString().contains("cannot take a snapshot");
+    assertThat(listener.calls).hasSize(1).first().asString().contains("cannot take a snapshot");
   }
 
   @Test
-  void snapshotWaitsUntilTheLogIsAsFarOnDisk() {
+  void snapshotWaitsUntilTheLogIsFlushedToItsIndex() {
     apply(1, open());
     log.flushed = 0;
     CompletableFuture<Long> taken = taker.take();
-    assertThat(taker.take()).as("asked for meanwhile").isSameAs(taken);
+    assertThat(taker.take()).as("a concurrent request").isSameAs(taken);
     assertThat(machine.snapshots().latest()).isEmpty();
 
     log.flushed = 1;
@@ -583,7 +583,7 @@ final class LeaseStateMachineTest {
   }
 
   @Test
-  void logIsDroppedUpToTheSnapshotBeforeTheLast() {
+  void logIsPurgedUpToThePreviousSnapshot() {
     apply(1, open());
     snapshot();
     assertThat(log.purged).isEmpty();
@@ -596,7 +596,7 @@ final class LeaseStateMachineTest {
   }
 
   @Test
-  void logIsKeptForMembersThatAreOnTheirWayToIt() {
+  void logIsRetainedForLaggingMembersUpToALimit() {
     log.shared = 0;
     for (int index = 1; index <= SnapshotFiles.RETAINED_MAX + 2; index++) {
       apply(index, index == 1 ? open() : acquire(index, "lease-" + index));
@@ -612,7 +612,7 @@ final class LeaseStateMachineTest {
   }
 
   @Test
-  void startDoesNotReadAgainWhatTheTableHas() throws IOException {
+  void restartResumesAtTheTablesAppliedIndex() throws IOException {
     apply(1, open());
     for (int index = 2; index <= RocksLeaseTable.ENTRIES_PER_FLUSH + 2; index++) {
       apply(index, acquire(index, "lease-" + index % 10));
@@ -626,7 +626,7 @@ final class LeaseStateMachineTest {
   }
 
   @Test
-  void tableThatIsGoneIsMadeFromTheSnapshot() throws IOException {
+  void missingTableIsRebuiltFromTheSnapshot() throws IOException {
     apply(1, open());
     apply(2, acquire(2, "printer"));
     snapshot();
@@ -641,7 +641,7 @@ final class LeaseStateMachineTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"CURRENT", "MANIFEST-.*"})
-  void tableThatHasLostAFileIsRefusedUntilItIsDeleted(String lost) throws IOException {
+  void tableThatHasLostAFileIsRejectedUntilItIsDeleted(String lost) throws IOException {
     apply(1, open());
     apply(2, acquire(2, "printer"));
     snapshot();
@@ -671,7 +671,7 @@ final class LeaseStateMachineTest {
   }
 
   @Test
-  void logWithoutItsBeginningIsRefusedWhenThereIsNoSnapshot() throws IOException {
+  void purgedLogWithoutASnapshotIsRejected() throws IOException {
     apply(1, open());
     stop();
     Files.writeString(log().resolve("log_54-61"), "");
@@ -687,7 +687,7 @@ final class LeaseStateMachineTest {
   }
 
   @Test
-  void logThatIsGoneIsRefusedAlsoAfterACrash() throws IOException {
+  void missingLogIsDetectedEvenAfterACrash() throws IOException {
     apply(1, open());
     apply(2, acquire(2, "printer"));
     Path asOnDisk = root.resolve("crashed");
@@ -705,7 +705,7 @@ final class LeaseStateMachineTest {
     start();
   }
 
-  /** What a kill leaves: files that were flushed, and nothing of what was only written. */
+  /** Copies the table as a kill would leave it, without the unflushed writes. */
   private void copyTable(Path target) throws IOException {
     Files.createDirectory(target);
     try (Stream<Path> files = Files.list(directory.table())) {
@@ -716,7 +716,7 @@ final class LeaseStateMachineTest {
   }
 
   @Test
-  void logThatEndsBeforeTheTableIsRefused() throws IOException {
+  void logThatEndsBeforeTheTableIsRejected() throws IOException {
     for (int index = 1; index <= 10; index++) {
       apply(index, index == 1 ? open() : acquire(index, "lease-" + index));
     }
@@ -733,7 +733,7 @@ final class LeaseStateMachineTest {
   }
 
   @Test
-  void snapshotThatIsEmptyIsRefused() throws IOException {
+  void emptySnapshotIsRejected() throws IOException {
     apply(1, open());
     apply(2, acquire(2, "printer"));
     snapshot();
@@ -747,13 +747,13 @@ final class LeaseStateMachineTest {
         .isInstanceOf(StoreStartException.class)
         .hasMessageContainingAll("the snapshot of entry 2", "is damaged");
 
-    // Nor does the next start take what the first one made of it.
+    // The next start must not accept files left by the failed one.
     directory.close();
     assertThatThrownBy(this::start).isInstanceOf(StoreStartException.class);
   }
 
   @Test
-  void snapshotOfWhichABitIsWrongIsRefusedAndTheTableStays() throws IOException {
+  void corruptSnapshotIsRejectedAndTheTableIsKept() throws IOException {
     apply(1, open());
     apply(2, acquire(2, "printer"));
     snapshot();
@@ -765,7 +765,7 @@ final class LeaseStateMachineTest {
         .isInstanceOf(StoreStartException.class)
         .hasMessageContaining("the snapshot of entry 2 is damaged");
 
-    assertThat(told.news).last().asString().startsWith("failed: this member cannot install");
+    assertThat(listener.calls).last().asString().startsWith("failed: this member cannot install");
     stop();
     RocksLeaseTable left = RocksLeaseTable.open(directory.table());
     assertThat(left.appliedIndex()).isEqualTo(3);
@@ -784,13 +784,15 @@ final class LeaseStateMachineTest {
   }
 
   private void awaitRefusalToSend(String why) {
-    await("the snapshot has been read")
+    await("the snapshot has been verified")
         .untilAsserted(() -> assertThatThrownBy(() -> filesToSend()).hasMessageContaining(why));
   }
 
-  /** Whoever needs one could not come in before the next, and would be blamed for it. */
+  /**
+   * Otherwise a new member could not join until the next snapshot, and would appear to be at fault.
+   */
   @Test
-  void snapshotOfWhichABitIsWrongIsNotSentButReplaced() throws IOException {
+  void corruptSnapshotIsReplacedInsteadOfSent() throws IOException {
     apply(1, open());
     apply(2, acquire(2, "printer"));
     snapshot();
@@ -800,18 +802,20 @@ final class LeaseStateMachineTest {
     taker.tick();
 
     assertThat(snapshot()).as("nothing has been applied since").isEqualTo(2);
-    await("the new one has been read").ignoreExceptions().until(() -> !filesToSend().isEmpty());
+    await("the new snapshot has been verified")
+        .ignoreExceptions()
+        .until(() -> !filesToSend().isEmpty());
     assertThat(taker.warning()).isEmpty();
   }
 
-  /** The snapshot has the very file of the table. */
+  /** The snapshot and the table share the file through a hard link. */
   @Test
-  void tableOfWhichABitIsWrongIsToldOfAndNotSent() throws IOException {
+  void corruptTableIsReportedAndNotSent() throws IOException {
     apply(1, open());
     apply(2, acquire(2, "printer"));
     snapshot();
     Path shared = tableFileOfTheSnapshot();
-    Files.write(shared, withABitFlipped(shared)); // as it is, in the table, too
+    Files.write(shared, withABitFlipped(shared)); // in place, so it also corrupts the table
     awaitRefusalToSend("is damaged");
 
     assertThatThrownBy(this::snapshot)
@@ -823,11 +827,11 @@ final class LeaseStateMachineTest {
         .asString()
         .contains("replace this member (docs/operations.md");
     assertThat(machine.fatalErrors().reason())
-        .as("it serves as long as nobody needs that row")
+        .as("the member serves until the corrupt row is read")
         .isEmpty();
   }
 
-  /** In a file of its own: the table has the one that the snapshot had. */
+  /** Replaces the file with a corrupt copy, so that the table's hard link stays intact. */
   private static void flipABitOf(Path file) throws IOException {
     byte[] bytes = withABitFlipped(file);
     Files.delete(file);
@@ -849,8 +853,8 @@ final class LeaseStateMachineTest {
 
     assertThatThrownBy(this::snapshot).hasCauseInstanceOf(ProposeException.class);
 
-    assertThat(told.news).hasSize(2);
-    assertThat(told.news.get(1))
+    assertThat(listener.calls).hasSize(2);
+    assertThat(listener.calls.get(1))
         .startsWith("failed: this member cannot take a snapshot")
         .contains(
             "fix this I/O error in %s and start this node again".formatted(root.resolve("n1")));
@@ -862,12 +866,12 @@ final class LeaseStateMachineTest {
 
     assertThatThrownBy(machine::reinitialize).isInstanceOf(IllegalStateException.class);
 
-    assertThat(told.news).hasSize(1);
-    assertThat(told.news.get(0))
+    assertThat(listener.calls).hasSize(1);
+    assertThat(listener.calls.get(0))
         .startsWith("failed: this member cannot install the leader's snapshot");
   }
 
-  // As Ratis calls
+  // Helpers that imitate Ratis
 
   private static Batch open() {
     return Batch.of(A, 1, List.of(new Command.OpenSession("n1", TTL)));
@@ -878,7 +882,7 @@ final class LeaseStateMachineTest {
         A, sequence, List.of(new Command.Acquire(name, "a", TTL, sequence, false, false)));
   }
 
-  /** As on a follower, which has only the bytes. */
+  /** Applies a batch as a follower does, from its encoded bytes. */
   private Message apply(long index, Batch batch) {
     byte[] bytes = batches.encode(batch);
     byte[] header = new EntryCodec(batches).header(new Stamp(index, TERM, 0), 1, bytes.length);
@@ -888,7 +892,7 @@ final class LeaseStateMachineTest {
   /** A follower's response is empty, so the reply comes from the listener. */
   private BatchReply follow(long index, Batch batch) {
     assertThat(apply(index, batch)).isEqualTo(Message.EMPTY);
-    return told.replies.get(told.replies.size() - 1);
+    return listener.replies.get(listener.replies.size() - 1);
   }
 
   private Message apply(long index, ByteString logData) {
@@ -933,7 +937,7 @@ final class LeaseStateMachineTest {
         .build();
   }
 
-  /** Only ever asked for its name. */
+  /** Returns a stub that only provides the server id. */
   private static RaftServer server() {
     return (RaftServer)
         Proxy.newProxyInstance(
@@ -942,15 +946,14 @@ final class LeaseStateMachineTest {
             (self, method, arguments) -> RaftPeerId.valueOf("n1"));
   }
 
-  /** Writes down what is told. */
-  private static final class Told implements LeaseStateMachine.Listener {
-    final List<String> news = new ArrayList<>();
+  private static final class RecordingListener implements LeaseStateMachine.Listener {
+    final List<String> calls = new ArrayList<>();
     final List<BatchReply> replies = new ArrayList<>();
     Runnable whenApplied = () -> {};
 
     @Override
     public void begins(RaftServer server, RaftGroupId begun) {
-      // Nothing to be told of.
+      // Not recorded.
     }
 
     @Override
@@ -960,39 +963,39 @@ final class LeaseStateMachineTest {
 
     @Override
     public void applied(long index, EntryOutcome outcome) {
-      news.add("applied " + index);
+      calls.add("applied " + index);
       replies.addAll(outcome.replies());
       whenApplied.run();
     }
 
     @Override
     public void replaced(long index) {
-      news.add("replaced " + index);
+      calls.add("replaced " + index);
     }
 
     @Override
     public void passed(long index) {
-      news.add("passed " + index);
+      calls.add("passed " + index);
     }
 
     @Override
     public void leads() {
-      news.add("leads");
+      calls.add("leads");
     }
 
     @Override
     public void follows() {
-      news.add("follows");
+      calls.add("follows");
     }
 
     @Override
     public void leaderChanged(Optional<String> leader) {
-      news.add("leader " + leader);
+      calls.add("leader " + leader);
     }
 
     @Override
     public void failed(String why) {
-      news.add("failed: " + why);
+      calls.add("failed: " + why);
     }
   }
 
@@ -1010,7 +1013,7 @@ final class LeaseStateMachineTest {
     }
   }
 
-  /** A folder, as Ratis would have made it. */
+  /** A storage directory with the layout of Ratis. */
   private record Storage(Path path) implements RaftStorage, RaftStorageDirectory {
 
     void format() throws IOException {
@@ -1039,7 +1042,7 @@ final class LeaseStateMachineTest {
 
     @Override
     public RaftStorageMetadataFile getMetadataFile() {
-      throw new UnsupportedOperationException("votes are Ratis' own");
+      throw new UnsupportedOperationException("only Ratis uses the vote file");
     }
 
     @Override

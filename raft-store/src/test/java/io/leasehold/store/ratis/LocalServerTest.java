@@ -16,21 +16,21 @@ import org.junit.jupiter.api.Test;
 final class LocalServerTest {
 
   /**
-   * Appends come in until the last moment, and whatever is thrown then gRPC logs with its stack.
+   * Appends keep arriving during shutdown, and gRPC would log each exception with a stack trace.
    */
   @Test
-  void aLogThatIsClosedIsNotCut() throws IOException {
+  void closedLogReportsNoTruncationInsteadOfThrowing() throws IOException {
     RaftLog closed =
-        answering(
+        stub(
             RaftLog.class,
             (log, method, arguments) -> {
               throw new IllegalStateException("the log is closed");
             });
     RaftServer.Division division =
-        answering(RaftServer.Division.class, (self, method, arguments) -> closed);
+        stub(RaftServer.Division.class, (self, method, arguments) -> closed);
     LocalServer server = new LocalServer(RaftPeerId::valueOf);
     server.bind(
-        answering(RaftServer.class, (self, method, arguments) -> division), RaftGroupId.randomId());
+        stub(RaftServer.class, (self, method, arguments) -> division), RaftGroupId.randomId());
 
     assertThat(
             server.isCutBy(
@@ -41,7 +41,7 @@ final class LocalServerTest {
     assertThat(server.lastIndex()).isEqualTo(RaftLog.INVALID_LOG_INDEX);
   }
 
-  private static <T> T answering(Class<T> type, InvocationHandler answer) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, answer));
+  private static <T> T stub(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 }
