@@ -45,7 +45,7 @@ final class KeyLayoutTest {
 
   @ParameterizedTest
   @MethodSource("prefixes")
-  void theKeysAfterAPrefixBegin(byte[] prefix, byte[] after) {
+  void upperBoundOfAPrefixIsItsUnsignedSuccessor(byte[] prefix, byte[] after) {
     assertThat(KeyLayout.after(prefix)).isEqualTo(after);
   }
 
@@ -67,7 +67,7 @@ final class KeyLayoutTest {
 
   @ParameterizedTest
   @MethodSource("keys")
-  void aKeyIsNamedForPeople(byte[] key, String name) {
+  void everyKeyHasAReadableDescription(byte[] key, String name) {
     assertThat(KeyLayout.describe(key)).isEqualTo(name);
   }
 }

@@ -23,7 +23,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The table on disk shows what the one in memory shows, whatever is written. */
+/** The RocksDB table matches the in-memory table after arbitrary writes. */
 final class LeaseTableTest {
 
   @TempDir Path folder;
@@ -34,7 +34,7 @@ final class LeaseTableTest {
   };
 
   @Test
-  void showsAfterEachReopeningWhatWasWritten() {
+  void writesSurviveReopening() {
     Random random = new Random(1);
     MapLeaseTable map = new MapLeaseTable();
 
@@ -143,7 +143,7 @@ final class LeaseTableTest {
   }
 
   @Test
-  void aCheckpointHasEverythingThatWasWritten() {
+  void checkpointContainsExactlyTheEarlierWrites() {
     try (RocksLeaseTable table = RocksLeaseTable.open(folder.resolve("table"))) {
       table.write(List.of(new Change.PutState(new StoreState(1, 2, 3, 4, 5))), 7, 8);
       table.checkpoint(folder.resolve("copy"));
@@ -157,7 +157,7 @@ final class LeaseTableTest {
   }
 
   @Test
-  void aReaderGoesOnShowingItsMomentAndFailsOnceTheTableIsClosed() {
+  void readerIgnoresLaterWritesAndFailsOnceTheTableIsClosed() {
     RocksLeaseTable table = RocksLeaseTable.open(folder);
     table.write(List.of(new Change.PutState(new StoreState(1, 0, 0, 0, 0))), 1, 1);
     TableReader reader = table.reader();

@@ -13,17 +13,17 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each in a process of its own: a library is loaded once in the life of a process. */
+/** Uses child processes, because a native library is loaded only once per process. */
 class NativeLibraryTest {
 
-  /** What a process ends with that was killed. */
+  /** The exit status after SIGKILL. */
   private static final int KILLED = 137;
 
   @TempDir Path table;
   @TempDir Path temporary;
 
   @Test
-  void killedProcessLeavesNothingInTheTemporaryFolder() throws Exception {
+  void killedProcessLeavesNothingInTheTemporaryDirectory() throws Exception {
     Process process = start(temporary);
 
     assertThat(output(process)).isEmpty();
@@ -58,7 +58,7 @@ class NativeLibraryTest {
             System.getProperty("java.class.path"),
             Opening.class.getName(),
             table.toString())
-        .redirectError(ProcessBuilder.Redirect.INHERIT) // newer JVMs warn there of native code
+        .redirectError(ProcessBuilder.Redirect.INHERIT) // newer JVMs warn about native access
         .start();
   }
 

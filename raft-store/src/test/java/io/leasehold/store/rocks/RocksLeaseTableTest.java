@@ -48,7 +48,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void whatACrashTakesIsTheEndOfTheLogEntryByEntry() throws Exception {
+  void crashRevertsToTheLastFlushedEntry() throws Exception {
     Path crashed = folder.resolve("crashed");
     try (RocksLeaseTable table = RocksLeaseTable.open(folder.resolve("table"))) {
       for (int index = 1; index <= 20; index++) {
@@ -67,7 +67,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void anEntryThatAnErrorHasInterruptedIsNotWrittenInPart() {
+  void entryInterruptedByAnErrorIsNotPartiallyWritten() {
     Path path = folder.resolve("table");
     RocksLeaseTable table = RocksLeaseTable.open(path);
     table.write(List.of(new Change.PutState(stateAt(1))), 1, 1);
@@ -88,7 +88,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void aReaderSeesWhatWasWrittenAMomentAgoAndOthersGoOnWriting() {
+  void readerSeesEarlierWritesAndDoesNotBlockLaterOnes() {
     try (RocksLeaseTable table = RocksLeaseTable.open(folder)) {
       table.write(
           List.of(
@@ -111,7 +111,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void aCrashTakesNoMoreThanSomeEntries() {
+  void crashLosesABoundedNumberOfEntries() {
     Path path = folder.resolve("table");
     try (RocksLeaseTable table = RocksLeaseTable.open(path)) {
       for (int index = 1; index <= RocksLeaseTable.ENTRIES_PER_FLUSH; index++) {
@@ -123,7 +123,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void aCrashTakesNoMoreThanSomeRows() {
+  void crashLosesABoundedNumberOfRows() {
     Path path = folder.resolve("table");
     int rowsPerEntry = 1_024;
     try (RocksLeaseTable table = RocksLeaseTable.open(path)) {
@@ -139,7 +139,7 @@ final class RocksLeaseTableTest {
     }
   }
 
-  /** The flush is made in the background: looks until it is there, for ten seconds at most. */
+  /** Polls for up to ten seconds, because the flush runs in the background. */
   private long appliedAfterACrash(Path table) {
     long applied = 0;
     long begin = System.nanoTime();
@@ -171,7 +171,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void leasesComeInTheOrderOfTheirNamesWithTheTimeTheyHaveLeft() {
+  void leasesAreListedByNameWithTheirRemainingTime() {
     try (RocksLeaseTable table = RocksLeaseTable.open(folder)) {
       table.write(
           List.of(
@@ -195,7 +195,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void claimsComeByTtlUpToAnyAndNoMoreThanAsked() {
+  void claimsAreListedByTtlWithinTheTtlAndCountLimits() {
     Holder neighbour = new Holder(new SessionId(1, 3), "n1", "a");
     List<Claim> claims = new ArrayList<>();
     List<Waiter> queue = new ArrayList<>();
@@ -230,7 +230,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void aTableHasOneUserAtATime() {
+  void openTableCannotBeOpenedAgain() {
     try (RocksLeaseTable table = RocksLeaseTable.open(folder)) {
       assertThat(table.appliedIndex()).isZero();
 
@@ -241,7 +241,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void aFolderThatCannotBeCreatedIsNamed() throws Exception {
+  void directoryThatCannotBeCreatedIsNamedInTheError() throws Exception {
     Path file = Files.createFile(folder.resolve("file"));
 
     assertThatThrownBy(() -> RocksLeaseTable.open(file.resolve("table")))
@@ -250,7 +250,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void aTableOfANewerVersionIsRefused() {
+  void tableOfANewerVersionIsRejected() {
     RocksLeaseTable.open(folder).close();
     put(KeyLayout.FORMAT, new byte[] {0, 0, 0, 3});
 
@@ -263,7 +263,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void aTableThatDoesNotSayItsFormatOrANonsensicalOneIsRefused() {
+  void tableWithAMissingOrInvalidFormatIsRejected() {
     put(KeyLayout.FORMAT, new byte[] {0, 0, 0, 0});
     assertThatThrownBy(() -> RocksLeaseTable.open(folder))
         .isInstanceOf(TableException.class)
@@ -282,7 +282,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void aCorruptRowIsNamedAndNothingIsMadeOfIt() {
+  void corruptRowFailsTheReadAndIsNamedInTheError() {
     Claim claim = new Claim(A, 5, "printer", 1);
     byte[] garbage = {99};
     for (byte[] key :
@@ -307,7 +307,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void corruptNumbersKeepTheTableClosed() {
+  void corruptAppliedIndexOrCountersFailTheOpen() {
     put(KeyLayout.APPLIED, new byte[] {99});
     put(KeyLayout.FORMAT, ByteBuffer.allocate(4).putInt(1).array());
     assertCorrupt(() -> RocksLeaseTable.open(folder), "the last applied entry");
@@ -338,7 +338,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void damagedFilesAreNoticedWhereverTheyAreRead() throws Exception {
+  void corruptSstFileIsDetectedOnRead() throws Exception {
     try (RocksLeaseTable table = RocksLeaseTable.open(folder)) {
       List<Change> changes = new ArrayList<>(List.of(new Change.PutSession(SESSION)));
       for (int i = 0; i < 500; i++) {
@@ -373,7 +373,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void aCheckpointNeedsAFolderThatIsNotThere() {
+  void checkpointIntoAnExistingDirectoryFails() {
     try (RocksLeaseTable table = RocksLeaseTable.open(folder.resolve("table"))) {
       assertThatThrownBy(() -> table.checkpoint(folder))
           .isInstanceOf(TableException.class)
@@ -407,7 +407,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void aTableWhoseFilesAreGoneSaysSoAndCanBeClosed() throws Exception {
+  void tableWithMissingFilesFailsWritesButCanBeClosed() throws Exception {
     RocksLeaseTable table = RocksLeaseTable.open(folder.resolve("table"));
     table.write(List.of(new Change.PutState(stateAt(1))), 1, 1);
     Files.move(folder.resolve("table"), folder.resolve("elsewhere"));
@@ -426,7 +426,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void aClosedReaderSaysSo() {
+  void closedReaderRejectsReads() {
     try (RocksLeaseTable table = RocksLeaseTable.open(folder)) {
       TableReader reader = table.reader();
       reader.close();
@@ -437,7 +437,7 @@ final class RocksLeaseTableTest {
   }
 
   @Test
-  void closingWaitsForReadsUnderWay() {
+  void closeWaitsForReadsInProgress() {
     RocksLeaseTable table = RocksLeaseTable.open(folder);
     List<Change> changes = new ArrayList<>(List.of(new Change.PutSession(SESSION)));
     for (int i = 0; i < 1_000; i++) {

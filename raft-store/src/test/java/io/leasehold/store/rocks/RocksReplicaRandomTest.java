@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A replica on disk decides as one in memory does, wherever it is stopped and started again. */
+/** A RocksDB replica produces the same outcomes as an in-memory one, across random restarts. */
 final class RocksReplicaRandomTest {
 
   private static final int ENTRIES = 250;
@@ -33,7 +33,7 @@ final class RocksReplicaRandomTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void decidesAsInMemoryAcrossRestartsAndCheckpoints(long seed) {
+  void outcomesMatchTheInMemoryTableAcrossRestartsAndCheckpoints(long seed) {
     RandomLog log = new RandomLog(seed);
     Random random = new Random(~seed);
     MapLeaseTable map = new MapLeaseTable();
@@ -51,7 +51,7 @@ final class RocksReplicaRandomTest {
       log.answered(proposal.batch(), inMemory.reply(), map);
       sinceCheckpoint.add(proposal);
       if (random.nextInt(8) == 0) {
-        rocks.reader().close(); // has what was kept back until then written
+        rocks.reader().close(); // writes the buffered rows
       }
 
       if (i == ENTRIES / 2) {
