@@ -25,7 +25,10 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
-/** When a leader's entries are appended, and when that is acknowledged. */
+/**
+ * A follower appends atomically with respect to role changes, and acknowledges only flushed
+ * entries.
+ */
 final class AtomicAppendsTest {
 
   private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -48,15 +51,15 @@ final class AtomicAppendsTest {
 
     assertThat(call.sent).hasSize(1);
     assertThat(call.closed).isEmpty();
-    assertThat(member.asked).as("it followed already").isEmpty();
+    assertThat(member.requests).as("already a follower").isEmpty();
   }
 
-  /** It waits there for the end of its candidacy, and must not under the lock. */
+  /** Becoming a follower waits for the candidacy to end, which must not happen under the lock. */
   @Test
-  void whoDoesNotFollowYetFollowsFirstWithoutTheEntries() {
+  void nonFollowerFirstBecomesAFollowerThroughAnEmptyAppend() {
     call.from(guard, request -> call.reply(success(9))).onMessage(append(5));
 
-    assertThat(member.asked)
+    assertThat(member.requests)
         .singleElement()
         .satisfies(
             request -> {
@@ -67,9 +70,9 @@ final class AtomicAppendsTest {
     assertThat(call.sent).hasSize(1);
   }
 
-  /** As when it leads in a later term by then, and has committed entries of its own. */
+  /** For example, the member may already lead a later term and have committed its own entries. */
   @Test
-  void nothingIsAppendedByWhoDoesNotFollowAfterAll() {
+  void memberThatDoesNotBecomeAFollowerAppendsNothing() {
     member.follows = false;
 
     call.from(guard, request -> fail("appended")).onMessage(append(5));
@@ -79,19 +82,19 @@ final class AtomicAppendsTest {
     assertThat(call.closed).as("closed once").hasSize(1);
   }
 
-  /** A vote that has been asked for waits, and has regard to the entries. */
+  /** A concurrent vote request waits, and so takes the new entries into account. */
   @Test
-  void theRoleDoesNotChangeWhileItAppends() throws Exception {
+  void roleDoesNotChangeDuringAnAppend() throws Exception {
     member.settledFor = 5;
     CountDownLatch appending = new CountDownLatch(1);
-    CountDownLatch goOn = new CountDownLatch(1);
+    CountDownLatch proceed = new CountDownLatch(1);
     AtomicInteger voted = new AtomicInteger();
     ServerCall.Listener<AppendEntriesRequestProto> server =
         call.from(
             guard,
             request -> {
               appending.countDown();
-              await().atMost(LIMIT).until(() -> goOn.getCount() == 0);
+              await().atMost(LIMIT).until(() -> proceed.getCount() == 0);
               call.reply(success(voted.get() == 0 ? 9 : 99));
             });
     Thread append = new Thread(() -> server.onMessage(append(5)));
@@ -106,7 +109,7 @@ final class AtomicAppendsTest {
             });
     vote.start();
     await().atMost(LIMIT).until(() -> vote.getState() == Thread.State.BLOCKED);
-    goOn.countDown();
+    proceed.countDown();
     append.join();
     vote.join();
 
@@ -114,31 +117,34 @@ final class AtomicAppendsTest {
   }
 
   @Test
-  void heartbeatsAndVotesWaitForNothing() throws Exception {
-    AtomicInteger heard = new AtomicInteger();
+  void heartbeatsAndVotesPassTheGuardWithoutLocking() throws Exception {
+    AtomicInteger handled = new AtomicInteger();
     Call<RequestVoteRequestProto, RequestVoteReplyProto> vote =
         new Call<>(RaftServerProtocolServiceGrpc.getRequestVoteMethod());
     Thread other =
         new Thread(
             () -> {
-              call.from(guard, request -> heard.incrementAndGet())
+              call.from(guard, request -> handled.incrementAndGet())
                   .onMessage(append(5).toBuilder().clearEntries().build());
-              vote.from(guard, request -> heard.incrementAndGet())
+              vote.from(guard, request -> handled.incrementAndGet())
                   .onMessage(RequestVoteRequestProto.getDefaultInstance());
             });
 
     synchronized (member.lock) {
       other.start();
-      await().atMost(LIMIT).until(() -> heard.get() == 2);
+      await().atMost(LIMIT).until(() -> handled.get() == 2);
     }
     other.join();
 
-    assertThat(member.asked).isEmpty();
+    assertThat(member.requests).isEmpty();
   }
 
-  /** Without an entry before it Ratis would commit one more than it has, whoever wrote that. */
+  /**
+   * Without a previous entry in the request, Ratis would commit one more entry, whichever leader
+   * wrote it.
+   */
   @Test
-  void aRequestCommitsNoMoreThanTheLastEntryThatItSpeaksOf() {
+  void commitIndexIsCappedAtTheRequestsLastEntry() {
     member.settledFor = 5;
     List<Long> commits = new ArrayList<>();
     ServerCall.Listener<AppendEntriesRequestProto> server =
@@ -157,44 +163,44 @@ final class AtomicAppendsTest {
   }
 
   /**
-   * Until then what Ratis says is on disk may be what is going to be cut off: this member must not
-   * acknowledge anything by it, nor lead and count itself.
+   * Until the truncation ends, Ratis' flushed index may cover entries that are being removed. The
+   * member must not use it to acknowledge entries, or to count itself in a quorum as leader.
    */
   @Test
-  void whileTheLogIsBeingCutNothingElseHappens() throws Exception {
+  void truncationBlocksAppendsAndElections() throws Exception {
     AtomicInteger appended = new AtomicInteger();
-    Thread one = cutting(appended);
-    assertThat(member.asked).singleElement().isEqualTo(append(5));
+    Thread one = startTruncatingAppend(appended);
+    assertThat(member.requests).singleElement().isEqualTo(append(5));
     Thread two = appending(appended);
-    Thread standing =
+    Thread campaign =
         new Thread(
             () -> {
               synchronized (member.lock) {
                 appended.addAndGet(100);
               }
             });
-    standing.start();
+    campaign.start();
     await()
         .atMost(LIMIT)
         .until(
             () ->
                 two.getState() == Thread.State.BLOCKED
-                    && standing.getState() == Thread.State.BLOCKED);
+                    && campaign.getState() == Thread.State.BLOCKED);
     assertThat(appended).hasValue(0);
 
-    member.cut = false;
-    member.answer.complete(null);
+    member.truncates = false;
+    member.response.complete(null);
     one.join();
     two.join();
-    standing.join();
+    campaign.join();
     assertThat(appended).hasValue(102);
-    assertThat(member.asked).as("cut once").hasSize(1);
+    assertThat(member.requests).as("truncated once").hasSize(1);
   }
 
   @Test
-  void aServerThatIsClosedWaitsForNoCut() throws Exception {
+  void closedServerStopsWaitingForATruncation() throws Exception {
     AtomicInteger appended = new AtomicInteger();
-    Thread append = cutting(appended);
+    Thread append = startTruncatingAppend(appended);
 
     member.alive = false;
     append.join();
@@ -202,16 +208,16 @@ final class AtomicAppendsTest {
     assertThat(appended).hasValue(0);
   }
 
-  /** Begins an append that cuts the log first, and waits until it waits for that. */
-  private Thread cutting(AtomicInteger appended) {
+  /** Starts an append that needs a truncation, and returns once it is waiting for that. */
+  private Thread startTruncatingAppend(AtomicInteger appended) {
     member.settledFor = 5;
-    member.cut = true;
+    member.truncates = true;
     Thread append = appending(appended);
     await().atMost(LIMIT).until(() -> append.getState() == Thread.State.TIMED_WAITING);
     return append;
   }
 
-  /** Begins an append by a call of its own. */
+  /** Starts an append on a separate call and thread. */
   private Thread appending(AtomicInteger appended) {
     ServerCall.Listener<AppendEntriesRequestProto> server =
         appends().from(guard, request -> appended.incrementAndGet());
@@ -220,9 +226,9 @@ final class AtomicAppendsTest {
     return append;
   }
 
-  /** Ratis answers at once when an entry comes again. */
+  /** Ratis acknowledges a repeated entry immediately. */
   @Test
-  void whatIsNotOnDiskIsNotAcknowledged() {
+  void unflushedEntryIsNotAcknowledged() {
     member.settledFor = 5;
     member.flushed = 8;
     call.from(
@@ -239,7 +245,7 @@ final class AtomicAppendsTest {
   }
 
   @Test
-  void whatIsNoAcknowledgementOfEntriesLeaves() {
+  void heartbeatAndInconsistencyResponsesNeedNoFlush() {
     member.settledFor = 5;
     member.flushed = 8;
     call.from(
@@ -254,16 +260,16 @@ final class AtomicAppendsTest {
     assertThat(call.closed).isEmpty();
   }
 
-  /** A server whose term and role are made up. */
+  /** A fake server whose term and role the test controls. */
   private static final class Member implements AtomicAppends.Server {
 
     private final Object lock = new Object();
-    private final List<AppendEntriesRequestProto> asked = new ArrayList<>();
+    private final List<AppendEntriesRequestProto> requests = new ArrayList<>();
     private long settledFor;
     private long flushed = 9;
-    private final CompletableFuture<?> answer = new CompletableFuture<>();
+    private final CompletableFuture<?> response = new CompletableFuture<>();
     private boolean follows = true;
-    private volatile boolean cut;
+    private volatile boolean truncates;
     private volatile boolean alive = true;
     private volatile boolean bound = true;
 
@@ -289,14 +295,14 @@ final class AtomicAppendsTest {
 
     @Override
     public boolean isCutBy(AppendEntriesRequestProto request) {
-      return cut;
+      return truncates;
     }
 
     @Override
     public CompletableFuture<?> append(AppendEntriesRequestProto request) {
-      asked.add(request);
+      requests.add(request);
       if (request.getEntriesCount() > 0) {
-        return answer;
+        return response;
       }
       assertThat(Thread.holdsLock(lock)).isFalse();
       if (follows) {
@@ -334,12 +340,11 @@ final class AtomicAppendsTest {
         .build();
   }
 
-  /** What a server does with a request. */
   private interface Handler<Q> {
     void handle(Q request);
   }
 
-  /** A call that remembers what left the server. */
+  /** A call that records the server's responses. */
   private static final class Call<Q, R> extends RecordedCall<Q, R> {
 
     private ServerCall<Q, R> guarded = this;
@@ -348,7 +353,7 @@ final class AtomicAppendsTest {
       super(method);
     }
 
-    /** Begins it, as the server sees it. */
+    /** Starts the call through the guard, and returns the server's listener. */
     Listener<Q> from(AtomicAppends guard, Handler<Q> handler) {
       return guard.interceptCall(
           this,

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Who stands for election, and when, after the leader's process has ended. */
+/** The order and timing in which followers campaign after the leader's process has exited. */
 final class LeaderWatchTest {
 
   private static final List<Member> MEMBERS =
@@ -22,209 +22,209 @@ final class LeaderWatchTest {
   private final Cluster cluster = new Cluster();
 
   @Test
-  void theFirstFollowerStandsAtOnce() {
+  void firstFollowerCampaignsImmediately() {
     LeaderWatch first = watching("n1");
 
-    cluster.leaderEnds();
+    cluster.leaderExits();
 
-    assertThat(cluster.stood).containsExactly(LEADER);
+    assertThat(cluster.campaigns).containsExactly(LEADER);
     first.leaderChanged(Optional.empty());
   }
 
   @Test
-  void theSecondWaitsForItsTurn() {
+  void secondFollowerWaitsForItsTurn() {
     LeaderWatch unused = watching("n2");
 
-    cluster.leaderEnds();
+    cluster.leaderExits();
     pass(LeaderWatch.TURN.minusMillis(1));
-    assertThat(cluster.stood).isEmpty();
+    assertThat(cluster.campaigns).isEmpty();
     pass(Duration.ofMillis(1));
 
-    assertThat(cluster.stood).containsExactly(LEADER);
+    assertThat(cluster.campaigns).containsExactly(LEADER);
   }
 
   @Test
-  void nobodyStandsAfterAnotherHasWon() {
+  void followerDoesNotCampaignAfterAnotherHasWon() {
     LeaderWatch second = watching("n2");
-    cluster.leaderEnds();
+    cluster.leaderExits();
     cluster.leader = Optional.of("n1");
     second.leaderChanged(Optional.of("n1"));
     pass(LeaderWatch.PAUSE);
 
-    assertThat(cluster.stood).isEmpty();
+    assertThat(cluster.campaigns).isEmpty();
   }
 
   @Test
-  void nobodyStandsWhileAnotherElectionIsUnderWay() {
+  void followerDoesNotCampaignDuringAnotherElection() {
     LeaderWatch unused = watching("n2");
-    cluster.leaderEnds();
+    cluster.leaderExits();
     cluster.term++;
     pass(LeaderWatch.PAUSE);
 
-    assertThat(cluster.stood).isEmpty();
+    assertThat(cluster.campaigns).isEmpty();
   }
 
   @Test
-  void whoWouldLoseLeavesItToAnother() {
+  void followerThatWouldLoseDoesNotCampaign() {
     LeaderWatch unused = watching("n1");
     cluster.losing = true;
-    cluster.leaderEnds();
+    cluster.leaderExits();
     pass(LeaderWatch.PAUSE);
 
-    assertThat(cluster.stood).isEmpty();
+    assertThat(cluster.campaigns).isEmpty();
   }
 
   @Test
-  void whoWouldLoseAsksOnceMoreWhenNobodyElseHasStood() {
+  void followerThatWouldLoseChecksAgainIfNoOtherCampaigns() {
     LeaderWatch unused = watching("n1");
     cluster.losing = true;
-    cluster.leaderEnds();
+    cluster.leaderExits();
     cluster.losing = false;
     pass(LeaderWatch.TURN.multipliedBy(2).minusMillis(1));
-    assertThat(cluster.stood).isEmpty();
+    assertThat(cluster.campaigns).isEmpty();
     pass(Duration.ofMillis(1));
 
-    assertThat(cluster.stood).containsExactly(LEADER);
+    assertThat(cluster.campaigns).containsExactly(LEADER);
   }
 
   @Test
-  void whoHasNotStoodIsReadyForTheNextLeadersEnd() {
+  void followerThatDidNotCampaignReactsImmediatelyToTheNextFailure() {
     LeaderWatch first = watching("n1");
     cluster.losing = true;
-    cluster.leaderEnds();
+    cluster.leaderExits();
     cluster.leader = Optional.of("n2");
     first.leaderChanged(Optional.of("n2"));
     cluster.losing = false;
-    cluster.leaderEnds();
+    cluster.leaderExits();
 
-    assertThat(cluster.stood).containsExactly("n2");
+    assertThat(cluster.campaigns).containsExactly("n2");
   }
 
   @Test
-  void anAnswerThatComesAfterAnotherHasWonIsTooLate() {
+  void responseAfterATermChangeIsIgnored() {
     LeaderWatch unused = watching("n1");
-    CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    cluster.answer = Optional.of(answer);
-    cluster.leaderEnds();
+    CompletableFuture<Boolean> response = new CompletableFuture<>();
+    cluster.response = Optional.of(response);
+    cluster.leaderExits();
     cluster.term++;
-    answer.complete(false);
+    response.complete(false);
     pass(LeaderWatch.PAUSE);
 
-    assertThat(cluster.stood).isEmpty();
+    assertThat(cluster.campaigns).isEmpty();
   }
 
   @Test
-  void theLeaderThatHasEndedIsNotAsked() {
+  void failedLeaderIsNotPolled() {
     LeaderWatch unused = watching("n1");
-    cluster.leaderEnds();
+    cluster.leaderExits();
 
-    assertThat(cluster.asked).containsExactly("n2");
+    assertThat(cluster.polled).containsExactly("n2");
   }
 
   @Test
-  void whoHasMuchToApplyStandsLast() {
+  void followerWithAnApplyBacklogCampaignsLast() {
     LeaderWatch unused = watching("n1");
     cluster.entriesToApply = LeaderWatch.ENTRIES_BEHIND_MAX + 1;
-    cluster.leaderEnds();
+    cluster.leaderExits();
     pass(LeaderWatch.TURN.multipliedBy(2).minusMillis(1));
-    assertThat(cluster.stood).isEmpty();
+    assertThat(cluster.campaigns).isEmpty();
     pass(Duration.ofMillis(1));
 
-    assertThat(cluster.stood).containsExactly(LEADER);
+    assertThat(cluster.campaigns).containsExactly(LEADER);
   }
 
   @Test
-  void whoHasCaughtUpByItsTurnStandsThen() {
+  void followerThatCatchesUpInTimeKeepsItsTurn() {
     LeaderWatch unused = watching("n2");
     cluster.entriesToApply = LeaderWatch.ENTRIES_BEHIND_MAX + 1;
-    cluster.leaderEnds();
+    cluster.leaderExits();
     cluster.entriesToApply = LeaderWatch.ENTRIES_BEHIND_MAX;
     pass(LeaderWatch.TURN);
 
-    assertThat(cluster.stood).containsExactly(LEADER);
+    assertThat(cluster.campaigns).containsExactly(LEADER);
   }
 
   @Test
-  void aConnectionThatBreaksIsNoReasonWhileTheLeaderListens() {
+  void brokenConnectionStartsNoElectionWhileTheLeadersPortIsOpen() {
     LeaderWatch unused = watching("n1");
     cluster.connectionBreaks();
     pass(LeaderWatch.PAUSE);
 
-    assertThat(cluster.stood).isEmpty();
+    assertThat(cluster.campaigns).isEmpty();
   }
 
   @Test
-  void aPortThatClosesAMomentAfterTheConnectionIsSeen() {
+  void portThatClosesShortlyAfterTheConnectionIsDetected() {
     LeaderWatch unused = watching("n1");
     cluster.connectionBreaks();
     cluster.refusing = true;
     pass(LeaderWatch.SOON);
 
-    assertThat(cluster.stood).containsExactly(LEADER);
+    assertThat(cluster.campaigns).containsExactly(LEADER);
   }
 
   @Test
-  void aLeaderIsLookedAtUntilItIsConnectedToAgain() {
+  void disconnectedLeaderIsProbedRepeatedly() {
     LeaderWatch unused = watching("n1");
     cluster.connectionBreaks();
     pass(Duration.ofSeconds(5));
     cluster.refusing = true;
     pass(LeaderWatch.AGAIN);
 
-    assertThat(cluster.stood).containsExactly(LEADER);
+    assertThat(cluster.campaigns).containsExactly(LEADER);
   }
 
   @Test
-  void aLeaderThatIsConnectedToAgainIsWatchedAsBefore() {
+  void reconnectStopsTheProbesAndResumesTheWatch() {
     LeaderWatch unused = watching("n1");
     cluster.connectionBreaks();
     cluster.connected = true;
     pass(LeaderWatch.AGAIN);
-    int looks = cluster.looks;
+    int probes = cluster.probes;
     pass(LeaderWatch.PAUSE);
-    assertThat(cluster.looks).isEqualTo(looks);
+    assertThat(cluster.probes).isEqualTo(probes);
 
-    cluster.leaderEnds();
-    assertThat(cluster.stood).containsExactly(LEADER);
+    cluster.leaderExits();
+    assertThat(cluster.campaigns).containsExactly(LEADER);
   }
 
   @Test
-  void aFormerLeaderIsNotLookedAt() {
+  void formerLeaderIsNotProbed() {
     LeaderWatch first = watching("n1");
     cluster.connectionBreaks();
     first.leaderChanged(Optional.empty());
-    int looks = cluster.looks;
+    int probes = cluster.probes;
     pass(LeaderWatch.PAUSE);
 
-    assertThat(cluster.looks).isEqualTo(looks);
+    assertThat(cluster.probes).isEqualTo(probes);
   }
 
   @Test
-  void nodesThatCannotReachEachOtherDoNotStandMoreThanOnceInTenSeconds() {
+  void partitionedFollowerCampaignsAtMostOnceInTenSeconds() {
     LeaderWatch unused = watching("n1");
-    cluster.leaderEnds();
-    assertThat(cluster.stood).hasSize(1);
+    cluster.leaderExits();
+    assertThat(cluster.campaigns).hasSize(1);
 
-    cluster.leaderEnds(); // it is still followed, as the election was lost to nobody
+    cluster.leaderExits(); // still the known leader, because the election had no winner
     pass(LeaderWatch.PAUSE.minusMillis(1));
-    assertThat(cluster.stood).hasSize(1);
+    assertThat(cluster.campaigns).hasSize(1);
 
     pass(LeaderWatch.AGAIN);
-    assertThat(cluster.stood).hasSize(2);
+    assertThat(cluster.campaigns).hasSize(2);
   }
 
   @Test
   void followerSkipsTheTurnOfOneThatCannotWin() {
     LeaderWatch unused = watching("n2");
     cluster.lagging = List.of("n1");
-    cluster.leaderEnds();
-    assertThat(cluster.stood).isEmpty();
+    cluster.leaderExits();
+    assertThat(cluster.campaigns).isEmpty();
 
     pass(LeaderWatch.SOON);
-    assertThat(cluster.stood).hasSize(1);
+    assertThat(cluster.campaigns).hasSize(1);
 
     pass(LeaderWatch.TURN);
-    assertThat(cluster.stood).as("its regular turn is used up").hasSize(1);
+    assertThat(cluster.campaigns).as("its regular turn is used up").hasSize(1);
   }
 
   @Test
@@ -245,7 +245,7 @@ final class LeaderWatchTest {
     time.advance(duration);
   }
 
-  /** This node's server and the network, as the test says they are. */
+  /** A fake of this node's server and of the network. */
   private final class Cluster implements LeaderWatch.Server, LeaderWatch.Network {
     private Optional<String> leader = Optional.of(LEADER);
     private long term = 5;
@@ -254,13 +254,13 @@ final class LeaderWatchTest {
     private boolean connected = true;
     private boolean losing;
     private List<String> lagging = List.of();
-    private Optional<CompletableFuture<Boolean>> answer = Optional.empty();
-    private List<String> asked = List.of();
-    private int looks;
-    private final List<String> stood = new ArrayList<>();
+    private Optional<CompletableFuture<Boolean>> response = Optional.empty();
+    private List<String> polled = List.of();
+    private int probes;
+    private final List<String> campaigns = new ArrayList<>();
     private Optional<Runnable> onBroken = Optional.empty();
 
-    void leaderEnds() {
+    void leaderExits() {
       refusing = true;
       connectionBreaks();
     }
@@ -290,8 +290,8 @@ final class LeaderWatchTest {
 
     @Override
     public CompletableFuture<Boolean> wouldLose(List<String> others) {
-      asked = others;
-      return answer.orElseGet(() -> CompletableFuture.completedFuture(losing));
+      polled = others;
+      return response.orElseGet(() -> CompletableFuture.completedFuture(losing));
     }
 
     @Override
@@ -301,7 +301,7 @@ final class LeaderWatchTest {
 
     @Override
     public void campaign(String goneLeader) {
-      stood.add(goneLeader);
+      campaigns.add(goneLeader);
     }
 
     @Override
@@ -316,7 +316,7 @@ final class LeaderWatchTest {
 
     @Override
     public CompletableFuture<Boolean> refuses(Member member) {
-      looks++;
+      probes++;
       return CompletableFuture.completedFuture(refusing);
     }
   }

@@ -16,35 +16,40 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is cut off an open segment, and what is left for Ratis to refuse. */
+/**
+ * Torn writes are truncated from the open segment. Other corruption is left for Ratis to reject.
+ */
 public final class LogTailTest {
 
   @TempDir Path group;
   private Path segment;
 
   @BeforeEach
-  void makeFolder() throws IOException {
+  void makeDirectory() throws IOException {
     segment = Files.createDirectories(group.resolve("current")).resolve("log_inprogress_0");
   }
 
   @Test
-  void aGroupThatIsNotThereYetIsLeftAlone() throws IOException {
+  void missingGroupDirectoryIsNotCreated() throws IOException {
     LogTail.repair(group.resolve("other"));
 
     assertThat(group.resolve("other")).doesNotExist();
   }
 
   @Test
-  void aWholeSegmentIsKept() throws IOException {
+  void intactSegmentIsKept() throws IOException {
     assertKept(concat(header(), entry(10), entry(2_000), new byte[4_096]));
     assertKept(concat(header(), entry(10)));
     assertKept(header());
     assertKept(new byte[0]);
   }
 
-  /** The process that wrote it may have ended before it was on disk, and Ratis counts on it. */
+  /**
+   * The previous process may have exited before syncing the segment, which Ratis assumes is
+   * durable.
+   */
   @Test
-  void whatIsKeptIsWrittenAgain() throws IOException {
+  void intactOpenSegmentIsRewritten() throws IOException {
     Path closed = Files.write(segment.resolveSibling("log_0-6"), header());
     Files.write(segment, concat(header(), entry(10)));
     FileTime before = FileTime.fromMillis(1_000_000);
@@ -58,43 +63,43 @@ public final class LogTailTest {
   }
 
   @Test
-  void anEntryWithASectorThatWasNotWrittenIsCutOff() throws IOException {
+  void entryWithAnUnwrittenSectorIsTruncated() throws IOException {
     byte[] whole = concat(header(), entry(100), entry(3_000));
     byte[] torn = concat(whole, new byte[4_096]);
     Arrays.fill(torn, 1_024, 1_536, (byte) 0);
 
-    assertCut(torn, header().length + entry(100).length);
+    assertTruncated(torn, header().length + entry(100).length);
   }
 
   @Test
-  void anEntryOfWhichTheBeginningWasNotWrittenIsCutOff() throws IOException {
+  void entryWithAnUnwrittenStartIsTruncated() throws IOException {
     byte[] before = concat(header(), entry(400));
     byte[] torn = concat(before, entry(3_000), new byte[4_096]);
     Arrays.fill(torn, before.length, 512, (byte) 0);
 
-    assertCut(torn, before.length);
+    assertTruncated(torn, before.length);
   }
 
   @Test
-  void anEntryOfWhichTheEndWasNotWrittenIsCutOff() throws IOException {
+  void entryWithAnUnwrittenEndIsTruncated() throws IOException {
     byte[] before = concat(header(), entry(100));
     byte[] torn = concat(before, entry(3_000), new byte[4_096]);
     Arrays.fill(torn, 1_024, torn.length, (byte) 0);
 
-    assertCut(torn, before.length);
+    assertTruncated(torn, before.length);
   }
 
   @Test
-  void whatFollowsATornEntryIsCutOffToo() throws IOException {
+  void entriesAfterATornEntryAreTruncated() throws IOException {
     byte[] before = concat(header(), entry(100));
     byte[] torn = concat(before, entry(3_000), entry(50), new byte[4_096]);
     Arrays.fill(torn, 512, 1_024, (byte) 0);
 
-    assertCut(torn, before.length);
+    assertTruncated(torn, before.length);
   }
 
   @Test
-  void aFlippedBitIsNotTorn() throws IOException {
+  void flippedBitIsNotTreatedAsATornWrite() throws IOException {
     byte[] corrupt = concat(header(), entry(100), entry(3_000), entry(100), new byte[4_096]);
     corrupt[1_000] ^= 1;
 
@@ -102,7 +107,7 @@ public final class LogTailTest {
   }
 
   @Test
-  void aFlippedBitInALengthIsNotTorn() throws IOException {
+  void flippedBitInALengthIsNotTreatedAsATornWrite() throws IOException {
     byte[] whole = concat(header(), entry(70), entry(70), entry(70), new byte[4_096]);
     int second = header().length + entry(70).length;
     int last = second + entry(70).length;
@@ -116,7 +121,7 @@ public final class LogTailTest {
   }
 
   @Test
-  void damageBeforeAWholeEntryIsNotTorn() throws IOException {
+  void corruptionBeforeAValidEntryIsNotTreatedAsATornWrite() throws IOException {
     byte[] corrupt = concat(header(), entry(70), entry(70), new byte[4_096]);
     Arrays.fill(corrupt, header().length, header().length + 4, (byte) 0xff);
     corrupt[header().length + 4] = 1;
@@ -125,7 +130,7 @@ public final class LogTailTest {
   }
 
   @Test
-  void theLastEntryIsThatOfTheLastSegment() throws IOException {
+  void lastIndexComesFromTheLastSegment() throws IOException {
     assertThat(LogTail.lastIndex(group)).isEmpty();
 
     Files.write(segment.resolveSibling("log_0-6"), new byte[0]);
@@ -140,7 +145,7 @@ public final class LogTailTest {
   }
 
   @Test
-  void aLogThatIsBrokenMayHaveAnyEnd() throws IOException {
+  void corruptLogHasAnUnknownLastIndex() throws IOException {
     byte[] broken = concat(header(), entry(70), entry(70), new byte[4_096]);
     broken[100] ^= 1;
     Files.write(segment, broken);
@@ -188,7 +193,7 @@ public final class LogTailTest {
     assertThat(segment).hasBinaryContent(bytes);
   }
 
-  private void assertCut(byte[] bytes, int length) throws IOException {
+  private void assertTruncated(byte[] bytes, int length) throws IOException {
     Files.write(segment, bytes);
     LogTail.repair(group);
     assertThat(segment).hasBinaryContent(Arrays.copyOf(bytes, length));
@@ -207,7 +212,7 @@ public final class LogTailTest {
     return entry(bytes);
   }
 
-  /** An entry of a term, in a segment's file. */
+  /** Returns the bytes of a segment whose last entry has the given term. */
   public static byte[] segment(long term) throws IOException {
     LogEntryProto entry = LogEntryProto.newBuilder().setTerm(term).setIndex(7).build();
     return concat(header(), entry(70), entry(entry.toByteArray()), new byte[4_096]);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What becomes of the exceptions in a peer's reply. */
+/** Sanitizing the exceptions in a peer's response. */
 final class ReplySanitizerTest {
 
   private static final RaftGroupMemberId MEMBER =
@@ -54,20 +54,20 @@ final class ReplySanitizerTest {
 
   @Test
   void nothingIsDeserialized() {
-    ByteString bomb = ProtoUtils.writeObject2ByteString(new Bomb());
+    ByteString probe = ProtoUtils.writeObject2ByteString(new DeserializationProbe());
     RaftClientReplyProto.Builder proto =
         ClientProtoUtils.toRaftClientReplyProto(failure(new ReadException("why"))).toBuilder();
-    proto.getReadExceptionBuilder().setCause(bomb).setStackTrace(bomb);
+    proto.getReadExceptionBuilder().setCause(probe).setStackTrace(probe);
 
-    Bomb.read = false;
+    DeserializationProbe.read = false;
     RaftClientReply received = ClientProtoUtils.toRaftClientReply(ReplySanitizer.of(proto.build()));
 
     assertThat(received.getException()).hasMessage("why").hasNoCause();
-    assertThat(Bomb.read).isFalse();
+    assertThat(DeserializationProbe.read).isFalse();
   }
 
   @Test
-  void whatItSaysIsMadeFitForALog() {
+  void controlCharactersInTheMessageAreEscaped() {
     RaftClientReplyProto proto =
         ClientProtoUtils.toRaftClientReplyProto(failure(new ReadException("a\nWARN b\u001b[2J")));
 
@@ -76,7 +76,7 @@ final class ReplySanitizerTest {
   }
 
   @Test
-  void aReplyWithoutAnExceptionStaysAsItIs() {
+  void replyWithoutAnExceptionIsUnchanged() {
     RaftClientReplyProto proto =
         RaftClientReplyProto.newBuilder()
             .setRpcReply(RaftRpcReplyProto.newBuilder().setCallId(7))
@@ -94,8 +94,8 @@ final class ReplySanitizerTest {
         .build();
   }
 
-  /** Says when it is read. */
-  private static final class Bomb implements java.io.Serializable {
+  /** Records whether it was deserialized. */
+  private static final class DeserializationProbe implements java.io.Serializable {
 
     private static final long serialVersionUID = 1L;
     private static boolean read;

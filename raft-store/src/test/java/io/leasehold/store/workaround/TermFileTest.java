@@ -16,7 +16,7 @@ final class TermFileTest {
   @TempDir Path root;
 
   @Test
-  void whatWasNotedIsThereUntilItIsVoid() throws IOException {
+  void recordedTermPersistsUntilItIsCleared() throws IOException {
     assertThat(TermFile.open(root).read()).isEqualTo(Noted.NOTHING);
 
     TermFile.open(root).write(new Noted(42, true));
@@ -26,22 +26,22 @@ final class TermFileTest {
     assertThat(TermFile.open(root).read()).isEqualTo(Noted.NOTHING);
   }
 
-  /** Otherwise it could not be written on a full disk. */
+  /** A file that grows could not be written on a full disk. */
   @Test
-  void itNeverGrows() throws IOException {
-    TermFile note = TermFile.open(root);
+  void fileSizeIsConstant() throws IOException {
+    TermFile file = TermFile.open(root);
     long size = Files.size(root.resolve(TermFile.FILE));
 
-    note.write(new Noted(999_999_999_999_999_999L, false));
+    file.write(new Noted(999_999_999_999_999_999L, false));
 
-    assertThat(note.read()).isEqualTo(new Noted(999_999_999_999_999_999L, false));
+    assertThat(file.read()).isEqualTo(new Noted(999_999_999_999_999_999L, false));
     assertThat(Files.size(root.resolve(TermFile.FILE))).isEqualTo(size);
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {"", "late=", "late=0000000000000000042", "lost=9999999999999999999;", "nonsense"})
-  void whatIsTornOrForeignSaysNothing(String written) throws IOException {
+  void tornOrInvalidFileReadsAsNoTerm(String written) throws IOException {
     Files.writeString(root.resolve(TermFile.FILE), written);
 
     assertThat(TermFile.open(root).read()).isEqualTo(Noted.NOTHING);

@@ -10,10 +10,10 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which failures to read the log end a member. */
+/** Distinguishing transient log read errors from those that stop the member. */
 final class UnreadableLogTest {
 
-  @ParameterizedTest(name = "{0} failures, {1} ms apart: told of {2}")
+  @ParameterizedTest(name = "{0} failures, {1} ms apart: {2} reported")
   @CsvSource({
     "1, 0, 0",
     "300, 10, 0",
@@ -24,10 +24,10 @@ final class UnreadableLogTest {
     "10, 60000, 1",
     "100, 60001, 0"
   })
-  void onlyThoseThatGoOnAreForGood(int failures, int apartMillis, int expected) {
+  void onlyPersistentReadFailuresAreFatal(int failures, int apartMillis, int expected) {
     VirtualTime time = new VirtualTime();
-    List<Throwable> told = new ArrayList<>();
-    UnreadableLog log = new UnreadableLog(time, told::add);
+    List<Throwable> reported = new ArrayList<>();
+    UnreadableLog log = new UnreadableLog(time, reported::add);
     time.advance(Duration.ofHours(1));
 
     for (int i = 0; i < failures; i++) {
@@ -35,6 +35,6 @@ final class UnreadableLogTest {
       time.advance(Duration.ofMillis(apartMillis));
     }
 
-    assertThat(told).hasSize(expected);
+    assertThat(reported).hasSize(expected);
   }
 }

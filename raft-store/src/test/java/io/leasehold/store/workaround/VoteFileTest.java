@@ -16,18 +16,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a member finds of its vote when it starts, and in which term it goes on then. */
+/** Recovery of a member's term and vote at startup. */
 final class VoteFileTest {
 
   @TempDir Path root;
   private Path file;
-  private Path beside;
+  private Path tempFile;
 
   @BeforeEach
-  void makeFolder() throws IOException {
+  void makeDirectory() throws IOException {
     Path current = Files.createDirectories(root.resolve("group/current"));
     file = current.resolve("raft-meta");
-    beside = current.resolve("raft-meta.tmp");
+    tempFile = current.resolve("raft-meta.tmp");
   }
 
   @ParameterizedTest(name = "{0}")
@@ -35,28 +35,33 @@ final class VoteFileTest {
       delimiter = '|',
       nullValues = "-",
       value = {
-        "what is written counts                      | 3 a | -   | 0 | 0 | 3 a",
-        "a vote for nobody is one                    | 3   | -   | 0 | 0 | 3",
-        "the power failed before the rename counted  | 2 a | 3 b | 0 | 0 | 3 b",
-        "the same, when it had voted for nobody      | 3   | 3 b | 0 | 0 | 3 b",
-        "the first vote of all was not renamed       | -   | 3 b | 0 | 0 | 3 b",
-        "an old one beside it is forgotten           | 4 a | 3 b | 0 | 0 | 4 a",
-        "a vote is never given twice                 | 3 a | 3 b | 0 | 0 | 3 a",
-        "one beside it that is torn had not left     | 3 a | ?   | 0 | 0 | 3 a",
-        "an empty one was noted                      | ?   | -   | 5 | 0 | 5 me",
-        "an empty one, and a later one beside it     | ?   | 6 b | 5 | 0 | 6 b",
-        "what was noted is later than what came back | 3 a | -   | 5 | 0 | 5 me",
-        "what was noted is earlier                   | 6 a | -   | 5 | 0 | 6 a",
-        "somebody leads in a later term already      | 3 a | -   | 0 | 4 | 4 me",
-        "somebody leads in the term of its vote      | 4 a | -   | 0 | 4 | 4 a",
-        "somebody leads in a term without its vote   | 4   | -   | 0 | 4 | 4 me",
+        "a valid vote is kept                        | 3 a | -   | 0 | 0 | 3 a",
+        "a term without a vote is kept               | 3   | -   | 0 | 0 | 3",
+        "power failed before the rename was durable  | 2 a | 3 b | 0 | 0 | 3 b",
+        "the same, with no earlier vote in the term  | 3   | 3 b | 0 | 0 | 3 b",
+        "the very first vote was not renamed         | -   | 3 b | 0 | 0 | 3 b",
+        "an older temp file is ignored               | 4 a | 3 b | 0 | 0 | 4 a",
+        "a second vote in one term is ignored        | 3 a | 3 b | 0 | 0 | 3 a",
+        "a torn temp file is ignored                 | 3 a | ?   | 0 | 0 | 3 a",
+        "an empty file with a recorded term          | ?   | -   | 5 | 0 | 5 me",
+        "an empty file with a later temp file        | ?   | 6 b | 5 | 0 | 6 b",
+        "the recorded term is later than the vote    | 3 a | -   | 5 | 0 | 5 me",
+        "the recorded term is earlier than the vote  | 6 a | -   | 5 | 0 | 6 a",
+        "the log has a later term                    | 3 a | -   | 0 | 4 | 4 me",
+        "the log has the term of the vote            | 4 a | -   | 0 | 4 | 4 a",
+        "the log has a term without a vote           | 4   | -   | 0 | 4 | 4 me",
       })
-  void theLatestCounts(
-      String what, String written, String besideIt, long noted, long inLog, String expected)
+  void voteOfTheLatestTermIsRestored(
+      String what,
+      String written,
+      String inTempFile,
+      long recordedTerm,
+      long inLog,
+      String expected)
       throws IOException {
     write(file, written);
-    write(beside, besideIt);
-    TermFile.open(root).write(new Noted(noted, written != null && written.equals("?")));
+    write(tempFile, inTempFile);
+    TermFile.open(root).write(new Noted(recordedTerm, written != null && written.equals("?")));
     if (inLog > 0) {
       Files.write(file.resolveSibling("log_inprogress_0"), LogTailTest.segment(inLog));
     }
@@ -64,13 +69,13 @@ final class VoteFileTest {
     open().restore(true);
 
     assertThat(vote()).isEqualTo(expected.strip());
-    assertThat(TermFile.open(root).read().term()).as("the note, which is void now").isZero();
+    assertThat(TermFile.open(root).read().term()).as("the recorded term is cleared").isZero();
     open().restore(true);
     assertThat(vote()).isEqualTo(expected.strip());
   }
 
   @Test
-  void anEmptyOneThatNobodyHasNotedIsRefused() throws IOException {
+  void emptyVoteFileWithoutARecordedTermIsRejected() throws IOException {
     write(file, "?");
     Files.write(file.resolveSibling("log_inprogress_0"), LogTailTest.segment(4));
 
@@ -80,9 +85,9 @@ final class VoteFileTest {
     assertThat(file).isEmptyFile();
   }
 
-  /** It may have voted since in a later term, of which there is no trace. */
+  /** The member may since have voted in a later term, of which there is no record. */
   @Test
-  void anEmptyOneThatWasOnlyOldWhenItWasNotedIsRefused() throws IOException {
+  void emptyVoteFileThatWasOnlyRecordedAsStaleIsRejected() throws IOException {
     write(file, "?");
     TermFile.open(root).write(new Noted(5, false));
 
@@ -92,7 +97,7 @@ final class VoteFileTest {
   }
 
   @Test
-  void whoHasNeverBeenInTheGroupBeginsAnew() throws IOException {
+  void emptyVoteFileIsDeletedIfTheNodeNeverJoined() throws IOException {
     write(file, "?");
 
     open().restore(false);
@@ -101,7 +106,7 @@ final class VoteFileTest {
   }
 
   @Test
-  void whereMoreIsGoneThanTheVoteNothingIsMade() throws IOException {
+  void missingRaftStateIsNotRecreated() throws IOException {
     TermFile.open(root).write(new Noted(5, true));
 
     open().restore(true);
@@ -111,7 +116,7 @@ final class VoteFileTest {
   }
 
   @Test
-  void anEmptyOneIsNotedAtOnceAndLostWhenItStaysEmpty() throws IOException {
+  void emptyVoteFileIsRecordedImmediatelyAndLostIfItStaysEmpty() throws IOException {
     write(file, "3 a");
     VoteFile votes = open();
     assertThat(votes.isLost(() -> 3)).isFalse();
@@ -144,9 +149,11 @@ final class VoteFileTest {
     assertThat(votes.isLost(() -> 4)).isTrue();
   }
 
-  /** As when it cannot be made, or a candidacy has written its own over it. */
+  /**
+   * The file is stale if its replacement cannot be created, or if a candidacy has overwritten it.
+   */
   @Test
-  void anOldOneIsNotedAndNotLost() throws IOException {
+  void staleVoteFileIsRecordedButNotLost() throws IOException {
     write(file, "3 a");
     VoteFile votes = open();
 
@@ -161,9 +168,9 @@ final class VoteFileTest {
     assertThat(TermFile.open(root).read().term()).isEqualTo(6);
   }
 
-  /** Else it would be believed when the file is empty again. */
+  /** Otherwise the outdated term would be trusted if the vote file became empty again. */
   @Test
-  void whatWasNotedIsVoidOnceThereIsAVoteAgain() throws IOException {
+  void recordedTermIsClearedOnceTheVoteFileIsValid() throws IOException {
     write(file, "?");
     VoteFile votes = open();
     assertThat(votes.isLost(() -> 4)).isFalse();
@@ -180,7 +187,9 @@ final class VoteFileTest {
   }
 
   /**
-   * @param what a term and a name; a question mark for an empty file, null for none
+   * Writes a vote file.
+   *
+   * @param what a term and a name; a question mark for an empty file, null for no file
    */
   private static void write(Path to, String what) throws IOException {
     if (what == null) {
