@@ -20,23 +20,23 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All that a cluster holds, in a file, and a new cluster that begins with it. */
+/** Backing up a cluster to a file, and restoring a new cluster from that file. */
 final class BackupIT {
 
   private static final Duration TTL = Duration.ofMinutes(5);
 
-  @TempDir static Path once;
+  @TempDir static Path sharedRoot;
   private static Path file;
   private static List<Member> members;
-  private static long lastTokenOfTheOldOne;
+  private static long lastTokenOfOldCluster;
   private static long heldToken;
 
   @TempDir Path root;
 
   @BeforeAll
   static void backUp() throws Exception {
-    file = once.resolve("leases.zip");
-    try (StoreCluster old = StoreCluster.start(once.resolve("old"))) {
+    file = sharedRoot.resolve("leases.zip");
+    try (StoreCluster old = StoreCluster.start(sharedRoot.resolve("old"))) {
       members = old.members();
       Client client = new Client(1);
       client.open(old.leader(), TTL);
@@ -47,7 +47,7 @@ final class BackupIT {
 
       assertThat(get(follower.backup(file), LIMIT)).isGreaterThanOrEqualTo(index);
 
-      lastTokenOfTheOldOne = token(client.call(old.leader(), acquire("later", TTL, 3)));
+      lastTokenOfOldCluster = token(client.call(old.leader(), acquire("later", TTL, 3)));
     }
   }
 
@@ -60,7 +60,7 @@ final class BackupIT {
   }
 
   @Test
-  void aNewClusterHoldsWhatTheOldOneHeldAndItsTokensAreGreater() throws Exception {
+  void restoredClusterKeepsTheLeasesAndIssuesGreaterTokens() throws Exception {
     members.forEach(member -> StoreNode.restore(file, config(member.id())));
 
     try (StoreCluster cluster = StoreCluster.start("new", root.resolve("new"), members)) {
@@ -74,7 +74,7 @@ final class BackupIT {
         assertThat(held).allMatch(each -> each.remainingNanos() > TTL.toNanos() * 9 / 10);
       }
       assertThat(token(client.call(leader, acquire("later", TTL, 1))))
-          .isGreaterThan(lastTokenOfTheOldOne);
+          .isGreaterThan(lastTokenOfOldCluster);
       cluster.stopAll();
       cluster.startAll();
       assertThat(client.call(cluster.leader(), acquire("held", TTL, 2)).replies().get(0))
@@ -83,7 +83,7 @@ final class BackupIT {
   }
 
   @Test
-  void onlyMembersThatBeganWithTheSameBackupAreACluster() throws Exception {
+  void membersRestoredFromDifferentBackupsDoNotFormACluster() throws Exception {
     Path other = root.resolve("other.zip");
     StoreConfig alone =
         StoreConfig.of("single", "n1", members.subList(0, 1), root.resolve("single"));
@@ -96,7 +96,7 @@ final class BackupIT {
     StoreNode.restore(other, config("n3"));
 
     try (StoreCluster cluster = StoreCluster.start("new", root.resolve("new"), members)) {
-      await("the members have seen who is different")
+      await("the members report the backup mismatch")
           .atMost(LIMIT)
           .untilAsserted(
               () -> {
@@ -110,9 +110,9 @@ final class BackupIT {
     }
   }
 
-  /** It has forgotten what it has acknowledged since the first time. */
+  /** The second restore discards the entries that the member has acknowledged since the first. */
   @Test
-  void aMemberThatIsRestoredTwiceIsAnother() throws Exception {
+  void memberRestoredTwiceMustBeAddedAgain() throws Exception {
     members.forEach(member -> StoreNode.restore(file, config(member.id())));
     try (StoreCluster cluster = StoreCluster.start("new", root.resolve("new"), members)) {
       Client client = new Client(7);
@@ -126,7 +126,7 @@ final class BackupIT {
 
       StoreNode node = cluster.start(again);
 
-      await("it is no member")
+      await("the node waits to be added")
           .atMost(LIMIT)
           .until(() -> node.status().waitsFor().orElse("").contains("members add " + again));
       get(leader.addMember(cluster.member(again)), LIMIT);
@@ -135,7 +135,7 @@ final class BackupIT {
   }
 
   @Test
-  void aBackupIsNotRestoredIntoTheClusterItCameFrom() {
+  void restoreUnderTheOriginalClusterNameIsRejected() {
     assertThatThrownBy(
             () ->
                 StoreNode.restore(
@@ -146,7 +146,7 @@ final class BackupIT {
   }
 
   @Test
-  void aFolderThatIsInUseIsNotRestoredInto() throws IOException {
+  void restoreIntoANonEmptyDirectoryIsRejected() throws IOException {
     StoreNode.restore(file, config("n1"));
     assertThatThrownBy(() -> StoreNode.restore(file, config("n1")))
         .isInstanceOf(StoreStartException.class)
@@ -154,7 +154,7 @@ final class BackupIT {
   }
 
   @Test
-  void aBackupIsNeverWrittenOver() throws Exception {
+  void existingBackupIsNeverOverwritten() throws Exception {
     byte[] before = Files.readAllBytes(file);
     try (StoreCluster old = StoreCluster.start(root.resolve("another"))) {
       old.leader();
@@ -166,7 +166,7 @@ final class BackupIT {
   }
 
   @Test
-  void aBackupOfWhichABitIsWrongIsRefusedAndLeavesNoNode() throws IOException {
+  void corruptBackupIsRejectedAndLeavesTheTargetEmpty() throws IOException {
     Path undamaged = root.resolve("undamaged");
     StoreNode.restore(file, StoreConfig.of("new", "n1", members, undamaged));
     byte[] whole = Files.readAllBytes(file);
@@ -183,10 +183,10 @@ final class BackupIT {
         refused++;
         assertThat(e).hasMessageNotContaining("null");
         assertThat(folder.resolve("node.properties")).doesNotExist();
-        StoreNode.restore(file, StoreConfig.of("new", "n1", members, folder)); // it is empty again
+        StoreNode.restore(file, StoreConfig.of("new", "n1", members, folder)); // still empty
       }
     }
-    // What is not guarded is what nobody needs, such as the time of an entry.
+    // Only unused bytes, such as the timestamp of a zip entry, have no checksum.
     assertThat(refused).isGreaterThan(whole.length / 97 / 2);
   }
 

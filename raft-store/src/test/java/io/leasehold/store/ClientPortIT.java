@@ -225,7 +225,7 @@ final class ClientPortIT {
   }
 
   @Test
-  void aClientThatStopsReadingIsToldWhyItWasDropped() throws Exception {
+  void clientThatStopsReadingIsDisconnectedWithAReason() throws Exception {
     StoreNode node = cluster.node("n2");
     RawClient stalled = connect("n2", billing, "stalled");
     stalled.ask(watch("x", true));
@@ -251,7 +251,7 @@ final class ClientPortIT {
   }
 
   @Test
-  void aClosingMemberTellsItsClientsAndEndsItsThreads() throws Exception {
+  void closingMemberNotifiesItsClientsAndStopsItsThreads() throws Exception {
     RawClient client;
     try (StoreNode node = SingleNodes.start(single("solo", ClientPortConfig.of(port("solo"))))) {
       client = dial(port("solo"), Optional.empty());

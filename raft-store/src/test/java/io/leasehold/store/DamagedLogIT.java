@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A disk that loses a part of the log after it has had it. */
+/** Corruption of log entries that were already on disk. */
 final class DamagedLogIT {
 
   private static final Duration TTL = Duration.ofMinutes(5);
@@ -35,20 +35,20 @@ final class DamagedLogIT {
   @TempDir Path root;
   private final Client client = new Client(1);
 
-  /** Or it would elect, with a member that lags, a leader that grants again what is held. */
+  /** Otherwise this member and a lagging one could elect a leader that grants held leases again. */
   @Test
-  void aLostSectorIsNotTakenForATornEnd() throws Exception {
-    // Without a handover at the end, whose term would close the segment.
+  void zeroedSectorIsNotMistakenForATornWrite() throws Exception {
+    // Disables the leadership transfer on close, whose new term would close the segment.
     try (StoreCluster cluster =
         StoreCluster.start(root, config -> config.withCloseTimeout(Duration.ZERO))) {
       long last = grantMany(cluster.leader());
-      Path note = cluster.folder("n1").resolve("node.applied");
-      await("the note of the last grant")
+      Path appliedIndexFile = cluster.folder("n1").resolve("node.applied");
+      await("the index of the last grant is saved")
           .atMost(LIMIT)
           .ignoreExceptions()
-          .until(() -> ByteBuffer.wrap(Files.readAllBytes(note)).getLong() >= last);
+          .until(() -> ByteBuffer.wrap(Files.readAllBytes(appliedIndexFile)).getLong() >= last);
       cluster.stop("n1");
-      // After a crash the table has as little on disk.
+      // Simulates a crash before the table was flushed.
       StoreCluster.delete(cluster.folder("n1").resolve("table"));
       loseASector(cluster.folder("n1"));
 
@@ -150,7 +150,7 @@ final class DamagedLogIT {
     long last = grantMany(cluster.leader());
     // Each term has a segment, and Ratis caches only the newest that all members have.
     for (int term = 1; term <= 8; term++) {
-      haveLead(cluster, term % 2 == 0 ? "n1" : "n2");
+      makeLeader(cluster, term % 2 == 0 ? "n1" : "n2");
     }
     return last;
   }
@@ -177,7 +177,7 @@ final class DamagedLogIT {
     return "x".repeat(400) + number;
   }
 
-  private void haveLead(StoreCluster cluster, String id) {
+  private void makeLeader(StoreCluster cluster, String id) {
     await(id + " leads")
         .atMost(LIMIT)
         .ignoreExceptions()
@@ -185,7 +185,7 @@ final class DamagedLogIT {
     client.call(cluster.node(id));
   }
 
-  /** In each segment that has grants there. */
+  /** Zeroes one sector in each segment that is large enough to contain grants. */
   private static void loseASector(Path folder) throws IOException {
     try (Stream<Path> files = Files.walk(folder.resolve("raft"))) {
       for (Path file : files.filter(each -> each.toFile().getName().startsWith("log_")).toList()) {

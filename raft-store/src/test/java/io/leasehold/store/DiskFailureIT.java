@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member whose disk fails leaves the group to the others, and says why. */
+/** A member whose disk fails stops and reports the cause, and the others keep serving. */
 final class DiskFailureIT {
 
   private static final Duration TTL = Duration.ofMinutes(5);
@@ -34,22 +34,22 @@ final class DiskFailureIT {
   private final AtomicLong names = new AtomicLong();
 
   @Test
-  void aLeaderThatCannotWriteItsLogLeavesTheGroup() throws Exception {
+  void leaderThatCannotWriteItsLogStops() throws Exception {
     try (StoreCluster cluster = StoreCluster.start(root)) {
       Client client = new Client(1);
       client.open(cluster.leader(), TTL);
       StoreNode failing = cluster.follower();
       failAtNextSegment(cluster, failing);
 
-      // It begins a segment with its first entry in the term in which it leads.
+      // The new leader starts a segment with the first entry of its term.
       var unused = cluster.leader().transferLeadership(failing.node());
 
-      assertHasLeft(cluster, failing, "start it again");
+      assertHasStopped(cluster, failing, "start it again");
     }
   }
 
   @Test
-  void aFollowerThatCannotWriteItsLogLeavesTheGroup() throws Exception {
+  void followerThatCannotWriteItsLogStops() throws Exception {
     try (StoreCluster cluster = StoreCluster.start(root)) {
       Client client = new Client(1);
       client.open(cluster.leader(), TTL);
@@ -63,18 +63,18 @@ final class DiskFailureIT {
 
       assertThat(get(cluster.leader().transferLeadership(next.node()), LIMIT)).isTrue();
 
-      assertHasLeft(cluster, failing, "start it again");
+      assertHasStopped(cluster, failing, "start it again");
     }
   }
 
   @Test
-  void aLeaderWhoseDiskIsFullLeavesTheGroupAndComesBackWhenThereIsRoom() throws Exception {
+  void leaderWithAFullDiskStopsAndCanRestartOnceSpaceIsFreed() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(root.resolve("n1"));
         StoreCluster cluster = StoreCluster.start(root)) {
       cluster.leader();
       assertThat(get(cluster.node("n2").transferLeadership("n1"), LIMIT)).isTrue();
       StoreNode full = cluster.node("n1");
-      await("a warning while there is room")
+      await("a warning before the disk is full")
           .until(
               () ->
                   full.status()
@@ -84,10 +84,10 @@ final class DiskFailureIT {
       Path ballast = disk.folder().resolve("ballast");
       fill(ballast);
 
-      // What was allocated to the open segment before can still be written.
+      // The space preallocated for the open segment is still writable.
       Client client = new Client(1);
       client.open(cluster.node("n2"), TTL);
-      await("the disk is noticed")
+      await("the full disk is detected")
           .atMost(LIMIT.multipliedBy(2))
           .until(
               () -> {
@@ -99,10 +99,10 @@ final class DiskFailureIT {
                 return full.status().failure().isPresent();
               });
 
-      assertHasLeft(cluster, full, "this member cannot");
+      assertHasStopped(cluster, full, "this member cannot");
       assertThat(full.status().failure().orElseThrow())
           .contains("is full; free some space and start this node again");
-      assertThat(full.status().warning()).as("how much room there was before").isEmpty();
+      assertThat(full.status().warning()).as("the earlier low-space warning").isEmpty();
       cluster.stop("n1");
       assertThatThrownBy(() -> cluster.start("n1"))
           .isInstanceOf(StoreStartException.class)
@@ -113,9 +113,9 @@ final class DiskFailureIT {
     }
   }
 
-  /** Ratis then has an empty file in the place of the vote. */
+  /** On a full disk, Ratis leaves an empty vote file. */
   @Test
-  void aMemberThatCannotWriteItsVoteLeavesTheGroupAndComesBackWhenThereIsRoom() throws Exception {
+  void memberThatCannotWriteItsVoteStopsAndCanRestartOnceSpaceIsFreed() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(root.resolve("n1"));
         StoreCluster cluster = StoreCluster.start(root)) {
       long opened = new Client(1).open(cluster.leader(), TTL).index();
@@ -128,16 +128,16 @@ final class DiskFailureIT {
           .atMost(LIMIT.multipliedBy(2))
           .until(
               () -> {
-                // What has been deleted since is room again.
+                // Fills any space that deleted files have freed meanwhile.
                 ballast.add(disk.folder().resolve("ballast-" + ballast.size()));
                 fill(ballast.get(ballast.size() - 1));
-                // It votes in the term in which this one is to lead.
+                // The transfer starts a new term, in which n1 has to vote.
                 String next = ballast.size() % 2 == 1 ? "n3" : "n2";
                 get(cluster.node("n2").transferLeadership(next), LIMIT);
                 return full.status().failure().isPresent();
               });
 
-      assertHasLeft(cluster, full, "this member cannot"); // Its table may come first.
+      assertHasStopped(cluster, full, "this member cannot"); // A table write may fail first.
       cluster.stop("n1");
       long term = full.status().term();
       for (Path each : ballast) {
@@ -149,9 +149,9 @@ final class DiskFailureIT {
     }
   }
 
-  /** Ratis would let who has asked for it wait. */
+  /** Ratis alone would leave the caller waiting. */
   @Test
-  void aSnapshotThatFailsIsAnsweredAtOnceAndWatchersAreTold() throws Exception {
+  void snapshotFailureIsReportedImmediatelyToTheCallerAndWatchers() throws Exception {
     try (StoreCluster cluster = StoreCluster.start(root)) {
       StoreNode failing = cluster.follower();
       long opened = new Client(1).open(cluster.leader(), TTL).index();
@@ -160,8 +160,8 @@ final class DiskFailureIT {
       try (Stream<Path> all = Files.walk(cluster.folder(failing.node()))) {
         snapshots = all.filter(path -> path.endsWith("sm")).findFirst().orElseThrow();
       }
-      CompletableFuture<String> told = new CompletableFuture<>();
-      failing.watch(new UntilStopped(told));
+      CompletableFuture<String> stopReason = new CompletableFuture<>();
+      failing.watch(new UntilStopped(stopReason));
       Files.delete(snapshots);
       Files.writeString(snapshots, "not a folder");
 
@@ -170,11 +170,11 @@ final class DiskFailureIT {
           .isInstanceOf(ProposeException.class)
           .hasMessageContaining("this member cannot take a snapshot");
 
-      assertThat(get(told, LIMIT)).contains("this member cannot take a snapshot");
-      CompletableFuture<String> toldLater = new CompletableFuture<>();
-      failing.watch(new UntilStopped(toldLater));
-      assertThat(toldLater).isDone();
-      assertHasLeft(cluster, failing, "this member cannot take a snapshot");
+      assertThat(get(stopReason, LIMIT)).contains("this member cannot take a snapshot");
+      CompletableFuture<String> lateStopReason = new CompletableFuture<>();
+      failing.watch(new UntilStopped(lateStopReason));
+      assertThat(lateStopReason).isDone();
+      assertHasStopped(cluster, failing, "this member cannot take a snapshot");
     }
   }
 
@@ -192,7 +192,7 @@ final class DiskFailureIT {
     }
   }
 
-  private static void assertHasLeft(StoreCluster cluster, StoreNode failed, String why) {
+  private static void assertHasStopped(StoreCluster cluster, StoreNode failed, String why) {
     await(failed.node() + " has failed")
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(5))
@@ -205,7 +205,7 @@ final class DiskFailureIT {
         .isInstanceOfSatisfying(
             ProposeException.class, e -> assertThat(e.certainlyNotApplied()).isTrue())
         .hasMessageContaining(why);
-    await("the others have a leader of their own")
+    await("the remaining members have a leader")
         .atMost(LIMIT)
         .until(
             () ->
@@ -225,7 +225,7 @@ final class DiskFailureIT {
     }
   }
 
-  /** Takes the names of its next segments, so that their files cannot be made. */
+  /** Creates directories named like the node's next segments, so that creating those fails. */
   private static void failAtNextSegment(StoreCluster cluster, StoreNode node) throws IOException {
     cluster.awaitSameIndex(node, cluster.leader());
     Path current;
@@ -238,7 +238,7 @@ final class DiskFailureIT {
     }
   }
 
-  /** A disk that is soon full. */
+  /** A small tmpfs mount that a test can fill. */
   private record SmallDisk(Path folder) implements AutoCloseable {
 
     static SmallDisk mount(Path folder) throws Exception {

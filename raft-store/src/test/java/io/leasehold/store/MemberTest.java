@@ -8,11 +8,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What can be a member. */
+/** Parsing and validation of member ids and addresses. */
 final class MemberTest {
 
   @Test
-  void itIsReadAsItIsWritten() {
+  void parsingPreservesTheAddress() {
     assertThat(Member.parse("n1=host.example:7101").address()).isEqualTo("host.example:7101");
     assertThat(Member.parse("n1=[::1]:7101").address()).isEqualTo("[::1]:7101");
   }
@@ -20,7 +20,7 @@ final class MemberTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"n1=a\nb:7101", "n1=a b:7101", "n1=\u001b[2J:7101", "a\nb=host:7101", "n1\u0000"})
-  void whatCouldNotBeLoggedIsRefusedInASentenceThatCan(String text) {
+  void unsafeCharactersAreRejectedWithAPrintableMessage(String text) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Member.parse(text))
         .satisfies(e -> assertThat(e.getMessage()).doesNotContainPattern("\\p{Cntrl}"));

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Members that come, go, and come back with nothing. */
+/** Adding, removing and replacing members, including those that lost their data directories. */
 @Execution(ExecutionMode.CONCURRENT)
 final class MembershipIT {
 
@@ -52,7 +52,7 @@ final class MembershipIT {
   }
 
   private static void awaitWaiting(StoreNode node, String why) {
-    await(node.node() + " says that it waits")
+    await(node.node() + " reports that it is waiting")
         .atMost(StoreCluster.LIMIT)
         .untilAsserted(() -> assertThat(node.status().waitsFor()).get().asString().contains(why));
   }
@@ -67,7 +67,7 @@ final class MembershipIT {
   }
 
   @Test
-  void memberWithAWipedFolderServesNothingUntilItIsAdded() throws Exception {
+  void wipedMemberRejectsRequestsUntilItIsAdded() throws Exception {
     StoreNode leader = cluster.leader();
     String id = cluster.follower().node();
     cluster.stop(id);
@@ -84,13 +84,13 @@ final class MembershipIT {
     change(leader.addMember(cluster.member(id)));
 
     assertHeldOn(wiped);
-    await("it has seen that itself")
+    await("the node knows that it was added")
         .atMost(StoreCluster.LIMIT)
         .until(() -> wiped.status().waitsFor().isEmpty());
   }
 
   @Test
-  void memberWithAWipedFolderMayBeRestartedWhileItWaits() throws Exception {
+  void wipedMemberCanRestartWhileWaitingToBeAdded() throws Exception {
     StoreNode leader = cluster.leader();
     String id = cluster.follower().node();
     cluster.stop(id);
@@ -106,9 +106,9 @@ final class MembershipIT {
     assertHeldOn(again);
   }
 
-  /** Its process was killed after the log had it as a member, and before its folder said so. */
+  /** Simulates a kill after the addition was logged, but before node.properties was updated. */
   @Test
-  void memberThatOnlyItsLogNamesIsOne() throws Exception {
+  void memberWhoseAdditionIsOnlyInItsLogServesAfterARestart() throws Exception {
     StoreNode leader = cluster.leader();
     String id = cluster.follower().node();
     cluster.stop(id);
@@ -124,7 +124,7 @@ final class MembershipIT {
     StoreNode again = cluster.start(id);
 
     assertHeldOn(again);
-    await("it has looked at its log")
+    await("the node finds its membership in its log")
         .atMost(StoreCluster.LIMIT)
         .until(() -> again.status().waitsFor().isEmpty());
     assertThat(StoreCluster.propose(again, client.batch()).status())
@@ -145,9 +145,9 @@ final class MembershipIT {
         .hasMessageContaining(member.id() + " is already a member at " + member.address());
   }
 
-  /** It would be listed as one that votes, and then hear that it was taken out. */
+  /** Otherwise the node would be listed as a voter, and then learn that it was removed. */
   @Test
-  void folderOfAMemberThatWasTakenOutIsNotTakenInAgain() throws Exception {
+  void removedMemberCannotBeAddedWithItsOldDirectory() throws Exception {
     StoreNode leader = cluster.leader();
     String id = cluster.follower().node();
     cluster.stop(id);
@@ -163,9 +163,9 @@ final class MembershipIT {
     assertThat(leader.status().members()).hasSize(2);
   }
 
-  /** Its folder says that it is one, and nobody tells it otherwise before it asks. */
+  /** The node's data directory still lists it as a member, until the node contacts its peers. */
   @Test
-  void memberThatWasTakenOutWhileItWasAwayIsServedNothing() throws Exception {
+  void memberRemovedWhileDownCommitsNothingAndStops() throws Exception {
     String id = cluster.follower().node();
     cluster.stop(id);
     change(cluster.leader().removeMember(id));
@@ -174,7 +174,7 @@ final class MembershipIT {
 
     Batch opening = new Client(2).batch(new Command.OpenSession(id, TTL.toNanos()));
     AtomicInteger attempts = new AtomicInteger();
-    await("it finds out")
+    await("the node learns of its removal")
         .atMost(StoreCluster.LIMIT)
         .pollInterval(Duration.ofMillis(20))
         .until(
@@ -186,17 +186,17 @@ final class MembershipIT {
     assertThat(former.status().failure())
         .hasValueSatisfying(
             why -> assertThat(why).contains("was removed from its cluster").contains("add it"));
-    assertThat(former.status().dismissed()).as("another start does not help").isTrue();
+    assertThat(former.status().dismissed()).as("the removal is permanent").isTrue();
   }
 
-  /** It has forgotten what it has acknowledged together with the one that is away. */
+  /** The wiped member has lost the entries that it committed together with the stopped member. */
   @Test
-  void wipedMemberAndOneThatIsBehindDecideNothing() throws Exception {
+  void wipedMemberAndLaggingMemberCannotElectALeader() throws Exception {
     String behind = cluster.follower().node();
     cluster.stop(behind);
     client.call(cluster.leader(), StoreCluster.acquire("later", TTL, 2));
     String wiped = cluster.follower().node();
-    String away = cluster.leader().node();
+    String stopped = cluster.leader().node();
     cluster.stopAll();
     StoreCluster.delete(cluster.folder(wiped));
 
@@ -208,11 +208,11 @@ final class MembershipIT {
         .during(Duration.ofSeconds(2))
         .atMost(StoreCluster.LIMIT)
         .until(() -> late.status().leader().isEmpty());
-    cluster.start(away);
-    await("the two that have not forgotten elect one")
+    cluster.start(stopped);
+    await("the two intact members elect a leader")
         .atMost(StoreCluster.LIMIT)
         .until(() -> late.status().leader().isPresent());
-    await("the lease granted without it is there")
+    await("the lagging member has the lease that it missed")
         .atMost(StoreCluster.LIMIT)
         .untilAsserted(
             () ->
@@ -223,7 +223,7 @@ final class MembershipIT {
                             .leases())
                     .extracting(each -> each.lease().name())
                     .containsExactly("held", "later"));
-    // The leader now calls the wiped node's address, in the name of its predecessor.
+    // The leader now sends requests for the former member to the wiped node's address.
     await()
         .during(Duration.ofSeconds(2))
         .atMost(StoreCluster.LIMIT)
@@ -231,11 +231,11 @@ final class MembershipIT {
             () -> assertThat(empty.status().term()).as("the wiped node's term").isZero());
   }
 
-  /** Though it has the address of the one that it was, and is sent what that one is to have. */
+  /** The wiped node has its predecessor's address, and so receives the entries meant for it. */
   @Test
-  void wipedMemberDoesNotAcknowledgeForTheOneThatItWas() throws Exception {
-    String away = cluster.follower().node();
-    cluster.stop(away);
+  void wipedMemberDoesNotAcknowledgeEntriesForItsPredecessor() throws Exception {
+    String stopped = cluster.follower().node();
+    cluster.stop(stopped);
     String wiped = cluster.follower().node();
     StoreNode leader = cluster.leader();
     cluster.stop(wiped);
@@ -249,14 +249,14 @@ final class MembershipIT {
                     leader.propose(client.batch(StoreCluster.acquire("free", TTL, 9)), 0),
                     Duration.ofSeconds(3)))
         .isInstanceOfAny(ExecutionException.class, TimeoutException.class);
-    await("the leader hears of no majority")
+    await("the leader loses its quorum")
         .atMost(StoreCluster.LIMIT)
         .until(() -> leader.status().role() != StoreStatus.Role.LEADER);
   }
 
-  /** The others were started with a list that has it elsewhere, and are so again. */
+  /** The other members start and restart with a member list that has the old address. */
   @Test
-  void memberThatComesBackAtAnotherAddressIsFoundThereThoughListsAreOld() throws Exception {
+  void memberReplacedAtANewAddressIsFoundDespiteOutdatedLists() throws Exception {
     String id = cluster.follower().node();
     cluster.stop(id);
     StoreCluster.delete(cluster.folder(id));
@@ -271,13 +271,13 @@ final class MembershipIT {
       for (String other : others) {
         cluster.stop(other);
         StoreNode again = cluster.start(other);
-        await("it knows, or hears from those that decided it")
+        await("the restarted member knows the new address")
             .atMost(StoreCluster.LIMIT)
             .untilAsserted(() -> assertThat(again.status().members()).contains(moved));
       }
       cluster.stop(others.get(0));
 
-      await("it is needed for a majority, and found")
+      await("the moved member completes the quorum")
           .atMost(StoreCluster.LIMIT)
           .until(
               () ->
@@ -288,7 +288,7 @@ final class MembershipIT {
   }
 
   @Test
-  void memberThatRunsIsNotReplaced() throws Exception {
+  void runningMemberIsNotReplaced() throws Exception {
     StoreNode present = cluster.follower();
     String id = present.node();
     Member second = FreeMembers.named(id);
@@ -306,7 +306,7 @@ final class MembershipIT {
   }
 
   @Test
-  void threeBecomeFiveAndThreeAgain() throws Exception {
+  void clusterGrowsFromThreeMembersToFiveAndShrinksAgain() throws Exception {
     List<Member> five = new ArrayList<>(cluster.members());
     five.addAll(List.of(FreeMembers.named("n4"), FreeMembers.named("n5")));
     List<StoreNode> more = new ArrayList<>();
@@ -318,7 +318,7 @@ final class MembershipIT {
         change(cluster.follower().addMember(member));
         assertHeldOn(node);
       }
-      await("all have heard of all")
+      await("every node lists five members")
           .atMost(StoreCluster.LIMIT)
           .until(
               () ->
@@ -327,7 +327,7 @@ final class MembershipIT {
       for (String leaves : List.of("n1", "n2")) {
         change(more.get(0).removeMember(leaves));
         StoreNode gone = cluster.node(leaves);
-        await(leaves + " says that it is no member any more")
+        await(leaves + " reports its removal")
             .atMost(StoreCluster.LIMIT)
             .until(() -> gone.status().failure().orElse("").contains("was removed"));
         cluster.stop(leaves);
@@ -343,7 +343,7 @@ final class MembershipIT {
   }
 
   @Test
-  void oneBecomesTwoAndOneAgain(@TempDir Path apart) throws Exception {
+  void clusterGrowsFromOneMemberToTwoAndShrinksAgain(@TempDir Path apart) throws Exception {
     List<Member> three = FreeMembers.three();
     StoreConfig alone = StoreConfig.of("single", "n1", three.subList(0, 1), apart.resolve("n1"));
     try (StoreNode first = StoreNode.start(alone)) {
@@ -367,7 +367,7 @@ final class MembershipIT {
     }
   }
 
-  /** A fourth node, which the others do not know of yet. */
+  /** Returns the configuration of a fourth node that has not been added yet. */
   private StoreConfig fourth() {
     List<Member> four = new ArrayList<>(cluster.members());
     four.add(FreeMembers.named("n4"));
@@ -375,9 +375,9 @@ final class MembershipIT {
   }
 
   /**
-   * Changes a byte of each table file in the newest snapshot of a node, as a disk may.
+   * Flips a bit in each SST file of a node's newest snapshot.
    *
-   * @param andTable whether also in the table, which has the same files at first
+   * @param andTable whether to also corrupt the live table, which initially shares these files
    */
   private void damageSnapshot(StoreNode node, boolean andTable) throws Exception {
     StoreCluster.get(node.snapshot(), StoreCluster.LIMIT);
@@ -397,7 +397,7 @@ final class MembershipIT {
   }
 
   @Test
-  void newcomerIsSentNoSnapshotThatTheLeadersDiskHasDamaged() throws Exception {
+  void corruptSnapshotIsNotSentToANewMember() throws Exception {
     damageSnapshot(cluster.leader(), false);
     StoreConfig config = fourth();
     try (StoreNode newcomer = StoreNode.start(config)) {
@@ -408,9 +408,9 @@ final class MembershipIT {
     }
   }
 
-  /** The leader finds it when it is to send it, and another one leads from then on. */
+  /** The leader detects the corruption before it sends the snapshot, and transfers leadership. */
   @Test
-  void newcomerIsLetInThoughTheLeadersTableIsDamaged() throws Exception {
+  void memberIsAddedEvenIfTheLeadersTableIsCorrupt() throws Exception {
     StoreNode former = cluster.leader();
     damageSnapshot(former, true);
     StoreConfig config = fourth();
@@ -429,33 +429,33 @@ final class MembershipIT {
   }
 
   @Test
-  void listenerServesUntilItIsTakenOut() throws Exception {
+  void listenerServesUntilItIsRemoved() throws Exception {
     StoreConfig fourth = fourth().asListener();
     try (StoreNode listener = StoreNode.start(fourth)) {
       change(cluster.follower().addMember(fourth.self()));
       assertHeldOn(listener);
       assertThat(listener.status().role()).isEqualTo(StoreStatus.Role.LISTENER);
-      await("the others have heard of it")
+      await("the leader lists the listener")
           .atMost(StoreCluster.LIMIT)
           .until(() -> cluster.leader().status().listeners().equals(List.of("n4")));
       assertThat(StoreCluster.propose(listener, client.batch()).status())
           .isEqualTo(BatchReply.Status.APPLIED);
 
       change(cluster.leader().removeMember("n4"));
-      await("it hears that it was taken out")
+      await("the listener reports its removal")
           .atMost(CHANGE_LIMIT)
           .until(() -> listener.status().failure().orElse("").contains("was removed"));
     }
   }
 
   @Test
-  void listenerIsNoneOfAMajority() throws Exception {
+  void listenerDoesNotCountTowardsAQuorum() throws Exception {
     StoreConfig fourth = fourth().asListener();
     try (StoreNode listener = StoreNode.start(fourth)) {
       change(cluster.follower().addMember(fourth.self()));
       cluster.stop(cluster.follower().node());
       cluster.stop(cluster.follower().node());
-      await("one of three voters leads nobody")
+      await("the remaining voter has no leader")
           .atMost(StoreCluster.LIMIT)
           .until(() -> cluster.nodes().get(0).status().leader().isEmpty());
       assertThat(listener.status().role()).isEqualTo(StoreStatus.Role.LISTENER);
@@ -463,7 +463,7 @@ final class MembershipIT {
   }
 
   @Test
-  void changesThatCannotEndWellAreRefused() throws Exception {
+  void invalidOrUnsafeMembershipChangesAreRejected() throws Exception {
     Member nobody = FreeMembers.named("n9");
 
     assertThatThrownBy(() -> change(cluster.leader().addMember(nobody)))

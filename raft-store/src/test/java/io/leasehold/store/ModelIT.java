@@ -26,23 +26,23 @@ final class ModelIT {
   @TempDir Path folder;
 
   @Test
-  void noOrderOfEventsBreaksARuleAndEverySeededErrorIsCaught() throws Exception {
+  void modelsSatisfyTheirInvariantsAndEverySeededErrorIsCaught() throws Exception {
     boolean canCheck = isInstalled("spin") && isInstalled("gcc");
     if (!canCheck) {
       LOG.warn(NOT_CHECKED);
     }
     assumeTrue(canCheck, NOT_CHECKED);
 
-    Path said = folder.resolve("said.txt");
+    Path output = folder.resolve("said.txt");
     ProcessBuilder command =
         new ProcessBuilder("bash", "src/test/model/run-model.sh")
             .redirectErrorStream(true)
-            .redirectOutput(said.toFile());
+            .redirectOutput(output.toFile());
     command.environment().put("TMPDIR", folder.toString());
     boolean ended = endsInTime(command.start());
 
     assertThat(ended).as("ended within %d minutes", LIMIT_MINUTES).isTrue();
-    assertThat(Files.readAllLines(said))
+    assertThat(Files.readAllLines(output))
         .anyMatch(line -> line.startsWith("lease: ") && line.contains("states, no error"))
         .anyMatch(line -> line.startsWith("sessions: ") && line.contains("states, no error"))
         .allMatch(line -> line.contains("states, no error") || line.endsWith(": caught"));

@@ -28,10 +28,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Data written by earlier releases still opens. {@link #leave} produced the fixtures: {@code
+ * Data written by earlier releases still opens. {@link #writeNode} produced the fixtures: {@code
  * node-folder-1.zip} at 2b73c7e, {@code node-folder-2.zip} and {@code backup-1.zip} at b6c38a8.
- * {@link #leaveCluster} produced {@code cluster-9e6e8d9.zip} and {@code backup-9e6e8d9.zip}, and
- * {@link #leaveMovedCluster} the two of f9b15d6. Never change a fixture; add one for each new
+ * {@link #writeCluster} produced {@code cluster-9e6e8d9.zip} and {@code backup-9e6e8d9.zip}, and
+ * {@link #writeMovedCluster} the two of f9b15d6. Never change a fixture; add one for each new
  * format.
  */
 final class OldFolderIT {
@@ -46,8 +46,8 @@ final class OldFolderIT {
     return StoreConfig.of("fixture", "n1", FreeMembers.three().subList(0, 1), folder);
   }
 
-  /** Leaves a folder of a node that has run: some of it in a snapshot, some in the log alone. */
-  static void leave(Path folder) throws Exception {
+  /** Writes a data directory with some leases in a snapshot and others only in the log. */
+  static void writeNode(Path folder) throws Exception {
     try (StoreNode node = StoreNode.start(config(folder))) {
       HOLDER.open(node, TTL);
       WAITER.open(node, TTL);
@@ -63,17 +63,17 @@ final class OldFolderIT {
   }
 
   /**
-   * Leaves the data directories of a three-member cluster and a backup. Values and combined entries
+   * Writes the data directories of a three-member cluster and a backup. Values and combined entries
    * are in the snapshot and after it. The fixture has n1 and n2 only.
    */
-  static void leaveCluster(Path root, Path backup) throws Exception {
+  static void writeCluster(Path root, Path backup) throws Exception {
     try (StoreCluster cluster = StoreCluster.start("fixture", root, FreeMembers.three())) {
       fill(cluster, backup);
     }
   }
 
-  /** Like {@link #leaveCluster}, after growing from one member and moving to new addresses. */
-  static void leaveMovedCluster(Path root, Path backup) throws Exception {
+  /** Like {@link #writeCluster}, after growing from one member and moving to new addresses. */
+  static void writeMovedCluster(Path root, Path backup) throws Exception {
     List<Member> first = FreeMembers.three();
     try (StoreNode n1 =
             StoreNode.start(
@@ -136,7 +136,7 @@ final class OldFolderIT {
 
   @ParameterizedTest(name = "format {0}")
   @ValueSource(ints = {1, 2})
-  void isReadByThisVersion(int format) throws Exception {
+  void oldDataDirectoryIsReadByThisVersion(int format) throws Exception {
     Path folder = root.resolve("n1");
     unpack("node-folder-" + format + ".zip", folder);
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One procedure after another, with a lease held throughout. */
+/** Sequences of operational procedures, with a lease held throughout. */
 @Execution(ExecutionMode.CONCURRENT)
 final class ProcedureSequencesIT {
 

@@ -64,26 +64,26 @@ final class ShortenedLogIT {
   }
 
   @Test
-  void openSegmentIsDeletedWhileAClosedOneRemains() throws IOException {
+  void deletedOpenSegmentFailsTheStart() throws IOException {
     Files.delete(data.find(OPEN_SEGMENT));
     assertRejected();
   }
 
   @Test
-  void onlyTheSnapshotRemains() throws IOException {
+  void snapshotWithoutItsLogFailsTheStart() throws IOException {
     Files.delete(data.find(OPEN_SEGMENT));
     Files.delete(data.find("log_0-.*"));
     assertRejected();
   }
 
   @Test
-  void segmentAfterTheSnapshotIsDeleted() throws IOException {
+  void deletedSegmentAfterTheSnapshotFailsTheStart() throws IOException {
     Files.delete(data.find("log_0-.*"));
     assertRejected();
   }
 
   @Test
-  void lastEntryIsCutShort() throws IOException {
+  void truncatedLastEntryFailsTheStart() throws IOException {
     byte[] segment = Files.readAllBytes(data.find(OPEN_SEGMENT));
     Files.write(data.find(OPEN_SEGMENT), Arrays.copyOf(segment, segment.length - 10));
     assertRejected();

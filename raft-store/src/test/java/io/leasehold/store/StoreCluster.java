@@ -24,13 +24,16 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** Three nodes in this JVM, on loopback, each with a folder under one root. */
+/**
+ * A cluster in this JVM on loopback, by default of three nodes. Their data directories share a
+ * root.
+ */
 final class StoreCluster implements AutoCloseable {
 
   static final Duration LIMIT = Duration.ofSeconds(30);
 
-  // Threads of Ratis end by an exception when a log is closed under them. That is no failure of
-  // whoever waits in this JVM meanwhile, for whatever it is.
+  // Ratis threads die with an exception when their log is closed. That must not fail an unrelated
+  // wait in this JVM.
   static {
     Awaitility.doNotCatchUncaughtExceptionsByDefault();
   }
@@ -85,7 +88,7 @@ final class StoreCluster implements AutoCloseable {
     return members.stream().filter(each -> each.id().equals(id)).findFirst().orElseThrow();
   }
 
-  /** Deletes a folder and all that is in it. */
+  /** Deletes a directory recursively. */
   static void delete(Path folder) throws IOException {
     try (Stream<Path> all = Files.walk(folder)) {
       for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
@@ -123,7 +126,7 @@ final class StoreCluster implements AutoCloseable {
     }
   }
 
-  /** All at once, as a crowd that leaves by one door takes long. */
+  /** Stops all nodes in parallel, which is faster than stopping them in turn. */
   void stopAll() {
     CompletableFuture.allOf(
             running.values().stream()
@@ -140,12 +143,12 @@ final class StoreCluster implements AutoCloseable {
   StoreNode node(String id) {
     StoreNode node = running.get(id);
     if (node == null) {
-      throw new IllegalStateException(id + " does not run");
+      throw new IllegalStateException(id + " is not running");
     }
     return node;
   }
 
-  /** Waits until the running nodes agree on a leader that runs. */
+  /** Waits until the running nodes agree on a running leader. */
   StoreNode leader() {
     return await("the nodes agree on a leader")
         .atMost(LIMIT)
@@ -170,7 +173,7 @@ final class StoreCluster implements AutoCloseable {
         .orElseThrow();
   }
 
-  /** Waits until a node has applied what another one has. */
+  /** Waits until one node has reached the current applied index of another. */
   void awaitSameIndex(StoreNode behind, StoreNode ahead) {
     long index = ahead.status().appliedIndex();
     await(behind.node() + " has caught up to index " + index)
@@ -179,7 +182,7 @@ final class StoreCluster implements AutoCloseable {
         .until(() -> behind.status().appliedIndex() >= index);
   }
 
-  /** Hands a batch over, again and again, until it has a reply; for no longer than twice LIMIT. */
+  /** Proposes a batch and retries until it gets a reply, for at most twice {@link #LIMIT}. */
   static BatchReply propose(StoreNode node, Batch batch) {
     long start = System.nanoTime();
     for (int attempt = 0; System.nanoTime() - start < 2 * LIMIT.toNanos(); attempt++) {
@@ -196,7 +199,7 @@ final class StoreCluster implements AutoCloseable {
     throw new AssertionError("no reply within " + LIMIT.multipliedBy(2));
   }
 
-  /** Hands a batch over once; empty if that brings no reply within a second. */
+  /** Proposes a batch once. Returns empty if that fails or takes more than a second. */
   static Optional<BatchReply> attempt(StoreNode node, Batch batch, int attempt) {
     try {
       return Optional.of(get(node.propose(batch, attempt), Duration.ofSeconds(1)));
@@ -205,7 +208,6 @@ final class StoreCluster implements AutoCloseable {
     }
   }
 
-  /** Returns the result of a stage that has to come within a time. */
   static <T> T get(CompletionStage<T> stage, Duration limit)
       throws ExecutionException, TimeoutException {
     try {
@@ -216,7 +218,7 @@ final class StoreCluster implements AutoCloseable {
     }
   }
 
-  /** A node's part of the protocol: one session, numbered batches. */
+  /** A minimal protocol client: one session that numbers its batches. */
   static final class Client {
     private final SessionId session;
     private long sequence;

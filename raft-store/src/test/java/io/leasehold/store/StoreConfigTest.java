@@ -23,7 +23,7 @@ final class StoreConfigTest {
   private static final Member N2 = new Member("n2", "127.0.0.1", 7002);
 
   @Test
-  void listensOnTheAddressOfItsOwnMemberUnlessTold() {
+  void bindHostDefaultsToTheMembersOwnHost() {
     StoreConfig config = StoreConfig.of("c", "n2", List.of(N1, N2), FOLDER);
 
     assertThat(config.self()).isEqualTo(N2);
@@ -33,7 +33,7 @@ final class StoreConfigTest {
 
   @ParameterizedTest
   @MethodSource("refusals")
-  void saysWhatIsWrong(ThrowingCallable configuring, String message) {
+  void invalidConfigurationIsRejectedWithTheCause(ThrowingCallable configuring, String message) {
     assertThatThrownBy(configuring)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(message);
@@ -42,7 +42,7 @@ final class StoreConfigTest {
   static Stream<Arguments> refusals() {
     return Stream.of(
         refusal(
-            "a stranger",
+            "a node that is not a member",
             () -> StoreConfig.of("c", "n3", List.of(N1, N2), FOLDER),
             "nodeId must be one of the members [n1, n2]: n3"),
         refusal(
@@ -82,23 +82,23 @@ final class StoreConfigTest {
                 StoreConfig.of("c", "n1", List.of(N1, new Member("n2", "127.0.0.1", 7001)), FOLDER),
             "member address given twice: 127.0.0.1:7001"),
         refusal(
-            "a cluster that is no name",
+            "an invalid cluster name",
             () -> StoreConfig.of("a/b", "n1", List.of(N1), FOLDER),
             "cluster must be"),
         refusal(
-            "timeouts the wrong way round",
+            "a minimum timeout above the maximum",
             () -> valid().withElectionTimeout(Duration.ofMillis(300), Duration.ofMillis(200)),
             "electionTimeoutMax must be from 300 ms"),
         refusal(
-            "a timeout that no network keeps",
+            "an election timeout that is too short",
             () -> valid().withElectionTimeout(Duration.ofMillis(1), Duration.ofMillis(200)),
             "electionTimeoutMin must be from 50 ms"),
         refusal(
-            "a read that cannot wait",
+            "a zero read timeout",
             () -> valid().withReadTimeout(Duration.ZERO),
             "readTimeout must be"),
         refusal(
-            "closing that takes hours",
+            "a close timeout that is too long",
             () -> valid().withCloseTimeout(Duration.ofHours(2)),
             "closeTimeout must be"),
         refusal(
@@ -108,7 +108,7 @@ final class StoreConfigTest {
         refusal("no address to listen on", () -> valid().withBindHost(" "), "bindHost"));
   }
 
-  @SuppressWarnings({"NullAway", "TypeParameterUnusedInFormals"}) // null against the contract
+  @SuppressWarnings({"NullAway", "TypeParameterUnusedInFormals"}) // deliberately passes null
   private static <T> T absent() {
     return null;
   }

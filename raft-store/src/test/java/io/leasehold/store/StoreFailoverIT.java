@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What remains when nodes of a cluster go and come back. */
+/** Cluster state across leader changes, restarts and the loss of members. */
 @Execution(ExecutionMode.CONCURRENT)
 final class StoreFailoverIT {
 
@@ -34,7 +34,7 @@ final class StoreFailoverIT {
   @TempDir Path root;
 
   @Test
-  void leaseTimeGoesOnUnderTheNextLeaderWithoutTheTimeBetween() {
+  void leaseTimeContinuesAfterAFailoverAndExcludesTheElection() {
     try (StoreCluster cluster = StoreCluster.start(root)) {
       StoreNode first = cluster.leader();
       Client client = new Client(1);
@@ -56,8 +56,8 @@ final class StoreFailoverIT {
   }
 
   @Test
-  void allComeBackWithEverythingAndRepeatTheLastReply() throws Exception {
-    // Snapshots so often that the restart begins from one (cases.md, 111).
+  void fullRestartKeepsLeasesAndStoredReplies() throws Exception {
+    // Frequent snapshots make the restart begin from one (cases.md, 111).
     try (StoreCluster cluster =
         StoreCluster.start(root, config -> config.withSnapshotLogBytes(4_096))) {
       Client client = new Client(1);
@@ -86,32 +86,34 @@ final class StoreFailoverIT {
   }
 
   @Test
-  void aMemberThatWasAwayForLongComesBackBySnapshot() throws Exception {
+  void memberBehindThePurgedLogCatchesUpFromASnapshot() throws Exception {
     try (StoreCluster cluster =
         StoreCluster.start(root, config -> config.withSnapshotLogBytes(4_096))) {
       Client client = new Client(1);
       client.open(cluster.leader(), TTL);
-      StoreNode away = cluster.follower();
-      cluster.awaitSameIndex(away, cluster.leader());
+      StoreNode stopped = cluster.follower();
+      cluster.awaitSameIndex(stopped, cluster.leader());
 
-      cluster.stop(away.node());
+      cluster.stop(stopped.node());
       fillAndDropTheLog(cluster, client);
       List<StoreNode> others = cluster.nodes();
-      cluster.stopAll(); // or the snapshot may be there before the watcher
-      StoreNode back = cluster.start(away.node());
+      cluster.stopAll(); // otherwise the snapshot may arrive before the watcher is registered
+      StoreNode back = cluster.start(stopped.node());
       List<Long> replaced = new CopyOnWriteArrayList<>();
       back.watch(new Replacements(replaced));
       others.forEach(other -> cluster.start(other.node()));
       client.call(cluster.leader());
       cluster.awaitSameIndex(back, cluster.leader());
 
-      await("its watchers are told").atMost(LIMIT).until(() -> !replaced.isEmpty());
-      assertThat(replaced).as("the leader's log does not begin where its own ends").hasSize(1);
+      await("the watcher is notified of the snapshot")
+          .atMost(LIMIT)
+          .until(() -> !replaced.isEmpty());
+      assertThat(replaced).as("snapshots installed to bridge the purged log").hasSize(1);
       assertThat(digest(back)).isEqualTo(digest(cluster.leader()));
     }
   }
 
-  /** Snapshots until the log is let go even of what a member may be on its way to. */
+  /** Takes snapshots until even the log entries retained for lagging members are purged. */
   private static void fillAndDropTheLog(StoreCluster cluster, Client client) throws Exception {
     int number = 0;
     for (int snapshot = 0; snapshot < 14; snapshot++) {
@@ -130,7 +132,7 @@ final class StoreFailoverIT {
   }
 
   @Test
-  void theLogOnDiskStaysShortHoweverMuchIsWritten() throws Exception {
+  void logSizeStaysBoundedUnderContinuousWrites() throws Exception {
     try (StoreCluster cluster =
         StoreCluster.start(root, config -> config.withSnapshotLogBytes(32_768))) {
       Client client = new Client(1);
@@ -142,8 +144,9 @@ final class StoreFailoverIT {
         written += name.length();
       }
 
-      await("what is not needed any more is gone")
-          .ignoreExceptionsInstanceOf(UncheckedIOException.class) // a file went while it was listed
+      await("old log segments are purged")
+          .ignoreExceptionsInstanceOf(
+              UncheckedIOException.class) // a file was deleted while listing
           .atMost(LIMIT)
           .untilAsserted(
               () -> {
@@ -163,7 +166,7 @@ final class StoreFailoverIT {
   }
 
   @Test
-  void aMemberThatLostItsFolderComesBackBySnapshotAndTells() throws Exception {
+  void wipedMemberInstallsASnapshotAndNotifiesWatchers() throws Exception {
     try (StoreCluster cluster =
         StoreCluster.start(root, config -> config.withSnapshotLogBytes(4_096))) {
       Client client = new Client(1);
@@ -183,7 +186,9 @@ final class StoreFailoverIT {
       get(leader.addMember(cluster.member(lost)), LIMIT);
       cluster.awaitSameIndex(back, cluster.leader());
 
-      await("its watchers are told").atMost(LIMIT).until(() -> !replaced.isEmpty());
+      await("the watcher is notified of the snapshot")
+          .atMost(LIMIT)
+          .until(() -> !replaced.isEmpty());
       assertThat(names(back)).isEqualTo(names(cluster.leader())).hasSize(100);
       client.call(back, acquire("after", TTL, 200));
       await("the member applies what comes after the snapshot")
@@ -193,13 +198,13 @@ final class StoreFailoverIT {
   }
 
   @Test
-  void withoutAMajorityAnAttemptFailsAndHadNoEffect() {
+  void proposalWithoutAQuorumFailsAsNotApplied() {
     try (StoreCluster cluster = StoreCluster.start(root)) {
       cluster.leader();
       cluster.stop("n1");
       cluster.stop("n2");
       StoreNode left = cluster.node("n3");
-      await("the last node has noticed")
+      await("the remaining node has no leader")
           .atMost(LIMIT)
           .until(() -> left.status().leader().isEmpty());
 
@@ -215,21 +220,21 @@ final class StoreFailoverIT {
   }
 
   @Test
-  void leadershipIsNotHandedToAMemberThatIsAway() throws Exception {
+  void leadershipTransferToAStoppedMemberFails() throws Exception {
     try (StoreCluster cluster = StoreCluster.start(root)) {
-      StoreNode away = cluster.follower();
-      cluster.stop(away.node());
+      StoreNode stopped = cluster.follower();
+      cluster.stop(stopped.node());
 
       for (StoreNode asked : cluster.nodes()) {
-        assertThatThrownBy(() -> get(asked.transferLeadership(away.node()), LIMIT))
+        assertThatThrownBy(() -> get(asked.transferLeadership(stopped.node()), LIMIT))
             .cause()
             .isInstanceOf(ProposeException.class)
-            .hasMessageContaining("member " + away.node() + " ");
+            .hasMessageContaining("member " + stopped.node() + " ");
       }
 
       cluster.stop(cluster.leader().node());
       StoreNode left = cluster.nodes().get(0);
-      await("the last node has noticed")
+      await("the remaining node has no leader")
           .atMost(LIMIT)
           .until(() -> left.status().leader().isEmpty());
       assertThatThrownBy(() -> get(left.transferLeadership(left.node()), LIMIT))
@@ -239,18 +244,20 @@ final class StoreFailoverIT {
   }
 
   @Test
-  void watchersHearOfEveryLeader() {
+  void watchersAreNotifiedOfANewLeader() {
     try (StoreCluster cluster = StoreCluster.start(root)) {
       StoreNode first = cluster.leader();
       StoreNode survivor = cluster.follower();
-      List<String> heard = new CopyOnWriteArrayList<>();
-      survivor.watch(new Leaders(heard));
+      List<String> leaders = new CopyOnWriteArrayList<>();
+      survivor.watch(new Leaders(leaders));
 
       cluster.stop(first.node());
       String second = cluster.leader().node();
 
-      await("the survivor has told who leads").atMost(LIMIT).until(() -> heard.contains(second));
-      assertThat(heard).doesNotContain(first.node());
+      await("the survivor reports the new leader")
+          .atMost(LIMIT)
+          .until(() -> leaders.contains(second));
+      assertThat(leaders).doesNotContain(first.node());
     }
   }
 
@@ -270,7 +277,7 @@ final class StoreFailoverIT {
     }
   }
 
-  private record Leaders(List<String> heard) implements LeaseStore.Watcher {
+  private record Leaders(List<String> leaders) implements LeaseStore.Watcher {
     @Override
     public void applied(long index, List<io.leasehold.store.core.Event> events) {}
 
@@ -279,7 +286,7 @@ final class StoreFailoverIT {
 
     @Override
     public void leaderChanged(java.util.Optional<String> leader) {
-      leader.ifPresent(heard::add);
+      leader.ifPresent(leaders::add);
     }
   }
 }

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What one cluster of real nodes does while all of them run. */
+/** A cluster of real nodes without failures. */
 final class StoreNodeIT {
 
   private static final Duration TTL = Duration.ofMinutes(5);
@@ -55,7 +55,7 @@ final class StoreNodeIT {
   }
 
   @Test
-  void aBatchIsAppliedWhicheverNodeIsAsked() throws Exception {
+  void batchProposedThroughAnyNodeIsApplied() throws Exception {
     for (StoreNode node : cluster.nodes()) {
       String name = "asked-of-" + node.node();
       Client client = new Client(name.hashCode());
@@ -72,7 +72,7 @@ final class StoreNodeIT {
   }
 
   @Test
-  void tokensStartAboveTheSecondOfTheCluster() {
+  void tokensStartFromTheWallClockTime() {
     Client client = new Client(2);
     client.open(cluster.leader(), TTL);
 
@@ -96,17 +96,17 @@ final class StoreNodeIT {
   }
 
   @Test
-  void everyNodeTellsTheSameEventsInTheSameOrder() {
+  void everyNodeReportsTheSameEventsInTheSameOrder() {
     cluster.nodes().forEach(node -> cluster.awaitSameIndex(node, cluster.leader()));
-    List<List<Event>> heard =
+    List<List<Event>> received =
         List.of(
             new CopyOnWriteArrayList<>(),
             new CopyOnWriteArrayList<>(),
             new CopyOnWriteArrayList<>());
     List<Subscription> subscriptions = new ArrayList<>();
     Client client = new Client(4);
-    for (int i = 0; i < heard.size(); i++) {
-      subscriptions.add(cluster.nodes().get(i).watch(new Collecting(client.id(), heard.get(i))));
+    for (int i = 0; i < received.size(); i++) {
+      subscriptions.add(cluster.nodes().get(i).watch(new Collecting(client.id(), received.get(i))));
     }
 
     client.open(cluster.leader(), TTL);
@@ -114,15 +114,15 @@ final class StoreNodeIT {
     long token = ((Reply.Granted) granted.replies().get(0)).token();
     client.call(cluster.leader(), new Command.Release("watched", token));
 
-    await("all nodes have told the release")
+    await("all nodes have reported the release")
         .atMost(LIMIT)
         .until(
             () ->
-                heard.stream()
+                received.stream()
                     .allMatch(
                         events -> events.stream().anyMatch(Event.Released.class::isInstance)));
-    assertThat(heard.get(1)).isEqualTo(heard.get(0));
-    assertThat(heard.get(2)).isEqualTo(heard.get(0));
+    assertThat(received.get(1)).isEqualTo(received.get(0));
+    assertThat(received.get(2)).isEqualTo(received.get(0));
     subscriptions.forEach(Subscription::close);
   }
 
@@ -139,7 +139,7 @@ final class StoreNodeIT {
         .pollInterval(Duration.ofMillis(5))
         .until(() -> find("short").isEmpty());
 
-    // The expiry was stamped by the leader when it was due; 200 ms are for a busy machine.
+    // The leader stamped the expiry when it was due. The margin allows for a busy machine.
     long expiredAt = cluster.leader().status().leaseTimeNanos();
     assertThat(Duration.ofNanos(expiredAt - grantedAt)).isBetween(ttl, ttl.plusMillis(2_000));
   }
@@ -152,7 +152,7 @@ final class StoreNodeIT {
     long before = cluster.leader().status().appliedIndex();
     long leaseTime = cluster.leader().status().leaseTimeNanos();
 
-    // A renewal after a while is the first entry since.
+    // The renewal after this idle period must be the next log entry.
     await("half a second of lease time has passed")
         .pollDelay(Duration.ofMillis(500))
         .atMost(LIMIT)
@@ -166,20 +166,20 @@ final class StoreNodeIT {
   @Test
   void aSessionThatHoldsNothingEndsAfterItsTtl() {
     Client client = new Client(7);
-    List<Event> heard = new CopyOnWriteArrayList<>();
-    Subscription subscription = cluster.leader().watch(new Collecting(client.id(), heard));
+    List<Event> received = new CopyOnWriteArrayList<>();
+    Subscription subscription = cluster.leader().watch(new Collecting(client.id(), received));
     client.open(cluster.leader(), Duration.ofMillis(300));
 
     await("the session has ended")
         .atMost(LIMIT)
-        .until(() -> heard.stream().anyMatch(Event.SessionEnded.class::isInstance));
+        .until(() -> received.stream().anyMatch(Event.SessionEnded.class::isInstance));
 
     assertThat(client.call(cluster.leader()).status()).isEqualTo(BatchReply.Status.SESSION_UNKNOWN);
     subscription.close();
   }
 
   @Test
-  void aReadOfTheFutureFailsAfterItsLimit() {
+  void readOfAFutureIndexTimesOut() {
     StoreNode node = cluster.leader();
 
     assertThatThrownBy(() -> get(node.readAt(Long.MAX_VALUE), LIMIT))
@@ -189,7 +189,7 @@ final class StoreNodeIT {
   }
 
   @Test
-  void aBatchOverTheLimitIsRefusedBeforeTheLog() {
+  void oversizedBatchIsRejectedWithoutALogEntry() {
     Client client = new Client(8);
     client.open(cluster.leader(), TTL);
     Command[] tooMany = new Command[2_001];
@@ -222,27 +222,29 @@ final class StoreNodeIT {
   }
 
   @Test
-  void leadershipIsHandedOverWhicheverMemberIsAsked() throws Exception {
+  void leadershipIsTransferredThroughAnyMember() throws Exception {
     for (StoreNode asked : cluster.nodes()) {
       String transferee = cluster.follower().node();
 
       assertThat(get(asked.transferLeadership(transferee), LIMIT)).isTrue();
 
       assertThat(cluster.leader().node()).isEqualTo(transferee);
-      assertThat(get(asked.transferLeadership(transferee), LIMIT)).as("once more").isTrue();
+      assertThat(get(asked.transferLeadership(transferee), LIMIT))
+          .as("a repeated request")
+          .isTrue();
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "n4", "N1"})
-  void leadershipForAStrangerIsRefused(String stranger) {
-    assertThatThrownBy(() -> cluster.follower().transferLeadership(stranger))
+  void leadershipTransferToANonMemberIsRejected(String nonMember) {
+    assertThatThrownBy(() -> cluster.follower().transferLeadership(nonMember))
         .isInstanceOf(InvalidLeaseArgumentException.class)
-        .hasMessage("to must be one of the members [n1, n2, n3]: '" + stranger + "'");
+        .hasMessage("to must be one of the members [n1, n2, n3]: '" + nonMember + "'");
   }
 
   @Test
-  void aSnapshotIsTakenOnRequestAndSaysItsIndex() throws Exception {
+  void requestedSnapshotReturnsItsIndex() throws Exception {
     Client client = new Client(9);
     client.open(cluster.leader(), TTL);
     long index = client.call(cluster.leader(), acquire("in-a-snapshot", TTL, 1)).index();
@@ -255,12 +257,14 @@ final class StoreNodeIT {
       try (Stream<Path> files = Files.walk(cluster.folder(node.node()))) {
         assertThat(files).anyMatch(file -> file.toString().endsWith("_" + taken));
       }
-      assertThat(get(node.snapshot(), LIMIT)).as("once more").isGreaterThanOrEqualTo(taken);
+      assertThat(get(node.snapshot(), LIMIT))
+          .as("a repeated request")
+          .isGreaterThanOrEqualTo(taken);
     }
   }
 
   @Test
-  void everyNodeMeasuresItself() throws Exception {
+  void everyNodeReportsItsMetrics() throws Exception {
     Client client = new Client(11);
     client.open(cluster.leader(), TTL);
     long index = client.call(cluster.leader(), acquire("measured", TTL, 1)).index();
@@ -276,7 +280,7 @@ final class StoreNodeIT {
       assertThat(figures.snapshotAge()).isLessThan(LIMIT);
       assertThat(figures.entriesBehind()).isLessThan(100);
       StoreFigures.DiskUse disk =
-          await("its disk has been looked at")
+          await("disk usage has been measured")
               .atMost(LIMIT.multipliedBy(2))
               .until(() -> node.figures().disk(), use -> use.snapshots() > 0);
       assertThat(disk.log()).isPositive();
@@ -298,13 +302,15 @@ final class StoreNodeIT {
   /** Keeps one session's events: a follower may still be applying what an earlier test did. */
   private record Collecting(SessionId session, List<Event> events) implements LeaseStore.Watcher {
     @Override
-    public void applied(long index, List<Event> news) {
-      news.stream().filter(event -> event.holder().session().equals(session)).forEach(events::add);
+    public void applied(long index, List<Event> applied) {
+      applied.stream()
+          .filter(event -> event.holder().session().equals(session))
+          .forEach(events::add);
     }
 
     @Override
     public void replaced(long index) {
-      throw new AssertionError("no snapshot was to be installed");
+      throw new AssertionError("unexpected snapshot install");
     }
   }
 }

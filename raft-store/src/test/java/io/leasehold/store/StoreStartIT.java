@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When a node refuses to start, in one sentence that says what to do; and how it ends. */
+/** Start failures, whose messages must give a remedy, and closing a node. */
 final class StoreStartIT {
 
   @TempDir Path root;
   private final List<Member> members = FreeMembers.three();
 
   @Test
-  void aFolderInUseIsRefused() {
+  void directoryInUseIsRejected() {
     try (StoreNode running = StoreNode.start(config("c", "n1"))) {
       assertThat(running.node()).isEqualTo("n1");
 
@@ -36,7 +36,7 @@ final class StoreStartIT {
   }
 
   @Test
-  void theFolderOfAnotherNodeIsRefused() {
+  void directoryOfAnotherNodeIsRejected() {
     StoreNode.start(config("c", "n1")).close();
 
     assertThatThrownBy(() -> StoreNode.start(at("c", "n2", folder("n1"))))
@@ -44,9 +44,9 @@ final class StoreStartIT {
         .hasMessageContaining("belongs to node 'n1' and not to 'n2'");
   }
 
-  /** It has promised nothing yet. */
+  /** The node has not voted or acknowledged an entry yet. */
   @Test
-  void aListThatWasWrongCanBeCorrectedBeforeTheClusterBegins() throws IOException {
+  void memberListCanBeCorrectedBeforeTheBootstrap() throws IOException {
     StoreNode.start(config("c", "n1")).close();
     String before = Files.readString(folder("n1").resolve("node.properties"));
     List<Member> others = List.of(members.get(0), members.get(1), new Member("n7", "127.0.0.1", 1));
@@ -56,7 +56,9 @@ final class StoreStartIT {
     assertThat(folder("n1").resolve("node.properties")).content().isNotEqualTo(before);
     SingleNodes.start(alone("c", others)).close();
     try (StoreNode alone = StoreNode.start(alone("c", members))) {
-      assertThat(alone.status().waitsFor()).as("it is in its group for ever").isEmpty();
+      assertThat(alone.status().waitsFor())
+          .as("the node stays in its bootstrapped group")
+          .isEmpty();
     }
   }
 
@@ -69,7 +71,7 @@ final class StoreStartIT {
   }
 
   @Test
-  void theFolderOfAnotherClusterIsRefused() {
+  void directoryOfAnotherClusterIsRejected() {
     StoreNode.start(config("c", "n1")).close();
 
     assertThatThrownBy(() -> StoreNode.start(config("d", "n1")))
@@ -78,7 +80,7 @@ final class StoreStartIT {
   }
 
   @Test
-  void theFolderOfANewerVersionIsRefused() throws IOException {
+  void directoryOfANewerVersionIsRejected() throws IOException {
     StoreNode.start(config("c", "n1")).close();
     Path identity = folder("n1").resolve("node.properties");
     Files.writeString(identity, Files.readString(identity).replace("format=2", "format=3"));
@@ -88,9 +90,9 @@ final class StoreStartIT {
         .hasMessageContaining("has format '3' and this version reads 2");
   }
 
-  /** Wherever it is cut, nothing of it may be believed: least of all that it never voted. */
+  /** No prefix of the file can be trusted, especially not as evidence that the node never voted. */
   @Test
-  void anIdentityThatIsCutShortIsCalledDamaged() throws IOException {
+  void truncatedIdentityFileIsReportedAsDamaged() throws IOException {
     StoreNode.start(config("c", "n1")).close();
     Path identity = folder("n1").resolve("node.properties");
     byte[] whole = Files.readAllBytes(identity);
@@ -108,7 +110,7 @@ final class StoreStartIT {
   }
 
   @Test
-  void anIdentityThatIsNoTextIsCalledDamaged() throws IOException {
+  void identityFileWithInvalidUtf8IsReportedAsDamaged() throws IOException {
     StoreNode.start(config("c", "n1")).close();
     Files.write(folder("n1").resolve("node.properties"), new byte[] {'a', '=', (byte) 0xff});
 
@@ -118,7 +120,7 @@ final class StoreStartIT {
   }
 
   @Test
-  void aFolderWithSomethingElseInItIsRefused() throws IOException {
+  void directoryWithUnrelatedFilesIsRejected() throws IOException {
     Files.createDirectories(folder("n1"));
     Files.writeString(folder("n1").resolve("letter.txt"), "dear");
 
@@ -173,7 +175,7 @@ final class StoreStartIT {
   }
 
   @Test
-  void aFolderThatCannotBeMadeIsRefused() throws IOException {
+  void directoryThatCannotBeCreatedIsRejected() throws IOException {
     Files.writeString(root.resolve("file"), "not a folder");
 
     assertThatThrownBy(() -> StoreNode.start(at("c", "n1", root.resolve("file/under"))))
@@ -182,7 +184,7 @@ final class StoreStartIT {
   }
 
   @Test
-  void aFolderThatHasForgottenItsVoteIsRefused() throws IOException {
+  void directoryWithoutItsVoteFileIsRejected() throws IOException {
     SingleNodes.start(alone("c")).close();
     Path raft = folder("alone").resolve("raft");
     Path meta;
@@ -197,7 +199,7 @@ final class StoreStartIT {
   }
 
   @Test
-  void aTableThatIsCorruptIsRefused() throws IOException {
+  void corruptTableIsRejected() throws IOException {
     SingleNodes.start(alone("c")).close();
     Files.writeString(folder("alone").resolve("table/CURRENT"), "garbage");
 
@@ -207,7 +209,7 @@ final class StoreStartIT {
   }
 
   @Test
-  void aTableThatIsRefusedIsMadeAnewOnceItIsDeletedUnlessTheSnapshotIsGoneToo() throws Exception {
+  void corruptTableIsRebuiltAfterDeletionUnlessTheSnapshotIsMissing() throws Exception {
     StoreConfig alone = alone("c1").withSnapshotLogBytes(4_096);
     fillAndPurge(alone);
     Path table = folder("alone").resolve("table");
@@ -232,7 +234,7 @@ final class StoreStartIT {
         .hasMessageContaining("has lost its snapshots, and its log only begins at entry ");
   }
 
-  /** Each run closes a segment of the log, and only whole ones are purged. */
+  /** Restarts the node several times, because only closed log segments are purged. */
   private static void fillAndPurge(StoreConfig config) throws Exception {
     for (int run = 0; run < 3; run++) {
       try (StoreNode node = SingleNodes.start(config)) {
@@ -253,7 +255,7 @@ final class StoreStartIT {
   }
 
   @Test
-  void aLogThatIsCorruptIsRefusedUntilItIsPutRightAndOneThatIsTornIsMended() throws IOException {
+  void tornLogIsRepairedButCorruptLogIsRejected() throws IOException {
     StoreConfig alone = alone("c1");
     try (StoreNode node = SingleNodes.start(alone)) {
       new Client(1).open(node, Duration.ofMinutes(1));
@@ -261,7 +263,7 @@ final class StoreStartIT {
     Path segment = openSegment(folder("alone"));
     byte[] whole = Files.readAllBytes(segment);
     byte[] half = Arrays.copyOf(whole, whole.length + 4_096);
-    // An entry of 4,000 bytes of which only the first sector came to be written.
+    // A 4,000-byte entry of which only the first sector was written.
     half[whole.length] = (byte) 0xa0;
     half[whole.length + 1] = 0x1f;
     half[whole.length + 2] = 1;
@@ -281,18 +283,18 @@ final class StoreStartIT {
 
     corrupt[20] ^= 1;
     Files.write(openSegment(folder("alone")), corrupt);
-    StoreNode.start(alone).close(); // the refused start has left nothing open
+    StoreNode.start(alone).close(); // the failed start has left nothing open
   }
 
-  /** What Ratis leaves when the disk is full at the moment at which it writes a vote. */
+  /** Ratis leaves an empty vote file if the disk is full when it writes a vote. */
   @Test
-  void aVoteThatWasDestroyedIsReplacedOnlyWhereItsTermIsNoted() throws Exception {
+  void emptyVoteFileIsRebuiltOnlyIfItsTermWasRecorded() throws Exception {
     StoreConfig alone = alone("c1");
     long term;
     try (StoreNode node = SingleNodes.start(alone)) {
       new Client(1).open(node, Duration.ofMinutes(1));
       Files.write(only(folder("alone"), "raft-meta"), new byte[0]);
-      await("the vote is missed")
+      await("the empty vote file is detected")
           .atMost(StoreCluster.LIMIT)
           .until(() -> node.status().failure().isPresent());
       assertThat(node.status().failure().orElseThrow())
@@ -304,7 +306,7 @@ final class StoreStartIT {
           .isEqualTo(BatchReply.Status.APPLIED);
       assertThat(node.status().term()).isGreaterThan(term);
     }
-    // Votes have followed of which the note knows nothing.
+    // The node has voted again since the term was recorded.
     Files.write(only(folder("alone"), "raft-meta"), new byte[0]);
 
     for (int i = 0; i < 2; i++) {
@@ -323,7 +325,7 @@ final class StoreStartIT {
   }
 
   @Test
-  void aPortInUseIsRefusedAndTheFolderStaysFree() throws IOException {
+  void portInUseFailsTheStartAndLeavesTheDirectoryUnlocked() throws IOException {
     int port = members.get(0).port();
     try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
       assertThatThrownBy(() -> StoreNode.start(config("c", "n1")))
@@ -335,24 +337,24 @@ final class StoreStartIT {
   }
 
   @Test
-  void clustersOfDifferentNamesOnCrossedPortsDoNotMix() {
+  void nodeOfAnotherClusterAtAMembersAddressDoesNotJoin() {
     try (StoreCluster cluster = StoreCluster.start("c", root, members)) {
       cluster.leader();
       cluster.stop("n3");
-      try (StoreNode stranger = StoreNode.start(at("d", "n3", folder("stranger")))) {
+      try (StoreNode foreign = StoreNode.start(at("d", "n3", folder("stranger")))) {
         new Client(1).open(cluster.follower(), Duration.ofMinutes(1));
 
-        await("the stranger has seen where it is")
+        await("the foreign node detects the cluster mismatch")
             .atMost(StoreCluster.LIMIT)
-            .until(() -> stranger.status().waitsFor().orElse("").contains("another cluster"));
-        assertThat(stranger.status().leader()).isEmpty();
-        assertThat(stranger.status().appliedIndex()).isLessThanOrEqualTo(0);
+            .until(() -> foreign.status().waitsFor().orElse("").contains("another cluster"));
+        assertThat(foreign.status().leader()).isEmpty();
+        assertThat(foreign.status().appliedIndex()).isLessThanOrEqualTo(0);
       }
     }
   }
 
   @Test
-  void aClosedNodeRefusesBatches() {
+  void closedNodeRejectsBatches() {
     StoreNode node = StoreNode.start(config("c", "n1"));
     node.close();
 

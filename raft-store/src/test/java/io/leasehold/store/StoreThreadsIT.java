@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Looks at all threads of the process, and so runs alone. */
+/** Inspects all threads of the process, and so runs in isolation. */
 @Isolated
 final class StoreThreadsIT {
 
   @TempDir Path root;
 
   @Test
-  void noThreadOfANodeIsLeftWhenItIsClosed() {
+  void closedNodeLeaksNoThreads() {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
     StoreCluster cluster = StoreCluster.start(root);
     new Client(1).open(cluster.follower(), Duration.ofMinutes(1));
@@ -32,7 +32,9 @@ final class StoreThreadsIT {
         .untilAsserted(() -> assertThat(threadsOfNodesBut(before)).isEmpty());
   }
 
-  /** Those of gRPC are shared by the process and end a second after their last use. */
+  /**
+   * Includes gRPC's threads, which the process shares and which end a second after their last use.
+   */
   private static List<String> threadsOfNodesBut(Set<Thread> others) {
     return Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> !others.contains(thread))

@@ -14,24 +14,22 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Certificates as the JDK's keytool makes them, written as PEM files. Safe for many threads. */
+/** Generates certificates with the JDK's keytool and writes them as PEM files. Thread-safe. */
 public final class TestCertificates {
 
   private static final String PASSWORD = "changeit";
 
   private final Path folder;
 
-  /**
-   * @param folder where they are; stays the caller's
-   */
+  /** Writes to the given directory, which the caller must clean up. */
   public TestCertificates(Path folder) {
     this.folder = folder;
   }
 
   /**
-   * Makes an authority of that name.
+   * Creates a CA with the given name.
    *
-   * @param options further options of keytool
+   * @param options additional keytool options
    */
   public synchronized TestCertificates authority(String name, String... options) {
     keytool(
@@ -43,16 +41,16 @@ public final class TestCertificates {
     return this;
   }
 
-  /** Makes a certificate of a node of cluster {@code test}, which is valid for a year. */
+  /** Creates a certificate for a node of cluster {@code test}, with keytool's default validity. */
   public TlsFiles node(String id, String authority) {
     return certificate(id + "-" + authority, authority, "leasehold:test/" + id);
   }
 
   /**
-   * Makes a certificate.
+   * Creates a certificate.
    *
-   * @param uri its alternative name
-   * @param validity further options of keytool
+   * @param uri the subject alternative name
+   * @param validity additional keytool options
    */
   public synchronized TlsFiles certificate(
       String alias, String authority, String uri, String... validity) {
@@ -76,7 +74,7 @@ public final class TestCertificates {
     return new TlsFiles(key, chain, folder.resolve(authority + ".crt"));
   }
 
-  /** Puts certificates of several authorities into one file. */
+  /** Writes the certificates of several CAs to one file. */
   public synchronized Path together(String... authorities) {
     Path all = folder.resolve(String.join("-and-", authorities) + ".crt");
     write(

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Clusters whose members speak TLS. */
+/** Clusters whose members use TLS. */
 @Execution(ExecutionMode.CONCURRENT)
 final class TlsIT {
 
@@ -64,7 +64,7 @@ final class TlsIT {
   }
 
   @Test
-  void aClusterServesAndLosesALeaderAndRefusesNoMember() {
+  void tlsClusterSurvivesAFailoverWithoutRejectingAMember() {
     try (StoreCluster cluster = StoreCluster.start(root, TlsIT::withTls)) {
       StoreCluster.Client client = new StoreCluster.Client(1);
       client.open(cluster.follower(), Duration.ofMinutes(1));
@@ -81,7 +81,7 @@ final class TlsIT {
   }
 
   @Test
-  void aMemberIsAddedThatNobodyHasInItsListAndAnotherOneRemoved() throws Exception {
+  void unlistedNodeCanBeAddedAndCanRemoveAMember() throws Exception {
     try (StoreCluster cluster = StoreCluster.start(root, TlsIT::withTls)) {
       new StoreCluster.Client(1).open(cluster.leader(), Duration.ofMinutes(1));
       Member added = FreeMembers.named("n4");
@@ -100,9 +100,11 @@ final class TlsIT {
     }
   }
 
-  /** Its Raft server is stopped by the others' word, which sounds like a disk that fails. */
+  /**
+   * The peers' responses stop the node's Raft server, which could be mistaken for a disk failure.
+   */
   @Test
-  void aMemberThatWasTakenOutWhileItWasAwayHearsOfIt() throws Exception {
+  void memberRemovedWhileDownReportsItsRemoval() throws Exception {
     try (StoreCluster cluster = StoreCluster.start(root, TlsIT::withTls)) {
       new StoreCluster.Client(1).open(cluster.leader(), Duration.ofMinutes(1));
       String id = cluster.follower().node();
@@ -111,7 +113,7 @@ final class TlsIT {
 
       StoreNode former = cluster.start(id);
 
-      await("it has stopped")
+      await("the removed member has stopped")
           .atMost(StoreCluster.LIMIT)
           .until(() -> former.status().failure().isPresent());
       assertThat(former.status().failure().orElseThrow()).contains("was removed from its cluster");
@@ -135,11 +137,11 @@ final class TlsIT {
 
       copy(certificates.node("n1", "newca"), root.resolve("tls-n1"), trusted);
 
-      await("the new certificate is shown")
+      await("the new certificate is presented")
           .atMost(StoreCluster.LIMIT)
           .until(() -> issuer(cluster.member("n1")).equals("CN=newca"));
       cluster.stop("n2");
-      cluster.start("n2"); // and connects to n1 anew
+      cluster.start("n2"); // reconnects to n1
       cluster.awaitSameIndex(cluster.node("n2"), cluster.leader());
       assertThat(client.call(cluster.node("n2")).status()).isEqualTo(BatchReply.Status.APPLIED);
       assertThat(refusals(cluster.node("n2"))).isZero();
@@ -199,7 +201,7 @@ final class TlsIT {
   }
 
   @Test
-  void aCertificateThatExpiresSoonIsWarnedOf() {
+  void certificateThatExpiresSoonCausesAWarning() {
     TlsFiles soon =
         certificates.certificate(
             "soon", "ca", "leasehold:test/n1", "-startdate", "-9d", "-validity", "10");
@@ -214,12 +216,12 @@ final class TlsIT {
   }
 
   @Test
-  void aMemberThatAnswersInThePlaceOfAnotherIsNotSpokenWith() {
+  void nodeAtAnotherMembersAddressIsRejected() {
     List<Member> members = FreeMembers.three().subList(0, 2);
-    Member stranger = new Member("n3", "127.0.0.1", members.get(1).port());
+    Member misplaced = new Member("n3", "127.0.0.1", members.get(1).port());
     try (StoreNode other =
             StoreNode.start(
-                withTls(StoreConfig.of("test", "n3", List.of(stranger), root.resolve("n3"))));
+                withTls(StoreConfig.of("test", "n3", List.of(misplaced), root.resolve("n3"))));
         StoreNode node =
             StoreNode.start(withTls(StoreConfig.of("test", "n1", members, root.resolve("n1"))))) {
       await("the certificate of n3 is refused where n2 is expected")
@@ -230,7 +232,7 @@ final class TlsIT {
   }
 
   @Test
-  void whatCannotBeReadChangesNothing() throws Exception {
+  void unreadableCertificateFileKeepsTheOldCertificateInUse() throws Exception {
     TlsFiles own =
         copy(
             files(FILES, "n1"),
@@ -249,7 +251,7 @@ final class TlsIT {
 
   @Test
   @EnabledOnOs({OS.LINUX, OS.MAC})
-  void aFileThatIsAPipeKeepsNobody() throws Exception {
+  void certificateReplacedByANamedPipeBlocksNeitherRequestsNorReloads() throws Exception {
     certificates.authority("later");
     Path trusted = certificates.together("ca", "later");
     TlsFiles own = copy(files(FILES, "n1"), Files.createDirectory(root.resolve("tls")), trusted);
@@ -263,7 +265,7 @@ final class TlsIT {
       StoreCluster.Client client = new StoreCluster.Client(1);
       client.open(node, Duration.ofMinutes(1));
 
-      await("what ends with the node's timer goes on")
+      await("requests that depend on the node's timer still complete")
           .during(Duration.ofSeconds(1))
           .atMost(StoreCluster.LIMIT)
           .until(() -> client.call(node).status() == BatchReply.Status.APPLIED);
@@ -285,7 +287,7 @@ final class TlsIT {
   }
 
   @Test
-  void aNodeDoesNotStartWithTheCertificateOfAnother() {
+  void certificateOfAnotherNodeFailsTheStart() {
     Member member = FreeMembers.named("n1");
     StoreConfig config = StoreConfig.of("test", "n1", List.of(member), root.resolve("n1"));
 
@@ -296,7 +298,7 @@ final class TlsIT {
   }
 
   @Test
-  void aNodeDoesNotStartWithACertificateThatTheOthersRefuse() {
+  void untrustedCertificateFailsTheStart() {
     certificates.authority("foreign");
     Member member = FreeMembers.named("n1");
     TlsFiles own = files(FILES, "n1");
@@ -310,7 +312,7 @@ final class TlsIT {
   }
 
   @Test
-  void aNodeDoesNotStartWithoutItsFiles() {
+  void missingOrMismatchedKeyFailsTheStart() {
     Member member = FreeMembers.named("n1");
     TlsFiles files = files(FILES, "n1");
     Path none = root.resolve("none.pem");
@@ -347,20 +349,20 @@ final class TlsIT {
     return new TlsFiles(key, chain, trusted);
   }
 
-  /** Who has signed the certificate that a member shows. */
+  /** Returns the issuer of the certificate that a member presents. */
   private static String issuer(Member member) throws Exception {
     SSLContext context = SSLContext.getInstance("TLSv1.3");
-    context.init(null, new TrustManager[] {new Credulous()}, new SecureRandom());
+    context.init(null, new TrustManager[] {new TrustAllManager()}, new SecureRandom());
     try (SSLSocket socket =
         (SSLSocket) context.getSocketFactory().createSocket(member.host(), member.port())) {
       socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(5));
       socket.startHandshake();
-      X509Certificate shown = (X509Certificate) socket.getSession().getPeerCertificates()[0];
-      return shown.getIssuerX500Principal().getName();
+      X509Certificate presented = (X509Certificate) socket.getSession().getPeerCertificates()[0];
+      return presented.getIssuerX500Principal().getName();
     }
   }
 
-  private static final class Credulous implements X509TrustManager {
+  private static final class TrustAllManager implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) {}
 

@@ -26,10 +26,10 @@ import java.util.stream.Stream;
 @AnalyzeClasses(
     packages = "io.leasehold.store",
     importOptions = ImportOption.DoNotIncludeTests.class)
-final class ArrowsTest {
+final class ArchitectureTest {
 
   @ArchTest
-  static final ArchRule coreKnowsNobody =
+  static final ArchRule coreDependsOnlyOnTheApiAndTheJdk =
       classes()
           .that()
           .resideInAPackage("io.leasehold.store.core..")
@@ -47,11 +47,11 @@ final class ArrowsTest {
               "java.util.function",
               "java.util.regex",
               "java.util.stream")
-          .because("every replica must decide alike from state, command and entry alone")
+          .because("the outcome must depend only on the state, the command and the entry")
           .allowEmptyShould(true);
 
   @ArchTest
-  static final ArchRule coreReadsNeitherClockNorChance =
+  static final ArchRule coreUsesNoClockOrRandomness =
       noClasses()
           .that()
           .resideInAPackage("io.leasehold.store.core..")
@@ -68,7 +68,7 @@ final class ArrowsTest {
           .orShould()
           .dependOnClassesThat()
           .haveFullyQualifiedName("java.lang.Thread")
-          .because("lease time and everything that is unique come with the log entry")
+          .because("lease time and unique values come from the log entry")
           .allowEmptyShould(true);
 
   /** The iteration order of the unmodifiable sets and maps of the JDK differs from JVM to JVM. */
@@ -88,7 +88,7 @@ final class ArrowsTest {
           .allowEmptyShould(true);
 
   @ArchTest
-  static final ArchRule codecKnowsOnlyTheCore =
+  static final ArchRule codecDoesNotDependOnStorageOrRaft =
       noClasses()
           .that()
           .resideInAPackage("io.leasehold.store.codec..")
@@ -100,38 +100,38 @@ final class ArrowsTest {
                       "org.rocksdb..",
                       "org.apache.ratis..")
                   .and(resideOutsideOfPackage("org.apache.ratis.thirdparty.com.google.protobuf")))
-          .because("bytes are the same whoever stores or carries them")
+          .because("the encoding is independent of storage and transport")
           .allowEmptyShould(true);
 
   @ArchTest
-  static final ArchRule tableKnowsNoRaft =
+  static final ArchRule tableDoesNotDependOnRaft =
       noClasses()
           .that()
           .resideInAPackage("io.leasehold.store.rocks..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.leasehold.store.ratis..", "org.apache.ratis..")
-          .because("the table is tested on a folder, without a server")
+          .because("the table is tested without a server")
           .allowEmptyShould(true);
 
   @ArchTest
-  static final ArchRule onlyTheTableKnowsRocksDb =
+  static final ArchRule onlyTheTableDependsOnRocksDb =
       noClasses()
           .that()
           .resideOutsideOfPackage("io.leasehold.store.rocks..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("org.rocksdb..")
-          .because("what RocksDB can do wrong is understood in one package, rocks")
+          .because("RocksDB failures are handled in one package, rocks")
           .allowEmptyShould(true);
 
   @ArchTest
-  static final ArchRule packagesKnowEachOtherOneWay =
+  static final ArchRule packagesAreFreeOfCycles =
       slices()
           .matching("io.leasehold.store.(*)..")
           .should()
           .beFreeOfCycles()
-          .because("each can then be read with only those below it in mind");
+          .because("each package can then be understood from the lower ones alone");
 
   /** Each package may depend only on those after it. */
   @ArchTest

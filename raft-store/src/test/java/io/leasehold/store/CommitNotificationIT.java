@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An idle follower applies the entries that its clients wait for without a regular heartbeat. */
-final class CommitNewsIT {
+final class CommitNotificationIT {
 
   private static final Duration TTL = Duration.ofMinutes(5);
 
@@ -27,7 +27,7 @@ final class CommitNewsIT {
 
   @Test
   void followerAppliesReadsGrantsAndHandOvers() {
-    try (StoreCluster cluster = StoreCluster.start(root, CommitNewsIT::onlyN1Campaigns)) {
+    try (StoreCluster cluster = StoreCluster.start(root, CommitNotificationIT::onlyN1Campaigns)) {
       StoreNode first = cluster.leader();
       StoreNode leader = cluster.node("n2");
       StoreNode follower = cluster.node("n3");
