@@ -47,7 +47,7 @@ import org.springframework.core.io.support.SpringFactoriesLoader;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Which beans there are, and what is said when no node can be started. */
+/** The auto-configured beans, and the error messages when a node cannot start. */
 final class LeaseholdAutoConfigurationTest {
 
   private static final String[] NODE = {
@@ -81,7 +81,7 @@ final class LeaseholdAutoConfigurationTest {
     }
   }
 
-  /** What Spring Boot would show. */
+  /** Returns the failure analysis that Spring Boot would print. */
   private static FailureAnalysis analysisOf(Throwable failure) {
     List<FailureAnalyzer> analyzers =
         SpringFactoriesLoader.forDefaultResourceLocation()
@@ -130,7 +130,7 @@ final class LeaseholdAutoConfigurationTest {
   }
 
   @Test
-  void applicationWithoutNodePropertiesIsLeftAlone() {
+  void applicationWithoutNodePropertiesGetsNoBeans() {
     application
         .withPropertyValues(
             "leasehold.port=tcp://127.0.0.1:80",
@@ -177,7 +177,8 @@ final class LeaseholdAutoConfigurationTest {
     "role=member, id=n9, must be one of the members",
     "role=atuo, id=n9, must be one of the members"
   })
-  void mistakeNeverMakesAClient(String role, String mistake, String message) {
+  void invalidMemberSettingsNeverFallBackToTheClientRole(
+      String role, String mistake, String message) {
     String[] more = {"leasehold." + role, "leasehold." + mistake, "leasehold.client-port=7201"};
     application
         .withPropertyValues(NODE)
@@ -266,7 +267,7 @@ final class LeaseholdAutoConfigurationTest {
   }
 
   @Test
-  void propertyThatIsMissingIsShownInOneSentence() {
+  void missingPropertiesAreListedInOneMessage() {
     application
         .withPropertyValues("leasehold.members[0]=n1=127.0.0.1:7101", "leasehold.cluster=shop")
         .run(
@@ -276,9 +277,9 @@ final class LeaseholdAutoConfigurationTest {
   }
 
   @Test
-  void reasonWhyANodeDoesNotStartIsShownAlsoWhereBeansAreLazy(@TempDir Path folder)
+  void startFailureIsReportedEvenWithLazyInitialization(@TempDir Path directory)
       throws IOException {
-    Path file = Files.createFile(folder.resolve("file"));
+    Path file = Files.createFile(directory.resolve("file"));
 
     application
         .withPropertyValues(NODE)
@@ -328,7 +329,7 @@ final class LeaseholdAutoConfigurationTest {
   }
 
   @Test
-  void applicationWithoutSpringIntegrationOrActuatorHasLeasesAlone() {
+  void applicationWithoutOptionalLibrariesGetsOnlyTheProvider() {
     withLeases
         .withClassLoader(
             new FilteredClassLoader(

@@ -92,7 +92,7 @@ final class LeaseholdHealthIndicatorTest {
   }
 
   @Test
-  void nodeThatCannotBeLookedIntoIsDown() {
+  void nodeWhoseHealthCheckFailsIsDown() {
     Health health =
         new LeaseholdHealthIndicator(
                 () ->

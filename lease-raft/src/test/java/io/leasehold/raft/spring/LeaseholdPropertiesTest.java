@@ -47,7 +47,7 @@ final class LeaseholdPropertiesTest {
   }
 
   @Test
-  void whatIsNotSetIsAsInTheApi() {
+  void unsetPropertiesUseTheApiDefaults() {
     LeaseholdProperties properties = with(Map.of());
 
     assertThat(properties.memberRecord())
@@ -66,7 +66,7 @@ final class LeaseholdPropertiesTest {
   }
 
   @Test
-  void everyPropertyGetsToItsPlace() {
+  void everyPropertyIsBoundToItsSetting() {
     LeaseholdProperties properties =
         with(
             Map.ofEntries(
@@ -184,7 +184,7 @@ final class LeaseholdPropertiesTest {
   }
 
   @Test
-  void whatIsMissingIsNamed() {
+  void missingPropertyIsNamedInTheError() {
     assertMissing("cluster");
     assertMissing("id");
     assertMissing("dir");
@@ -201,7 +201,7 @@ final class LeaseholdPropertiesTest {
   }
 
   @Test
-  void valueThatIsRefusedIsToldWithTheReason() {
+  void invalidValueIsReportedWithTheReason() {
     assertThatThrownBy(() -> with(Map.of("leasehold.members", "n1@host")).memberRecord())
         .isInstanceOf(LeaseholdPropertyException.class)
         .hasMessageStartingWith("Invalid leasehold.members: ")
@@ -225,7 +225,7 @@ final class LeaseholdPropertiesTest {
     "session-ttl, 1ms",
     "snapshot-log-bytes, 1"
   })
-  void errorNamesTheOneProperty(String name, String value) {
+  void errorNamesTheInvalidProperty(String name, String value) {
     assertThatThrownBy(() -> with(Map.of("leasehold." + name, value)).memberRecord())
         .hasMessageStartingWith("Invalid leasehold." + name + ": ");
   }
@@ -251,7 +251,7 @@ final class LeaseholdPropertiesTest {
     assertThat(properties.memberRecord().store().folder()).isEqualTo(existing);
   }
 
-  /** Editors complete and explain them. */
+  /** IDEs use the metadata for completion and documentation. */
   @Test
   void everyPropertyIsDescribed() throws IOException {
     String metadata = metadata();

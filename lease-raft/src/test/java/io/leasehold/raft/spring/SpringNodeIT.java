@@ -31,15 +31,15 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * An application of Spring Boot that is a node: a cluster of one, over loopback and on disk. Alone
- * in its JVM, for it looks at all threads.
+ * A Spring Boot application as a one-member cluster, on loopback and on disk. Runs in isolation
+ * because it inspects all threads of the JVM.
  */
 @Isolated
 final class SpringNodeIT {
 
   private static final MeterRegistry METERS = new SimpleMeterRegistry();
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Configuration(proxyBeanMethods = false)
   @EnableAutoConfiguration
@@ -56,7 +56,7 @@ final class SpringNodeIT {
     }
   }
 
-  /** A user of leases that gives back what it holds when it is destroyed. */
+  /** A bean that releases its lease when it is destroyed. */
   static final class Worker implements DisposableBean {
 
     static final AtomicReference<Boolean> heldToTheEnd = new AtomicReference<>();
@@ -80,20 +80,20 @@ final class SpringNodeIT {
             "leasehold.cluster=spring",
             "leasehold.id=n1",
             "leasehold.members=" + FreeMembers.named("n1").text(),
-            "leasehold.dir=" + folder.resolve("n1"),
+            "leasehold.dir=" + directory.resolve("n1"),
             "leasehold.meters-by-lease=true",
             "spring.main.banner-mode=off")
         .run();
   }
 
   @Test
-  void isHealthyLocksAndLeavesNoThreadBehind() {
+  void applicationBecomesHealthyAcquiresLocksAndLeaksNoThread() {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
 
     try (ConfigurableApplicationContext application = run()) {
       HealthIndicator health =
           application.getBean("leaseholdHealthIndicator", HealthIndicator.class);
-      await("it is healthy").until(() -> isUp(health));
+      await("the node is healthy").until(() -> isUp(health));
       FencedLock lock = application.getBean(LeaseLockRegistry.class).obtain("printer");
       assertThat(lock.tryLock()).isTrue();
       assertThat(lock.fencingToken()).isPresent();
@@ -106,9 +106,11 @@ final class SpringNodeIT {
     }
 
     assertThat(METERS.getMeters()).isEmpty();
-    assertThat(Worker.heldToTheEnd).as("closed after who uses it").hasValue(true);
+    assertThat(Worker.heldToTheEnd)
+        .as("the provider outlives the beans that use it")
+        .hasValue(true);
     await("all threads of the node have ended")
-        .untilAsserted(() -> assertThat(threadsOfNodesBut(before)).isEmpty());
+        .untilAsserted(() -> assertThat(nodeThreadsExcept(before)).isEmpty());
   }
 
   private static long acquired(String lease) {
@@ -127,8 +129,10 @@ final class SpringNodeIT {
     return health != null && health.getStatus().equals(Status.UP);
   }
 
-  /** Those of gRPC are shared by the process and end a second after their last use. */
-  private static List<String> threadsOfNodesBut(Set<Thread> others) {
+  /**
+   * Includes gRPC's threads, which the process shares and which end a second after their last use.
+   */
+  private static List<String> nodeThreadsExcept(Set<Thread> others) {
     return Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> !others.contains(thread))
         .map(Thread::getName)
