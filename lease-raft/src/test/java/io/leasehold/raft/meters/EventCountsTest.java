@@ -35,7 +35,7 @@ final class EventCountsTest {
   private final EventCounts counts = new EventCounts();
 
   @Test
-  void everyEventHasAKindOfItsOwn() {
+  void everyEventMapsToADistinctKind() {
     assertThat(all.stream().map(Object::getClass).distinct())
         .containsExactlyInAnyOrder(Event.class.getPermittedSubclasses());
     Set<EventCounts.Kind> kinds = EnumSet.noneOf(EventCounts.Kind.class);
@@ -64,7 +64,7 @@ final class EventCountsTest {
     assertThat(counts.count(EventCounts.Kind.SESSION_ENDED)).isOne();
   }
 
-  /** It is told on the thread that applies, on which all nodes wait. */
+  /** Events are counted on the state machine's thread, which is on every node's critical path. */
   @Test
   void allocatesNothing() {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

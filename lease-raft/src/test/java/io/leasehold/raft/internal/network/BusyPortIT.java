@@ -101,7 +101,7 @@ final class BusyPortIT {
   }
 
   @Test
-  void silentSlowAndClosedPeersHoldNoPlace() throws IOException {
+  void silentSlowAndClosedPeersDoNotOccupyTheHandshakeQueue() throws IOException {
     port.pause();
     byte[] hello = clientHello();
     send(new byte[0]);

@@ -23,15 +23,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 
-/** No callback is forgotten, whatever those before it did and however few threads there are. */
+/** Every callback runs, even if earlier ones fail or block, or threads are scarce. */
 final class CallbackExecutorTest {
 
-  private static final Duration A_MOMENT = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final VirtualTime time = new VirtualTime();
 
   @Test
-  void callbackThatFindsNoThreadRunsOnTheNextThatIsFree() {
+  void queuedCallbackRunsWhenAThreadBecomesFree() {
     CompletableFuture<Void> gate = new CompletableFuture<>();
     CompletableFuture<Void> second = new CompletableFuture<>();
     try (CallbackExecutor callbacks = callbacks(Thread::new)) {
@@ -41,30 +41,30 @@ final class CallbackExecutorTest {
 
       gate.complete(null);
 
-      assertThat(second).succeedsWithin(A_MOMENT);
+      assertThat(second).succeedsWithin(TIMEOUT);
     }
   }
 
   @Test
-  void callbackThatEndsWithAnErrorLetsTheNextOneRun() {
+  void errorInACallbackDoesNotStopTheNextOne() {
     CompletableFuture<Void> gate = new CompletableFuture<>();
     CompletableFuture<Void> second = new CompletableFuture<>();
     try (CallbackExecutor callbacks = callbacks(Thread::new)) {
       callbacks.execute(
           () -> {
             gate.join();
-            throw new AssertionError("a test's");
+            throw new AssertionError("injected");
           });
       callbacks.execute(() -> second.complete(null));
 
       gate.complete(null);
 
-      assertThat(second).succeedsWithin(A_MOMENT);
+      assertThat(second).succeedsWithin(TIMEOUT);
     }
   }
 
   @Test
-  void callbackWaitsUntilTheSystemHasAThread() {
+  void callbackRunsOnceThreadCreationSucceedsAgain() {
     AtomicBoolean exhausted = new AtomicBoolean(true);
     CompletableFuture<Void> done = new CompletableFuture<>();
     ThreadFactory threads =
@@ -76,18 +76,18 @@ final class CallbackExecutorTest {
         };
     try (CallbackExecutor callbacks = callbacks(threads)) {
       callbacks.execute(() -> done.complete(null));
-      time.advance(A_MOMENT);
+      time.advance(TIMEOUT);
       assertThat(done).isNotDone();
 
       exhausted.set(false);
-      time.advance(A_MOMENT);
+      time.advance(TIMEOUT);
 
-      assertThat(done).succeedsWithin(A_MOMENT);
+      assertThat(done).succeedsWithin(TIMEOUT);
     }
   }
 
   @Test
-  void callbackThatBlocksHoldsUpNoOther() {
+  void blockedCallbackDoesNotDelayOthers() {
     CompletableFuture<Void> gate = new CompletableFuture<>();
     List<CompletableFuture<Void>> others = new ArrayList<>();
     try (CallbackExecutor callbacks = new CallbackExecutor("n1", time)) {
@@ -98,14 +98,14 @@ final class CallbackExecutorTest {
         callbacks.execute(() -> other.complete(null));
       }
 
-      others.forEach(other -> assertThat(other).succeedsWithin(A_MOMENT));
+      others.forEach(other -> assertThat(other).succeedsWithin(TIMEOUT));
 
       gate.complete(null);
     }
   }
 
   @Test
-  void callbacksThatAreManyShareThreads() {
+  void manyCallbacksShareFewThreads() {
     AtomicInteger threads = new AtomicInteger();
     ThreadFactory counting =
         work -> {
@@ -163,7 +163,7 @@ final class CallbackExecutorTest {
   }
 
   @Test
-  void closedOneRefuses() {
+  void closedExecutorRejectsCallbacks() {
     CallbackExecutor callbacks = callbacks(Thread::new);
     callbacks.close();
 
@@ -172,10 +172,10 @@ final class CallbackExecutorTest {
   }
 
   @Test
-  void closingLeavesNoCallbackThatWasTaken() throws Exception {
+  void everyAcceptedCallbackRunsDespiteAConcurrentClose() throws Exception {
     for (int round = 0; round < 200; round++) {
       CallbackExecutor callbacks = callbacks(4, Thread::new);
-      AtomicInteger taken = new AtomicInteger();
+      AtomicInteger accepted = new AtomicInteger();
       AtomicInteger ran = new AtomicInteger();
       List<Thread> callers = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
@@ -185,7 +185,7 @@ final class CallbackExecutorTest {
                   try {
                     while (true) {
                       callbacks.execute(ran::incrementAndGet);
-                      taken.incrementAndGet();
+                      accepted.incrementAndGet();
                     }
                   } catch (RejectedExecutionException closed) {
                     return;
@@ -194,17 +194,17 @@ final class CallbackExecutorTest {
         callers.add(caller);
         caller.start();
       }
-      awaitSoon().until(() -> taken.get() > 0);
+      awaitSoon().until(() -> accepted.get() > 0);
       callbacks.close();
       for (Thread caller : callers) {
         caller.join();
       }
 
-      awaitSoon().atMost(A_MOMENT).until(() -> ran.get() == taken.get());
+      awaitSoon().atMost(TIMEOUT).until(() -> ran.get() == accepted.get());
     }
   }
 
-  /** Rounds are many, and each is over in an instant. */
+  /** Polls at a short interval, because the tests run many brief rounds. */
   private static ConditionFactory awaitSoon() {
     return await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1));
   }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Who is woken by whom when a call is answered. */
+/** Which thread completes a call's future, and how blocked callers are woken. */
 final class CompletionTest {
 
   private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -35,19 +35,19 @@ final class CompletionTest {
   private final Completion<String> completion =
       new Completion<>(callbacks::add, () -> {}, ended::incrementAndGet, measured);
 
-  /** Writes down how a call has ended. */
+  /** Records the outcome of a call. */
   private static final class Measured<T> implements Completion.Measure<T> {
 
-    final Queue<String> ends = new ConcurrentLinkedQueue<>();
+    final Queue<String> outcomes = new ConcurrentLinkedQueue<>();
 
     @Override
     public void answered(@Nullable T value, @Nullable Throwable failure) {
-      ends.add(String.valueOf(failure == null ? value : failure.getMessage()));
+      outcomes.add(String.valueOf(failure == null ? value : failure.getMessage()));
     }
 
     @Override
     public void endedByOwner() {
-      ends.add("by its owner");
+      outcomes.add("by its owner");
     }
   }
 
@@ -77,8 +77,8 @@ final class CompletionTest {
 
   @ParameterizedTest
   @EnumSource(Waiting.class)
-  void callerThatWaitsNeedsNoCallbackThread(Waiting waiting) throws Exception {
-    FutureTask<String> caller = waits(() -> waiting.forResult(completion));
+  void blockedCallerNeedsNoCallbackThread(Waiting waiting) throws Exception {
+    FutureTask<String> caller = startBlockedCaller(() -> waiting.forResult(completion));
 
     completion.answer("yes");
 
@@ -89,19 +89,19 @@ final class CompletionTest {
 
   @ParameterizedTest
   @EnumSource(Waiting.class)
-  void callerThatWaitsIsToldOfAFailure(Waiting waiting) throws Exception {
-    FutureTask<String> caller = waits(() -> waiting.forResult(completion));
+  void blockedCallerReceivesTheFailure(Waiting waiting) throws Exception {
+    FutureTask<String> caller = startBlockedCaller(() -> waiting.forResult(completion));
 
-    completion.fail(new IllegalStateException("a test's"));
+    completion.fail(new IllegalStateException("injected"));
 
-    assertThatThrownBy(() -> caller.get(10, TimeUnit.SECONDS)).hasRootCauseMessage("a test's");
+    assertThatThrownBy(() -> caller.get(10, TimeUnit.SECONDS)).hasRootCauseMessage("injected");
     assertThat(callbacks).isEmpty();
   }
 
   @Test
-  void stagesRunOnTheCallbackExecutorAndNowhereElse() throws Exception {
+  void dependentStagesRunOnlyOnTheCallbackExecutor() throws Exception {
     CompletableFuture<String> stage = completion.thenApply(answer -> answer + "!");
-    FutureTask<String> caller = waits(completion::get);
+    FutureTask<String> caller = startBlockedCaller(completion::get);
 
     completion.answer("yes");
     await().atMost(LIMIT).until(() -> !callbacks.isEmpty());
@@ -112,10 +112,13 @@ final class CompletionTest {
     assertThat(caller.get(10, TimeUnit.SECONDS)).isEqualTo("yes");
   }
 
-  /** As in a callback on an executor of one thread, which its completion waits behind. */
+  /**
+   * A callback on a single-threaded executor would otherwise deadlock, because the completion is
+   * queued behind it.
+   */
   @ParameterizedTest
   @EnumSource(Waiting.class)
-  void callerThatComesAfterTheAnswerWaitsForNoCallbackThread(Waiting waiting) throws Exception {
+  void callerArrivingAfterTheResponseNeedsNoCallbackThread(Waiting waiting) throws Exception {
     completion.answer("yes");
 
     FutureTask<String> caller = new FutureTask<>(() -> waiting.forResult(completion));
@@ -125,7 +128,7 @@ final class CompletionTest {
   }
 
   @Test
-  void nobodyWaitsAndItIsCompletedOnTheCallbackExecutor() {
+  void futureWithoutABlockedCallerCompletesOnTheCallbackExecutor() {
     completion.answer("yes");
     assertThat(completion).isNotDone();
 
@@ -135,7 +138,7 @@ final class CompletionTest {
   }
 
   @Test
-  void callerThatHasStoppedWaitingIsNotReliedOn() throws Exception {
+  void futureStillCompletesAfterCallersTimeOutOrAreInterrupted() throws Exception {
     assertThatThrownBy(() -> completion.get(1, TimeUnit.MILLISECONDS))
         .isInstanceOf(TimeoutException.class);
     FutureTask<String> caller = new FutureTask<>(completion::get);
@@ -153,7 +156,7 @@ final class CompletionTest {
   }
 
   @Test
-  void joinGoesOnAfterAnInterruptAndKeepsIt() throws Exception {
+  void interruptedJoinKeepsWaitingAndPreservesTheInterruptFlag() throws Exception {
     AtomicBoolean kept = new AtomicBoolean();
     FutureTask<String> caller =
         new FutureTask<>(
@@ -174,36 +177,36 @@ final class CompletionTest {
   }
 
   @Test
-  void answerThatComesAfterItsOwnerHasEndedItIsToldSo() throws Exception {
-    FutureTask<String> caller = waits(completion::get);
+  void responseAfterCancellationIsReportedAsUndelivered() throws Exception {
+    FutureTask<String> caller = startBlockedCaller(completion::get);
 
     assertThat(completion.cancel(true)).isTrue();
     assertThatThrownBy(() -> caller.get(10, TimeUnit.SECONDS))
         .hasCauseInstanceOf(CancellationException.class);
     assertThat(ended).hasValue(1);
 
-    List<Boolean> heard = new ArrayList<>();
-    completion.answer("yes", heard::add);
+    List<Boolean> delivered = new ArrayList<>();
+    completion.answer("yes", delivered::add);
     callbacks.remove().run();
-    assertThat(heard).containsExactly(false);
+    assertThat(delivered).containsExactly(false);
     assertThat(completion).isCancelled();
   }
 
   @Test
-  void firstOfTwoAnswersCounts() {
-    List<Boolean> heard = new ArrayList<>();
+  void firstOfTwoResponsesWins() {
+    List<Boolean> delivered = new ArrayList<>();
 
-    completion.answer("first", heard::add);
-    completion.answer("second", heard::add);
+    completion.answer("first", delivered::add);
+    completion.answer("second", delivered::add);
     while (!callbacks.isEmpty()) {
       callbacks.remove().run();
     }
 
     assertThat(completion).isCompletedWithValue("first");
-    assertThat(heard).containsExactly(true, false);
+    assertThat(delivered).containsExactly(true, false);
   }
 
-  /** Ways in which an owner may end it. */
+  /** The ways in which application code can complete the future. */
   private enum Ending {
     COMPLETE {
       @Override
@@ -247,8 +250,8 @@ final class CompletionTest {
 
   @ParameterizedTest
   @EnumSource(Ending.class)
-  void callerThatWaitsIsWokenHoweverItEnds(Ending ending) throws Exception {
-    FutureTask<String> caller = waits(completion::get);
+  void blockedCallerIsWokenByEveryKindOfCompletion(Ending ending) throws Exception {
+    FutureTask<String> caller = startBlockedCaller(completion::get);
 
     ending.end(completion);
 
@@ -257,9 +260,8 @@ final class CompletionTest {
     assertThat(ended).hasValue(ending == Ending.OBTRUDE ? 0 : 1);
   }
 
-  /** No answer is lost, whatever the moment at which a caller begins or stops to wait. */
   @Test
-  void waitingAndAnsweringRace() throws Exception {
+  void responseRacingWithAWaitIsNeverLost() throws Exception {
     List<FutureTask<String>> callers = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {
       int nanos = i * 100;
@@ -284,9 +286,9 @@ final class CompletionTest {
     }
   }
 
-  /** The one who stops waiting must not be relied on, whatever else depends on the answer. */
+  /** Completing the dependent stages must not be left to a caller that is timing out. */
   @Test
-  void stoppingToWaitAndAnsweringRace() throws Exception {
+  void responseRacingWithATimeoutCompletesDependentStages() throws Exception {
     List<CompletableFuture<String>> stages = new ArrayList<>();
     for (int i = 0; i < 5_000; i++) {
       int nanos = i * 20;
@@ -314,8 +316,8 @@ final class CompletionTest {
     }
   }
 
-  /** Returns a caller on a thread of its own, once it waits. */
-  private static FutureTask<String> waits(Callable<String> call) {
+  /** Starts a call on a new thread, and returns once that thread blocks. */
+  private static FutureTask<String> startBlockedCaller(Callable<String> call) {
     FutureTask<String> caller = new FutureTask<>(call);
     Thread thread = new Thread(caller);
     thread.start();
@@ -329,13 +331,13 @@ final class CompletionTest {
   }
 
   @Test
-  void measuresEachEndOnce() {
+  void outcomeIsMeasuredOnce() {
     completion.answer("yes");
     runCallbacks();
     completion.fail(new IllegalStateException("late"));
     completion.cancel(true);
     runCallbacks();
-    assertThat(measured.ends).containsExactly("yes");
+    assertThat(measured.outcomes).containsExactly("yes");
 
     Measured<String> ofCancelled = new Measured<>();
     Completion<String> cancelled =
@@ -343,7 +345,7 @@ final class CompletionTest {
     cancelled.cancel(true);
     cancelled.answer("too late");
     runCallbacks();
-    assertThat(ofCancelled.ends).containsExactly("by its owner");
+    assertThat(ofCancelled.outcomes).containsExactly("by its owner");
   }
 
   private void runCallbacks() {

@@ -10,55 +10,55 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
-/** A user's executor that refuses or is blocked costs nobody a callback. */
+/** No callback is lost if the application's executor rejects tasks or is blocked. */
 final class FallbackExecutorTest {
 
   private final VirtualTime time = new VirtualTime();
   private final List<Runnable> backlog = new ArrayList<>();
   private final List<String> ran = new ArrayList<>();
-  private final Executor instead =
+  private final Executor fallback =
       task -> {
-        ran.add("instead");
+        ran.add("fallback");
         task.run();
       };
 
   @Test
-  void taskThatIsTakenRunsThere() {
-    FallbackExecutor.forCallbacks(Runnable::run, instead, time).execute(() -> ran.add("task"));
+  void acceptedTaskRunsOnTheApplicationsExecutor() {
+    FallbackExecutor.forCallbacks(Runnable::run, fallback, time).execute(() -> ran.add("task"));
 
     assertThat(ran).containsExactly("task");
   }
 
   @Test
-  void taskThatIsRefusedRunsElsewhere() {
+  void rejectedTaskRunsOnTheFallback() {
     Executor full =
         task -> {
           throw new RejectedExecutionException("full");
         };
 
-    FallbackExecutor.forCallbacks(full, instead, time).execute(() -> ran.add("task"));
+    FallbackExecutor.forCallbacks(full, fallback, time).execute(() -> ran.add("task"));
 
-    assertThat(ran).containsExactly("instead", "task");
+    assertThat(ran).containsExactly("fallback", "task");
   }
 
   @Test
-  void taskForWhichThereIsNoThreadRunsElsewhere() {
+  void taskRunsOnTheFallbackIfThreadCreationFails() {
     Executor exhausted =
         task -> {
           throw new OutOfMemoryError("unable to create native thread");
         };
 
-    FallbackExecutor.forCallbacks(exhausted, instead, time).execute(() -> ran.add("task"));
+    FallbackExecutor.forCallbacks(exhausted, fallback, time).execute(() -> ran.add("task"));
 
-    assertThat(ran).containsExactly("instead", "task");
+    assertThat(ran).containsExactly("fallback", "task");
   }
 
   @Test
-  void taskThatIsTakenAndRefusedRunsOnce() {
+  void taskRunsOnceIfTheExecutorRunsItAndThenThrows() {
     Executor confused =
         task -> {
           task.run();
-          throw new IllegalStateException("after all");
+          throw new IllegalStateException("thrown after running the task");
         };
 
     FallbackExecutor.forCallbacks(confused, Runnable::run, time).execute(() -> ran.add("task"));
@@ -67,8 +67,8 @@ final class FallbackExecutorTest {
   }
 
   @Test
-  void lossHandlerLeavesABacklogThatAdvancesSlowly() {
-    Executor losses = FallbackExecutor.forLosses(backlog::add, instead, time);
+  void lossHandlerMovesToTheFallbackIfTheExecutorIsSlow() {
+    Executor losses = FallbackExecutor.forLosses(backlog::add, fallback, time);
     losses.execute(() -> ran.add("first"));
     losses.execute(() -> ran.add("second"));
     time.advance(FallbackExecutor.LOSS_WAIT.minusNanos(1));
@@ -77,12 +77,12 @@ final class FallbackExecutorTest {
     time.advance(Duration.ofNanos(1));
     backlog.remove(0).run();
 
-    assertThat(ran).containsExactly("first", "instead", "second");
+    assertThat(ran).containsExactly("first", "fallback", "second");
   }
 
   @Test
-  void otherTasksLeaveABacklogOnlyWhenItStalls() {
-    Executor callbacks = FallbackExecutor.forCallbacks(backlog::add, instead, time);
+  void otherTasksMoveToTheFallbackOnlyIfTheExecutorStalls() {
+    Executor callbacks = FallbackExecutor.forCallbacks(backlog::add, fallback, time);
     for (int i = 0; i < 5; i++) {
       callbacks.execute(() -> ran.add("task"));
     }
@@ -94,16 +94,16 @@ final class FallbackExecutorTest {
 
     time.advance(FallbackExecutor.STALL);
 
-    assertThat(ran).hasSize(6).endsWith("instead", "task");
+    assertThat(ran).hasSize(6).endsWith("fallback", "task");
   }
 
   @Test
-  void taskThatThrowsHasRun() {
-    FallbackExecutor.forCallbacks(Runnable::run, instead, time)
+  void throwingTaskIsNotRunAgain() {
+    FallbackExecutor.forCallbacks(Runnable::run, fallback, time)
         .execute(
             () -> {
               ran.add("task");
-              throw new AssertionError("a test's");
+              throw new AssertionError("injected");
             });
 
     assertThat(ran).containsExactly("task");

@@ -14,7 +14,7 @@ final class JvmExitBlockerTest {
   }
 
   @Test
-  void jvmRunsOnUntilItIsClosedAndNotLonger() {
+  void nonDaemonThreadRunsUntilTheBlockerIsClosed() {
     JvmExitBlocker keepAlive = JvmExitBlocker.start("kept");
 
     assertThat(threads()).singleElement().matches(thread -> !thread.isDaemon());

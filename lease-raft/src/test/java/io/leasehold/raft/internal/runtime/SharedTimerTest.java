@@ -17,7 +17,7 @@ final class SharedTimerTest {
 
   private final VirtualTime time = new VirtualTime();
   private final List<Consumer<String>> detectors = new ArrayList<>();
-  private final List<String> told = new ArrayList<>();
+  private final List<String> reported = new ArrayList<>();
   private int threads;
   private final SharedTimer shared =
       new SharedTimer(
@@ -31,8 +31,8 @@ final class SharedTimerTest {
           });
 
   private SharedTimer.Share open(String client) {
-    SharedTimer.Share share = shared.open(error -> told.add(client + " " + error.getMessage()));
-    share.onSuspend(why -> told.add(client + " " + why));
+    SharedTimer.Share share = shared.open(error -> reported.add(client + " " + error.getMessage()));
+    share.onSuspend(why -> reported.add(client + " " + why));
     return share;
   }
 
@@ -50,7 +50,7 @@ final class SharedTimerTest {
     second.close();
     time.advance(SECOND);
 
-    assertThat(told).containsExactlyInAnyOrder("a 1", "b 1", "b 2");
+    assertThat(reported).containsExactlyInAnyOrder("a 1", "b 1", "b 2");
     assertThat(detectors).isEmpty();
     assertThat(threads).isZero();
   }
@@ -63,21 +63,21 @@ final class SharedTimerTest {
     time.advance(SECOND);
     detectors.get(0).accept("1");
 
-    assertThat(told).containsExactly("b 1");
+    assertThat(reported).containsExactly("b 1");
     assertThat(threads).isOne();
   }
 
   @Test
   void closeDropsOnlyThatClientsTasks() {
     SharedTimer.Share first = open("a");
-    var unused = first.schedule(SECOND, () -> told.add("a before"));
-    unused = open("b").schedule(SECOND, () -> told.add("b"));
+    var unused = first.schedule(SECOND, () -> reported.add("a before"));
+    unused = open("b").schedule(SECOND, () -> reported.add("b"));
 
     first.close();
-    unused = first.schedule(SECOND, () -> told.add("a after"));
+    unused = first.schedule(SECOND, () -> reported.add("a after"));
     time.advance(SECOND);
 
-    assertThat(told).containsExactly("b");
+    assertThat(reported).containsExactly("b");
   }
 
   @Test
@@ -93,6 +93,6 @@ final class SharedTimerTest {
 
     assertThatThrownBy(() -> time.advance(SECOND)).isInstanceOf(OutOfMemoryError.class);
 
-    assertThat(told).containsExactly("b heap");
+    assertThat(reported).containsExactly("b heap");
   }
 }

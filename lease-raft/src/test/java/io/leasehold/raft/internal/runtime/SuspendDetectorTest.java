@@ -19,110 +19,110 @@ class SuspendDetectorTest {
 
   private static final Duration BOOTED = Duration.ofHours(30);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private final VirtualTime time = new VirtualTime();
-  private final List<String> told = new ArrayList<>();
+  private final List<String> reported = new ArrayList<>();
   private Path uptime;
   private Duration suspended = Duration.ZERO;
 
   @BeforeEach
   void boot() throws IOException {
-    uptime = folder.resolve("uptime");
-    bootTimeIs(BOOTED);
+    uptime = directory.resolve("uptime");
+    setUptime(BOOTED);
   }
 
   @Test
-  void aSuspendIsToldOfOnceWithinTheWatchsPeriod() throws IOException {
+  void suspendIsReportedOnceWithinOnePeriod() throws IOException {
     begin();
-    pass(Duration.ofSeconds(1));
+    advance(Duration.ofSeconds(1));
 
     suspended = Duration.ofSeconds(7);
-    pass(Duration.ofMillis(100));
-    assertThat(told).containsExactly("The machine was suspended for 7000 ms");
+    advance(Duration.ofMillis(100));
+    assertThat(reported).containsExactly("The machine was suspended for 7000 ms");
 
-    pass(Duration.ofSeconds(2));
-    assertThat(told).hasSize(1);
+    advance(Duration.ofSeconds(2));
+    assertThat(reported).hasSize(1);
   }
 
   @Test
-  void timeThatBothClocksCountIsNoSuspend() throws IOException {
+  void clocksAdvancingTogetherReportNoSuspend() throws IOException {
     begin();
 
-    pass(Duration.ofSeconds(10));
+    advance(Duration.ofSeconds(10));
 
-    assertThat(told).isEmpty();
+    assertThat(reported).isEmpty();
   }
 
   @Test
-  void aPauseBetweenTheTwoReadingsIsNoSuspend() throws IOException {
+  void pauseBetweenTheTwoClockReadingsReportsNoSuspend() throws IOException {
     begin();
 
     time.advance(Duration.ofSeconds(3));
 
-    assertThat(told).as("the monotonic clock went on alone").isEmpty();
+    assertThat(reported).as("only the monotonic clock advanced").isEmpty();
   }
 
   @Test
-  void aFileThatCannotBeReadForAWhileDoesNotEndTheWatch() throws IOException {
+  void temporarilyUnreadableUptimeFileDoesNotStopTheDetector() throws IOException {
     begin();
     Files.writeString(uptime, "soon\n");
     time.advance(Duration.ofMillis(500));
     Files.writeString(uptime, "");
     time.advance(Duration.ofMillis(500));
-    assertThat(told).isEmpty();
+    assertThat(reported).isEmpty();
 
-    bootTimeIs(BOOTED.plusSeconds(5));
+    setUptime(BOOTED.plusSeconds(5));
     time.advance(Duration.ofMillis(100));
 
-    assertThat(told).hasSize(1);
+    assertThat(reported).hasSize(1);
   }
 
   @Test
-  void aSuspendThatCouldNotBeToldIsToldByTheNextLook() throws IOException {
+  void failedNotificationIsRetriedAtTheNextCheck() throws IOException {
     SuspendDetector.begin(
         uptime,
         time,
         time,
         why -> {
-          told.add(why);
-          if (told.size() == 1) {
+          reported.add(why);
+          if (reported.size() == 1) {
             throw new OutOfMemoryError("no thread left");
           }
         });
-    bootTimeIs(BOOTED.plusSeconds(5));
+    setUptime(BOOTED.plusSeconds(5));
 
     assertThatThrownBy(() -> time.advance(Duration.ofMillis(100)))
         .isInstanceOf(OutOfMemoryError.class);
     time.advance(Duration.ofMillis(500));
 
-    assertThat(told).hasSize(2);
+    assertThat(reported).hasSize(2);
   }
 
   @Test
-  void aClosedWatchTellsNothing() throws IOException {
+  void closedDetectorReportsNothing() throws IOException {
     begin().close();
 
-    bootTimeIs(BOOTED.plusSeconds(60));
+    setUptime(BOOTED.plusSeconds(60));
     time.advance(Duration.ofSeconds(1));
 
-    assertThat(told).isEmpty();
+    assertThat(reported).isEmpty();
   }
 
   private SuspendDetector begin() {
-    return SuspendDetector.begin(uptime, time, time, told::add);
+    return SuspendDetector.begin(uptime, time, time, reported::add);
   }
 
-  /** In steps of the watch's period. */
-  private void pass(Duration duration) throws IOException {
+  /** Advances both clocks in steps of the detector's period. */
+  private void advance(Duration duration) throws IOException {
     long endNanos = time.nanos() + duration.toNanos();
     while (time.nanos() < endNanos) {
-      bootTimeIs(BOOTED.plus(suspended).plusNanos(time.nanos()).plusMillis(100));
+      setUptime(BOOTED.plus(suspended).plusNanos(time.nanos()).plusMillis(100));
       time.advance(Duration.ofMillis(100));
     }
   }
 
-  private void bootTimeIs(Duration sinceBoot) throws IOException {
+  private void setUptime(Duration sinceBoot) throws IOException {
     Files.writeString(
         uptime, String.format(Locale.ROOT, "%.2f 4711.11%n", sinceBoot.toNanos() / 1e9));
   }

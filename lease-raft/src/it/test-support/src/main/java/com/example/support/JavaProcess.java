@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 /** A child JVM whose output goes to a file. */
 public final class JavaProcess implements AutoCloseable {
 
-  /** Generous, for several JVMs on a busy machine. */
+  /** Long enough for several JVMs on a busy machine. */
   public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** The class path of the calling test, as Maven resolved it. */
@@ -34,7 +34,7 @@ public final class JavaProcess implements AutoCloseable {
     return start(directory, Map.of(), arguments);
   }
 
-  /** The same with further environment variables. */
+  /** Runs {@code java} with additional environment variables. */
   public static JavaProcess start(
       Path directory, Map<String, String> variables, String... arguments) throws IOException {
     List<String> command = new ArrayList<>();
