@@ -1,6 +1,6 @@
 package io.leasehold.raft;
 
-import static io.leasehold.raft.Stage.LIFE;
+import static io.leasehold.raft.ClientFixture.VALIDITY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
@@ -9,7 +9,7 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.raft.ManualStore.Proposal;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.Reply;
@@ -21,234 +21,236 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
-/** From the call of acquire to its answer. */
+/** Deadlines, retries, timeouts and cancellation of acquires. */
 final class AcquireTest {
 
-  private final Stage stage = new Stage();
+  private final ClientFixture fixture = new ClientFixture();
 
   /** correctness.md, P7. */
   @Test
-  void deadlineCountsFromTheFirstHandOverHoweverOftenItIsSent() {
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+  void retriedAcquireCountsItsDeadlineFromTheFirstAttempt() {
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire();
-    stage.advance(Duration.ofSeconds(1));
+    fixture.advance(Duration.ofSeconds(1));
 
-    List<Proposal> copies = stage.store.arrived();
-    copies.get(copies.size() - 1).applyAndAnswer();
+    List<Proposal> copies = fixture.store.arrived();
+    copies.get(copies.size() - 1).applyAndRespond();
 
     assertThat(copies.size()).isGreaterThan(1);
-    assertThat(stage.result(acquired)).isTrue();
-    assertThat(lease.remaining()).isEqualTo(LIFE.minusSeconds(1));
+    assertThat(fixture.result(acquired)).isTrue();
+    assertThat(lease.remaining()).isEqualTo(VALIDITY.minusSeconds(1));
   }
 
   /** cases.md, 2. */
   @Test
-  void answerAtTheDeadlineItWouldGiveIsNoGrant() {
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+  void grantArrivingAtItsDeadlineFailsAndIsReleased() {
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire();
-    stage.advance(LIFE);
-    stage.store.next().applyAndAnswer();
+    fixture.advance(VALIDITY);
+    fixture.store.next().applyAndRespond();
 
-    assertThat(stage.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
+    assertThat(fixture.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
     assertThat(lease.checkAlive()).isFalse();
-    stage.store.goOn();
-    assertThat(stage.holderInStore()).as("it was given back").isEmpty();
-    stage.assertNothingLost();
+    fixture.store.resumeProposals();
+    assertThat(fixture.holderInStore()).as("the grant was released").isEmpty();
+    fixture.assertNothingLost();
   }
 
   @Test
-  void answerJustBeforeTheDeadlineItGivesIsAGrant() {
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+  void grantArrivingJustBeforeItsDeadlineSucceeds() {
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire();
-    stage.advance(LIFE.minusNanos(1));
-    stage.store.next().applyAndAnswer();
+    fixture.advance(VALIDITY.minusNanos(1));
+    fixture.store.next().applyAndRespond();
 
-    assertThat(stage.result(acquired)).isTrue();
+    assertThat(fixture.result(acquired)).isTrue();
     assertThat(lease.checkAlive()).isTrue();
-    stage.advance(Duration.ofNanos(1));
+    fixture.advance(Duration.ofNanos(1));
     assertThat(lease.checkAlive()).isFalse();
   }
 
-  /** cases.md, 111: independent of what the engine remembers. */
+  /** cases.md, 111: deduplication does not depend on the Raft library's retry cache. */
   @Test
-  void copiesOfABatchThatAreAppliedLaterChangeNothing() {
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+  void lateDuplicatesOfABatchHaveNoEffect() {
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire();
-    stage.advance(Duration.ofSeconds(1));
-    Proposal first = stage.store.next();
-    Proposal second = stage.store.next();
-    first.applyAndAnswer();
-    stage.store.goOn();
-    assertThat(stage.result(acquired)).isTrue();
-    long token = stage.tokenInStore();
+    fixture.advance(Duration.ofSeconds(1));
+    Proposal first = fixture.store.next();
+    Proposal second = fixture.store.next();
+    first.applyAndRespond();
+    fixture.store.resumeProposals();
+    assertThat(fixture.result(acquired)).isTrue();
+    long token = fixture.tokenInStore();
 
-    second.applyAndAnswer();
-    assertThat(stage.tokenInStore()).isEqualTo(token);
-    stage.result(lease.release());
-    stage.advance(Duration.ofMinutes(10));
-    first.applyAndAnswer();
-    second.applyAndAnswer();
+    second.applyAndRespond();
+    assertThat(fixture.tokenInStore()).isEqualTo(token);
+    fixture.result(lease.release());
+    fixture.advance(Duration.ofMinutes(10));
+    first.applyAndRespond();
+    second.applyAndRespond();
 
-    assertThat(stage.holderInStore()).isEmpty();
-    stage.assertNothingLost();
+    assertThat(fixture.holderInStore()).isEmpty();
+    fixture.assertNothingLost();
   }
 
   /** cases.md, 122. */
   @Test
-  void refusalLeavesNoTrace() {
-    Lease lease = stage.lease("a");
-    stage.otherAcquires();
+  void rejectedAcquireLeavesNoState() {
+    Lease lease = fixture.lease("a");
+    fixture.otherAcquires();
 
-    assertThat(stage.result(lease.acquire())).isFalse();
+    assertThat(fixture.result(lease.acquire())).isFalse();
 
     assertThat(lease.checkAlive()).isFalse();
     assertThat(lease.fencingToken()).isEmpty();
     assertThat(lease.remaining()).isZero();
-    assertThat(stage.waitersInStore()).isZero();
-    assertThat(stage.holder.grants()).isEmpty();
-    stage.assertNothingLost();
+    assertThat(fixture.waitersInStore()).isZero();
+    assertThat(fixture.holder.grants()).isEmpty();
+    fixture.assertNothingLost();
   }
 
-  /** cases.md, 16: only what the store has applied for this very call counts. */
+  /** cases.md, 16: the result depends only on the store's response to this call. */
   @Test
-  void retryThatAnotherContenderForestallsIsRefused() {
-    Lease lease = stage.holder.lease(Stage.settings("a").withAcquireRetries(2));
-    stage.otherAcquires();
+  void retryReturnsFalseIfAnotherContenderAcquiresFirst() {
+    Lease lease = fixture.holder.lease(ClientFixture.settings("a").withAcquireRetries(2));
+    fixture.otherAcquires();
     CompletionStage<Boolean> acquired = lease.acquire();
-    stage.settle();
-    stage.otherReleases();
-    stage.otherAcquires();
+    fixture.settle();
+    fixture.otherReleases();
+    fixture.otherAcquires();
 
-    stage.advance(Duration.ofMillis(100));
+    fixture.advance(Duration.ofMillis(100));
 
-    assertThat(stage.result(acquired)).isFalse();
+    assertThat(fixture.result(acquired)).isFalse();
     assertThat(lease.checkAlive()).isFalse();
   }
 
   @Test
   void retryIsMadeAfterTheDelayAndNotBefore() {
     LeaseSettings settings =
-        Stage.settings("a").withAcquireRetries(2).withAcquireRetryDelay(Duration.ofMillis(300));
-    Lease lease = stage.holder.lease(settings);
-    stage.otherAcquires();
+        ClientFixture.settings("a")
+            .withAcquireRetries(2)
+            .withAcquireRetryDelay(Duration.ofMillis(300));
+    Lease lease = fixture.holder.lease(settings);
+    fixture.otherAcquires();
     CompletionStage<Boolean> acquired = lease.acquire();
-    stage.settle();
-    stage.otherReleases();
+    fixture.settle();
+    fixture.otherReleases();
 
-    stage.advance(Duration.ofMillis(300).minusNanos(1));
-    assertThat(stage.isDone(acquired)).isFalse();
-    stage.advance(Duration.ofNanos(1));
+    fixture.advance(Duration.ofMillis(300).minusNanos(1));
+    assertThat(fixture.isDone(acquired)).isFalse();
+    fixture.advance(Duration.ofNanos(1));
 
-    assertThat(stage.result(acquired)).isTrue();
+    assertThat(fixture.result(acquired)).isTrue();
   }
 
-  /** cases.md, 57: the undo after the grant. */
+  /** cases.md, 57: the store applies the acquire, so the client must release the grant. */
   @Test
-  void grantThatComesAfterTheCallTimedOutIsUndone() {
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+  void grantAfterTheRequestTimeoutIsReleased() {
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire();
-    stage.advance(HolderSide.REQUEST_TIMEOUT);
-    assertThat(stage.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
+    fixture.advance(ClientDriver.REQUEST_TIMEOUT);
+    assertThat(fixture.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
 
-    Proposal late = stage.store.next();
+    Proposal late = fixture.store.next();
     late.apply();
-    assertThat(stage.holderInStore()).hasValue("a");
-    stage.store.goOn();
+    assertThat(fixture.holderInStore()).hasValue("a");
+    fixture.store.resumeProposals();
 
-    assertThat(stage.holderInStore()).isEmpty();
-    assertThat(stage.otherAcquires()).isInstanceOf(Reply.Granted.class);
-    stage.assertNothingLost();
+    assertThat(fixture.holderInStore()).isEmpty();
+    assertThat(fixture.otherAcquires()).isInstanceOf(Reply.Granted.class);
+    fixture.assertNothingLost();
   }
 
-  /** cases.md, 57: the undo before the grant: what never left is taken back. */
+  /** cases.md, 57: an acquire that was never sent is withdrawn locally. */
   @Test
-  void callThatTimesOutBeforeItIsSentHasCertainlyNoEffect() {
-    stage.store.holdBack();
-    CompletionStage<Boolean> first = stage.lease("a").acquire();
-    CompletionStage<Boolean> behind = stage.lease("b").acquire();
+  void acquireThatTimesOutBeforeBeingSentHasNoEffect() {
+    fixture.store.holdProposals();
+    CompletionStage<Boolean> first = fixture.lease("a").acquire();
+    CompletionStage<Boolean> behind = fixture.lease("b").acquire();
 
-    stage.advance(HolderSide.REQUEST_TIMEOUT);
-    stage.store.goOn();
+    fixture.advance(ClientDriver.REQUEST_TIMEOUT);
+    fixture.store.resumeProposals();
 
-    assertThat(stage.failure(first)).isInstanceOf(LeaseIndeterminateException.class);
-    assertThat(stage.failure(behind)).isInstanceOf(LeaseUnavailableException.class);
-    assertThat(stage.store.seen())
+    assertThat(fixture.failure(first)).isInstanceOf(LeaseIndeterminateException.class);
+    assertThat(fixture.failure(behind)).isInstanceOf(LeaseUnavailableException.class);
+    assertThat(fixture.store.seen())
         .flatExtracting(Proposal::commands)
         .filteredOn(Command.Acquire.class::isInstance)
         .extracting(command -> ((Command.Acquire) command).owner())
         .containsOnly("a");
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   /** cases.md, 101. */
   @Test
-  void callsOnHandlesOfOneHoldShareOneAttempt() {
-    Lease one = stage.lease("a");
-    Lease other = stage.holder.lease(Stage.settings("a"));
-    stage.store.holdBack();
-    List<CompletionStage<Boolean>> answers = List.of(one.acquire(), one.acquire(), other.acquire());
-    stage.store.next().applyAndAnswer();
+  void concurrentAcquiresOfOneOwnerShareOneRequest() {
+    Lease one = fixture.lease("a");
+    Lease other = fixture.holder.lease(ClientFixture.settings("a"));
+    fixture.store.holdProposals();
+    List<CompletionStage<Boolean>> results = List.of(one.acquire(), one.acquire(), other.acquire());
+    fixture.store.next().applyAndRespond();
 
-    answers.forEach(answer -> assertThat(stage.result(answer)).isTrue());
+    results.forEach(result -> assertThat(fixture.result(result)).isTrue());
 
-    assertThat(stage.store.arrived()).isEmpty();
+    assertThat(fixture.store.arrived()).isEmpty();
     assertThat(other.fencingToken()).isEqualTo(one.fencingToken());
   }
 
-  /** cases.md, 37, 29: a completion is no part of what completes it. */
+  /** cases.md, 37, 29: dependent stages do not run inside the code that handles the response. */
   @Test
   void stagesCompleteOnTheCallbackExecutor() {
-    Lease lease = stage.lease("a");
+    Lease lease = fixture.lease("a");
     List<Lease> acquiredInside = new ArrayList<>();
 
     CompletableFuture<Boolean> acquired = lease.acquire().toCompletableFuture();
-    assertThat(stage.holderInStore()).as("the grant is applied").hasValue("a");
+    assertThat(fixture.holderInStore()).as("the grant is applied").hasValue("a");
     assertThat(acquired).isNotDone();
     CompletionStage<Boolean> second =
         acquired.thenCompose(
             granted -> {
-              Lease next = stage.holder.lease(Stage.settings("a").withName("scanner"));
+              Lease next = fixture.holder.lease(ClientFixture.settings("a").withName("scanner"));
               acquiredInside.add(next);
               return next.acquire();
             });
 
-    assertThat(stage.result(second)).isTrue();
+    assertThat(fixture.result(second)).isTrue();
     assertThat(acquiredInside.get(0).checkAlive()).isTrue();
   }
 
   @Test
-  void acquiresBeyondTheLimitOfWhatMayWaitAreRefusedAndReleasesAreNot() {
-    Lease held = stage.held();
-    stage.store.holdBack();
-    CompletionStage<Boolean> inFlight = stage.holder.lease(named("in flight")).acquire();
+  void pendingCallLimitRejectsAcquiresButNotReleases() {
+    Lease held = fixture.held();
+    fixture.store.holdProposals();
+    CompletionStage<Boolean> inFlight = fixture.holder.lease(named("in flight")).acquire();
     List<CompletionStage<Boolean>> waiting = new ArrayList<>();
-    for (int i = 0; i < HolderSide.CALLS_MAX; i++) {
-      waiting.add(stage.holder.lease(named("waits-" + i)).acquire());
+    for (int i = 0; i < ClientDriver.CALLS_MAX; i++) {
+      waiting.add(fixture.holder.lease(named("waits-" + i)).acquire());
     }
-    CompletionStage<Boolean> refused = stage.holder.lease(named("too many")).acquire();
+    CompletionStage<Boolean> refused = fixture.holder.lease(named("too many")).acquire();
     CompletionStage<Void> released = held.release();
 
-    assertThat(stage.failure(refused)).isInstanceOf(LeaseUnavailableException.class);
-    stage.store.goOn();
-    assertThat(stage.result(inFlight)).isTrue();
-    stage.advance(Stage.A_MOMENT);
-    waiting.forEach(answer -> assertThat(stage.result(answer)).isTrue());
-    stage.result(released);
-    assertThat(stage.store.table().lease("too many")).isEmpty();
+    assertThat(fixture.failure(refused)).isInstanceOf(LeaseUnavailableException.class);
+    fixture.store.resumeProposals();
+    assertThat(fixture.result(inFlight)).isTrue();
+    fixture.advance(ClientFixture.PAST_LINGER);
+    waiting.forEach(result -> assertThat(fixture.result(result)).isTrue());
+    fixture.result(released);
+    assertThat(fixture.store.table().lease("too many")).isEmpty();
   }
 
   private static LeaseSettings named(String name) {
-    return Stage.settings("a").withName(name);
+    return ClientFixture.settings("a").withName(name);
   }
 
   @Test
-  void whatTheStoreRefusesFailsWithItsReason() {
-    Stage small = new Stage(new Limits(100, 100, 1, 100, 100));
+  void acquireRejectedByTheStoreFailsWithTheReason() {
+    ClientFixture small = new ClientFixture(new Limits(100, 100, 1, 100, 100));
     small.held();
 
     Throwable failure = small.failure(small.holder.lease(named("second")).acquire());
@@ -257,69 +259,69 @@ final class AcquireTest {
     assertThat(failure).hasMessageContaining("limit");
   }
 
-  /** cases.md, 13, 53: a renewal of what is gone is a definite no. */
+  /** cases.md, 13, 53: the store definitely rejects the renewal of an ended grant. */
   @Test
-  void confirmingWhatTheStoreHasEndedIsALossAndANewGrant() {
-    Lease lease = stage.held();
+  void reacquiringARevokedLeaseReportsTheLossAndGetsANewToken() {
+    Lease lease = fixture.held();
     long token = lease.fencingToken().orElseThrow();
-    stage.store.tellLater();
-    stage.otherRevokes();
+    fixture.store.holdEvents();
+    fixture.otherRevokes();
 
     CompletionStage<Boolean> confirmed = lease.acquire();
 
-    assertThat(stage.result(confirmed)).isTrue();
-    stage.assertLost(LeaseLost.Reason.REVOKED);
+    assertThat(fixture.result(confirmed)).isTrue();
+    fixture.assertLost(LeaseLost.Reason.REVOKED);
     assertThat(lease.fencingToken().orElseThrow()).isGreaterThan(token);
-    assertThat(lease.fencingToken()).hasValue(stage.tokenInStore());
+    assertThat(lease.fencingToken()).hasValue(fixture.tokenInStore());
   }
 
   @Test
-  void callThatItsOwnerTimesOutIsWithdrawn() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void acquireTimedOutByTheCallerLeavesTheQueue() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
 
     CompletableFuture<Boolean> waiting = lease.acquire(Duration.ofHours(1)).toCompletableFuture();
-    stage.settle();
-    assertThat(stage.waitersInStore()).isEqualTo(1);
+    fixture.settle();
+    assertThat(fixture.waitersInStore()).isEqualTo(1);
     waiting.completeExceptionally(new TimeoutException("as orTimeout does"));
 
-    assertThat(stage.waitersInStore()).isZero();
+    assertThat(fixture.waitersInStore()).isZero();
   }
 
-  /** cases.md, 59: the second confirms what the first was granted, before either was told. */
+  /** cases.md, 59: the second call confirms the first call's grant before either completes. */
   @Test
-  void grantThatAllHaveLeftIsGivenBack() {
-    Lease lease = stage.lease("a");
+  void grantIsReleasedIfAllCallersCancel() {
+    Lease lease = fixture.lease("a");
     CompletableFuture<Boolean> first = granted(lease);
     first.cancel(false);
     CompletableFuture<Boolean> second = granted(lease);
     second.cancel(false);
 
-    stage.settle();
+    fixture.settle();
 
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
-  /** Also when the first one's cancellation is noticed after the second was told. */
+  /** Holds even if the first call's cancellation is noticed after the second call completes. */
   @Test
-  void grantThatOneOfTwoHasLeftIsTheOthers() {
-    Lease lease = stage.lease("a");
+  void grantIsKeptIfOnlyOneOfTwoCallersCancels() {
+    Lease lease = fixture.lease("a");
     CompletableFuture<Boolean> first = granted(lease);
     first.cancel(false);
 
     CompletableFuture<Boolean> second = granted(lease);
 
-    assertThat(stage.result(second)).isTrue();
+    assertThat(fixture.result(second)).isTrue();
     assertThat(lease.checkAlive()).isTrue();
-    assertThat(stage.holderInStore()).hasValue("a");
+    assertThat(fixture.holderInStore()).hasValue("a");
   }
 
-  /** Returns an acquire that has been answered, and is about to be told so. */
+  /** Returns an acquire that has been granted, but whose future has not completed yet. */
   private CompletableFuture<Boolean> granted(Lease lease) {
-    CompletableFuture<Boolean> answer = lease.acquire().toCompletableFuture();
+    CompletableFuture<Boolean> result = lease.acquire().toCompletableFuture();
     assertThat(lease.checkAlive()).isTrue();
-    assertThat(answer).isNotDone();
-    return answer;
+    assertThat(result).isNotDone();
+    return result;
   }
 }

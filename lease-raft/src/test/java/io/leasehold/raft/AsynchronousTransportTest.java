@@ -53,7 +53,7 @@ final class AsynchronousTransportTest {
     Consumer<String> acquire =
         name -> {
           client.lease(LeaseSettings.of(name, "owner", minute)).acquire();
-          time.advance(Stage.A_MOMENT);
+          time.advance(ClientFixture.PAST_LINGER);
         };
     List.of("b", "c").forEach(acquire);
     List<String> events = new ArrayList<>();
@@ -72,7 +72,7 @@ final class AsynchronousTransportTest {
   }
 
   @Test
-  void burstOfTasksDoesNotKeepTheTransportsThread() {
+  void burstOfTasksDoesNotMonopolizeTheTransportThread() {
     List<Integer> ran = new ArrayList<>();
 
     runtime.run(() -> IntStream.range(0, 5_000).forEach(i -> runtime.run(() -> ran.add(i))));

@@ -9,7 +9,7 @@ import io.leasehold.time.Ticker;
 import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 
-/** What a user asks before each thing he does must cost nothing. */
+/** Users call checkAlive before each unit of work, so it must not allocate. */
 final class CheckAliveCostTest {
 
   private static final int CALLS = 1_000;
@@ -19,45 +19,43 @@ final class CheckAliveCostTest {
 
   @Test
   void checkAliveAllocatesNothingWhetherHeldOrNot() {
-    Stage stage = new Stage();
-    Lease held = stage.held();
-    Lease notHeld = stage.lease("b");
+    ClientFixture fixture = new ClientFixture();
+    Lease held = fixture.held();
+    Lease notHeld = fixture.lease("b");
 
-    assertThat(bytesOf(held::checkAlive)).isZero();
-    assertThat(bytesOf(notHeld::checkAlive)).isZero();
+    assertThat(allocatedBytes(held::checkAlive)).isZero();
+    assertThat(allocatedBytes(notHeld::checkAlive)).isZero();
   }
 
   @Test
-  void readingThisMachinesClockAllocatesNothing() {
+  void readingTheSystemClockAllocatesNothing() {
     Ticker clock = SystemClocks.ticker();
 
-    assertThat(bytesOf(() -> clock.nanos() != 0)).isZero();
+    assertThat(allocatedBytes(() -> clock.nanos() != 0)).isZero();
   }
 
-  /**
-   * What the calls allocate together, but for what the JVM does once while it gets to know them.
-   */
-  private long bytesOf(Question question) {
-    int expected = timesTrue(question);
+  /** Returns the fewest bytes allocated in any round, which excludes JVM warm-up. */
+  private long allocatedBytes(Check check) {
+    int expected = timesTrue(check);
     long least = Long.MAX_VALUE;
     for (int round = 0; round < ROUNDS; round++) {
       long before = threads.getCurrentThreadAllocatedBytes();
-      int answered = timesTrue(question);
+      int actual = timesTrue(check);
       least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
-      assertThat(answered).isEqualTo(expected);
+      assertThat(actual).isEqualTo(expected);
     }
     return least;
   }
 
-  private static int timesTrue(Question question) {
+  private static int timesTrue(Check check) {
     int times = 0;
     for (int i = 0; i < CALLS; i++) {
-      times += question.ask() ? 1 : 0;
+      times += check.run() ? 1 : 0;
     }
     return times;
   }
 
-  private interface Question {
-    boolean ask();
+  private interface Check {
+    boolean run();
   }
 }

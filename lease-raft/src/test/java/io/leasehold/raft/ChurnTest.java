@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.ManualStore.Proposal;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.store.core.Command;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,65 +18,63 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nothing is left of what has been acquired and given up, here or in the store. */
+/** Repeated acquires and releases leak no state in the client or in the store. */
 final class ChurnTest {
 
   private static final int ROUNDS = 100_000;
 
-  private final Stage stage = new Stage();
+  private final ClientFixture fixture = new ClientFixture();
 
   /** cases.md, 67, 109. */
   @Test
-  void acquiringAndReleasingManyNamesLeavesNothing() {
-    LeaseSettings settings = Stage.settings("a");
+  void acquiringAndReleasingManyNamesLeaksNoState() {
+    LeaseSettings settings = ClientFixture.settings("a");
     for (int i = 0; i < ROUNDS; i++) {
-      Lease lease = stage.holder.lease(settings.withName("lease-" + i));
+      Lease lease = fixture.holder.lease(settings.withName("lease-" + i));
       CompletionStage<Boolean> acquired = lease.acquire();
       CompletionStage<Void> released = lease.release();
       if (i % 20 == 0) {
-        assertThat(stage.result(acquired)).isTrue();
-        stage.result(released);
+        assertThat(fixture.result(acquired)).isTrue();
+        fixture.result(released);
       }
     }
-    stage.settle();
+    fixture.settle();
 
     assertNothingIsLeft();
   }
 
-  /** cases.md, 67: also of those that were refused or have timed out. */
+  /** cases.md, 67: rejected or timed-out acquires must not leak either. */
   @Test
-  void refusedAcquiresLeaveNothing() {
-    stage.otherAcquires();
+  void rejectedAcquiresLeakNoState() {
+    fixture.otherAcquires();
     for (int i = 0; i < 2_000; i++) {
-      Lease lease = stage.holder.lease(Stage.settings("owner-" + i % 10));
-      assertThat(stage.result(lease.acquire())).isFalse();
+      Lease lease = fixture.holder.lease(ClientFixture.settings("owner-" + i % 10));
+      assertThat(fixture.result(lease.acquire())).isFalse();
     }
-    stage.otherReleases();
+    fixture.otherReleases();
 
-    assertThat(stage.holder.grants()).isEmpty();
-    assertThat(stage.store.table().contents().claims()).isEmpty();
+    assertThat(fixture.holder.grants()).isEmpty();
+    assertThat(fixture.store.table().contents().claims()).isEmpty();
   }
 
   private void assertNothingIsLeft() {
-    assertThat(stage.holder.grants()).isEmpty();
-    assertThat(stage.holder.renewalIntervalNanos())
-        .isEqualTo(HolderSide.SESSION_TTL.dividedBy(3).toNanos());
-    assertThat(stage.store.table().state().leases()).isZero();
-    assertThat(stage.store.table().contents().claims()).isEmpty();
-    assertThat(stage.store.table().contents().news()).isEmpty();
-    assertThat(stage.holder.rememberedClaimants()).isLessThan(ROUNDS / 10);
+    assertThat(fixture.holder.grants()).isEmpty();
+    assertThat(fixture.holder.renewalIntervalNanos())
+        .isEqualTo(ClientDriver.SESSION_TTL.dividedBy(3).toNanos());
+    assertThat(fixture.store.table().state().leases()).isZero();
+    assertThat(fixture.store.table().contents().claims()).isEmpty();
+    assertThat(fixture.store.table().contents().news()).isEmpty();
+    assertThat(fixture.holder.registrySizeAfterGc()).isLessThan(ROUNDS / 10);
   }
 
-  /**
-   * cases.md, 38: no order of calls, answers and failures leaves a lease that nobody believes in.
-   */
+  /** cases.md, 38: no order of calls, responses and failures leaves an orphaned lease. */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void randomCallsLeaveNothingHeldThatNobodyBelievesIn(long seed) {
+  void randomCallsLeaveNoOrphanedLease(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
-    Lease lease = stage.lease("a");
+    Lease lease = fixture.lease("a");
     List<CompletionStage<Boolean>> calls = new ArrayList<>();
-    stage.store.holdBack();
+    fixture.store.holdProposals();
     for (int i = 0; i < 5_000; i++) {
       switch (random.nextInt(10)) {
         case 0 -> calls.add(lease.acquire());
@@ -90,34 +88,32 @@ final class ChurnTest {
           }
         }
         case 4 -> contend(random);
-        case 5, 6 -> stage.advance(Duration.ofMillis(random.nextInt(300)));
-        default -> answerSomething(random);
+        case 5, 6 -> fixture.advance(Duration.ofMillis(random.nextInt(300)));
+        default -> processNextProposal(random);
       }
-      stage.store.expireDue();
+      fixture.store.expireDue();
       assertThat(!lease.checkAlive() || isHeldInStore(lease)).as("alive only while held").isTrue();
     }
-    stage.store.goOn();
+    fixture.store.resumeProposals();
     CompletionStage<Void> released = lease.release();
-    stage.advance(Stage.TTL.multipliedBy(3));
-    stage.store.expireDue();
+    fixture.advance(ClientFixture.TTL.multipliedBy(3));
+    fixture.store.expireDue();
 
-    assertThat(stage.isDone(released)).isTrue();
-    assertThat(stage.holderInStore()).isNotEqualTo(Optional.of("a"));
-    calls.forEach(call -> assertThat(stage.isDone(call)).isTrue());
-    assertThat(stage.holder.grants()).isEmpty();
+    assertThat(fixture.isDone(released)).isTrue();
+    assertThat(fixture.holderInStore()).isNotEqualTo(Optional.of("a"));
+    calls.forEach(call -> assertThat(fixture.isDone(call)).isTrue());
+    assertThat(fixture.holder.grants()).isEmpty();
   }
 
-  /**
-   * cases.md, 59: who was told of a grant has it, and one that nobody was told of is given back.
-   */
+  /** cases.md, 59: a grant is kept if a caller received it, and released otherwise. */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void whatIsHeldIsWhatSomebodyWasTold(long seed) {
+  void leaseIsHeldExactlyWhenAnAcquireReturnedTrue(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
-    Lease lease = stage.lease("a");
+    Lease lease = fixture.lease("a");
     for (int round = 0; round < 500; round++) {
       List<CompletableFuture<Boolean>> calls = new ArrayList<>();
-      stage.store.holdBack();
+      fixture.store.holdProposals();
       for (int steps = random.nextInt(2, 12); steps > 0; steps--) {
         switch (random.nextInt(5)) {
           case 0, 1 -> calls.add(lease.acquire().toCompletableFuture());
@@ -126,50 +122,51 @@ final class ChurnTest {
               calls.get(random.nextInt(calls.size())).cancel(false);
             }
           }
-          case 3 -> stage.advance(random.nextBoolean() ? Stage.A_MOMENT : Duration.ZERO);
+          case 3 ->
+              fixture.advance(random.nextBoolean() ? ClientFixture.PAST_LINGER : Duration.ZERO);
           default -> {
-            if (!stage.store.arrived().isEmpty()) {
-              stage.store.next().applyAndAnswer();
+            if (!fixture.store.arrived().isEmpty()) {
+              fixture.store.next().applyAndRespond();
             }
           }
         }
       }
-      stage.store.goOn();
-      stage.advance(Duration.ofMillis(10)); // outlasts the batch linger
+      fixture.store.resumeProposals();
+      fixture.advance(Duration.ofMillis(10)); // outlasts the batch linger
 
       assertThat(calls).allMatch(CompletableFuture::isDone);
-      boolean isTold = calls.stream().anyMatch(call -> !call.isCancelled() && call.join());
-      assertThat(lease.checkAlive()).as("round %d", round).isEqualTo(isTold);
-      assertThat(isHeldInStore(lease)).as("round %d", round).isEqualTo(isTold);
-      stage.result(lease.release());
+      boolean returnedTrue = calls.stream().anyMatch(call -> !call.isCancelled() && call.join());
+      assertThat(lease.checkAlive()).as("round %d", round).isEqualTo(returnedTrue);
+      assertThat(isHeldInStore(lease)).as("round %d", round).isEqualTo(returnedTrue);
+      fixture.result(lease.release());
     }
-    assertThat(stage.losses).isEmpty();
+    assertThat(fixture.losses).isEmpty();
   }
 
   private boolean isHeldInStore(Lease lease) {
-    return stage
+    return fixture
         .store
         .table()
-        .lease(Stage.PRINTER)
+        .lease(ClientFixture.PRINTER)
         .filter(held -> held.token() == lease.fencingToken().orElse(0))
         .isPresent();
   }
 
   private void contend(SplittableRandom random) {
-    if (stage.holderInStore().filter("other"::equals).isPresent()) {
-      stage.otherReleases();
+    if (fixture.holderInStore().filter("other"::equals).isPresent()) {
+      fixture.otherReleases();
     } else if (random.nextBoolean()) {
-      stage.otherAcquires(random.nextBoolean());
-    } else if (stage.holderInStore().isPresent()) {
-      stage.otherRevokes();
+      fixture.otherAcquires(random.nextBoolean());
+    } else if (fixture.holderInStore().isPresent()) {
+      fixture.otherRevokes();
     }
   }
 
-  private void answerSomething(SplittableRandom random) {
-    if (stage.store.arrived().isEmpty()) {
+  private void processNextProposal(SplittableRandom random) {
+    if (fixture.store.arrived().isEmpty()) {
       return;
     }
-    Proposal proposal = stage.store.next();
+    Proposal proposal = fixture.store.next();
     switch (random.nextInt(6)) {
       case 0 -> proposal.reject();
       case 1 -> proposal.fail();
@@ -178,18 +175,18 @@ final class ChurnTest {
         proposal.fail();
       }
       case 3 -> proposal.apply();
-      default -> proposal.applyAndAnswer();
+      default -> proposal.applyAndRespond();
     }
   }
 
-  /** cases.md, 40: a renewal names no lease, so it cannot bring one back. */
+  /** cases.md, 40: a renewal names no lease, so it cannot revive one. */
   @Test
-  void renewalsCarryNoLease() {
-    stage.held();
-    stage.store.holdBack();
-    stage.advance(Stage.INTERVAL);
+  void renewalBatchContainsNoCommands() {
+    fixture.held();
+    fixture.store.holdProposals();
+    fixture.advance(ClientFixture.INTERVAL);
 
-    List<Command> commands = stage.store.next().commands();
+    List<Command> commands = fixture.store.next().commands();
 
     assertThat(commands).isEmpty();
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.TimedLease;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.raft.meters.NodeMeters;
 import io.leasehold.store.core.Limits;
 import io.micrometer.core.instrument.Meter;
@@ -20,15 +20,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What a node measures of what its users do and what happens to them. */
+/** A node's metrics for lease calls, renewals, losses and store events. */
 final class ClientMetricsTest {
 
   private final MeterRegistry registry = new SimpleMeterRegistry();
   private final List<NodeMeters> opened = new ArrayList<>();
-  private final Stage stage = stage(Limits.DEFAULT, false);
+  private final ClientFixture fixture = fixture(Limits.DEFAULT, false);
 
-  private Stage stage(Limits limits, boolean byLease) {
-    return new Stage(
+  private ClientFixture fixture(Limits limits, boolean byLease) {
+    return new ClientFixture(
         limits,
         store -> {
           NodeMeters meters = NodeMeters.open(registry, "shop", store, () -> 0, byLease);
@@ -54,16 +54,16 @@ final class ClientMetricsTest {
   }
 
   @Test
-  void acquiresAreTimedByWhatTheirCallersAreTold() {
-    stage.store.holdBack();
-    CompletableFuture<Boolean> slow = stage.lease("a").acquire().toCompletableFuture();
-    stage.advance(Duration.ofMillis(300));
-    stage.store.goOn();
-    assertThat(stage.result(slow)).isTrue();
-    assertThat(stage.result(stage.lease("b").acquire())).isFalse();
+  void acquireTimerIsTaggedWithTheOutcome() {
+    fixture.store.holdProposals();
+    CompletableFuture<Boolean> slow = fixture.lease("a").acquire().toCompletableFuture();
+    fixture.advance(Duration.ofMillis(300));
+    fixture.store.resumeProposals();
+    assertThat(fixture.result(slow)).isTrue();
+    assertThat(fixture.result(fixture.lease("b").acquire())).isFalse();
     CompletableFuture<Boolean> cancelled =
-        stage.lease("b").acquire(Duration.ofSeconds(9)).toCompletableFuture();
-    stage.settle();
+        fixture.lease("b").acquire(Duration.ofSeconds(9)).toCompletableFuture();
+    fixture.settle();
     cancelled.cancel(false);
 
     assertThat(acquires("acquired", false)).isOne();
@@ -77,14 +77,14 @@ final class ClientMetricsTest {
   }
 
   @Test
-  void acquiresThatFailAreTimedByWhetherTheyMayHaveHadAnEffect() {
-    stage.store.holdBack();
-    CompletableFuture<Boolean> unknown = stage.lease("a").acquire().toCompletableFuture();
-    stage.advance(Duration.ofSeconds(10));
+  void failedAcquiresAreTaggedIndeterminateOrUnavailable() {
+    fixture.store.holdProposals();
+    CompletableFuture<Boolean> unknown = fixture.lease("a").acquire().toCompletableFuture();
+    fixture.advance(Duration.ofSeconds(10));
     assertThat(unknown).isCompletedExceptionally();
-    stage.store.stop("the disk is full");
-    CompletableFuture<Boolean> refused = stage.lease("b").acquire().toCompletableFuture();
-    stage.settle();
+    fixture.store.stop("the disk is full");
+    CompletableFuture<Boolean> refused = fixture.lease("b").acquire().toCompletableFuture();
+    fixture.settle();
     assertThat(refused).isCompletedExceptionally();
 
     assertThat(acquires("indeterminate", false)).isOne();
@@ -95,14 +95,14 @@ final class ClientMetricsTest {
   /** The calls of a ShedLock job that ends before its lockAtLeastFor. */
   @Test
   void timedLeaseIsCountedAndItsNewExpiryIsNoTakeover() {
-    TimedLease lock = stage.holder.node().timedLease("report", "a");
-    TimedLease other = stage.holder.node().timedLease("report", "b");
+    TimedLease lock = fixture.holder.node().timedLease("report", "a");
+    TimedLease other = fixture.holder.node().timedLease("report", "b");
 
-    assertThat(stage.result(lock.acquire(Duration.ofSeconds(30)))).isTrue();
-    assertThat(stage.result(other.acquire(Duration.ofSeconds(30)))).isFalse();
-    assertThat(stage.result(lock.expireAfter(Duration.ofSeconds(4)))).isTrue();
-    stage.result(lock.release());
-    stage.result(other.release());
+    assertThat(fixture.result(lock.acquire(Duration.ofSeconds(30)))).isTrue();
+    assertThat(fixture.result(other.acquire(Duration.ofSeconds(30)))).isFalse();
+    assertThat(fixture.result(lock.expireAfter(Duration.ofSeconds(4)))).isTrue();
+    fixture.result(lock.release());
+    fixture.result(other.release());
 
     assertThat(events("taken-over")).isZero();
     assertThat(events("rescheduled")).isOne();
@@ -114,17 +114,17 @@ final class ClientMetricsTest {
 
   @Test
   void failedAndCancelledTimedAcquiresAreCounted() {
-    stage.store.holdBack();
+    fixture.store.holdProposals();
     Duration duration = Duration.ofSeconds(30);
-    var failed = stage.holder.node().timedLease("report", "a").acquire(duration);
-    stage
+    var failed = fixture.holder.node().timedLease("report", "a").acquire(duration);
+    fixture
         .holder
         .node()
         .timedLease("report", "b")
         .acquire(duration)
         .toCompletableFuture()
         .cancel(false);
-    stage.advance(Duration.ofSeconds(10));
+    fixture.advance(Duration.ofSeconds(10));
 
     assertThat(failed).isCompletedExceptionally();
     assertThat(acquires("unavailable", false)).isOne();
@@ -132,10 +132,10 @@ final class ClientMetricsTest {
   }
 
   @Test
-  void releasesTellWhetherThereWasAHold() {
-    Lease held = stage.held();
-    stage.result(held.release());
-    stage.result(held.release());
+  void releaseTimerDistinguishesReleasedFromNotHeld() {
+    Lease held = fixture.held();
+    fixture.result(held.release());
+    fixture.result(held.release());
 
     assertThat(timer("leasehold.releases", "outcome", "released").count()).isOne();
     assertThat(timer("leasehold.releases", "outcome", "not-held").count()).isOne();
@@ -143,14 +143,14 @@ final class ClientMetricsTest {
   }
 
   @Test
-  void renewalsTellHowCloseTheDeadlineWas() {
-    stage.held();
+  void renewalsRecordTheTimeLeftUntilTheDeadline() {
+    fixture.held();
     assertThat(gauge("leasehold.held")).isOne();
-    stage.advance(Duration.ofSeconds(10));
+    fixture.advance(Duration.ofSeconds(10));
 
     var used = registry.get("leasehold.deadline.used").summary();
     assertThat(used.count()).isBetween(9L, 11L);
-    double usual = (double) Stage.INTERVAL.toMillis() / Stage.LIFE.toMillis();
+    double usual = (double) ClientFixture.INTERVAL.toMillis() / ClientFixture.VALIDITY.toMillis();
     assertThat(used.max()).isBetween(usual, usual + 0.01);
     assertThat(timer("leasehold.deadline.left").mean(TimeUnit.SECONDS)).isBetween(1.3, 1.5);
     assertThat(timer("leasehold.renewals", "outcome", "acknowledged").count())
@@ -160,12 +160,12 @@ final class ClientMetricsTest {
 
   @Test
   void lossesAreCountedByTheirReasons() {
-    stage.held();
-    stage.otherRevokes();
-    stage.settle();
-    stage.held();
-    stage.standStill(Stage.TTL);
-    stage.advance(Stage.TTL);
+    fixture.held();
+    fixture.otherRevokes();
+    fixture.settle();
+    fixture.held();
+    fixture.pauseProcess(ClientFixture.TTL);
+    fixture.advance(ClientFixture.TTL);
 
     assertThat(count("leasehold.losses", "reason", "revoked")).isOne();
     assertThat(count("leasehold.losses", "reason", "unreachable")).isOne();
@@ -174,51 +174,52 @@ final class ClientMetricsTest {
   }
 
   @Test
-  void waitersAreThereUntilTheyAreHandedTheLease() {
-    stage.otherAcquires();
+  void waitingGaugeCountsAWaiterUntilTheHandOver() {
+    fixture.otherAcquires();
     CompletableFuture<Boolean> waiter =
-        stage.lease("a").acquire(Duration.ofSeconds(30)).toCompletableFuture();
-    stage.advance(Stage.A_MOMENT);
+        fixture.lease("a").acquire(Duration.ofSeconds(30)).toCompletableFuture();
+    fixture.advance(ClientFixture.PAST_LINGER);
     assertThat(gauge("leasehold.waiting")).isOne();
     assertThat(count("leasehold.handovers")).isZero();
 
-    stage.otherReleases();
-    stage.settle();
+    fixture.otherReleases();
+    fixture.settle();
 
-    stage.advance(Stage.INTERVAL);
-    assertThat(stage.result(waiter)).isTrue();
+    fixture.advance(ClientFixture.INTERVAL);
+    assertThat(fixture.result(waiter)).isTrue();
     assertThat(count("leasehold.handovers")).isOne();
     assertThat(gauge("leasehold.waiting")).isZero();
     assertThat(acquires("acquired", true)).isOne();
   }
 
   @Test
-  void batchesAndWhatWaitsToBeSentAreCounted() {
-    stage.advance(Duration.ofSeconds(1));
-    stage.store.holdBack();
-    var unusedFirst = stage.lease("a").acquire();
-    stage.advance(Stage.A_MOMENT);
-    var unusedSecond = stage.lease("b").acquire();
-    var unusedThird = stage.lease("c").acquire();
+  void batchSizesAndUnsentCommandsAreMeasured() {
+    fixture.advance(Duration.ofSeconds(1));
+    fixture.store.holdProposals();
+    var unusedFirst = fixture.lease("a").acquire();
+    fixture.advance(ClientFixture.PAST_LINGER);
+    var unusedSecond = fixture.lease("b").acquire();
+    var unusedThird = fixture.lease("c").acquire();
     assertThat(gauge("leasehold.unsent")).isEqualTo(2);
-    stage.store.goOn();
-    stage.advance(Stage.A_MOMENT);
+    fixture.store.resumeProposals();
+    fixture.advance(ClientFixture.PAST_LINGER);
 
     assertThat(gauge("leasehold.unsent")).isZero();
     assertThat(registry.get("leasehold.batches").summary().max()).isEqualTo(2);
   }
 
   @Test
-  void limitsOfTheNodeAndOfTheStoreAreCountedWhenTheyRefuse() {
-    Stage small = stage(new Limits(2_000, 0, 1, 50_000, 100), false);
+  void rejectionsByNodeAndStoreLimitsAreCounted() {
+    ClientFixture small = fixture(new Limits(2_000, 0, 1, 50_000, 100), false);
     small.held();
     Lease other =
-        small.holder.lease(LeaseSettings.of("scanner", "a", Stage.TTL).withAcquireRetries(1));
+        small.holder.lease(
+            LeaseSettings.of("scanner", "a", ClientFixture.TTL).withAcquireRetries(1));
     small.failure(other.acquire());
     assertThat(count("leasehold.limited", "limit", "store")).isOne();
 
-    small.store.holdBack();
-    for (int i = 0; i <= HolderSide.CALLS_MAX + 1; i++) {
+    small.store.holdProposals();
+    for (int i = 0; i <= ClientDriver.CALLS_MAX + 1; i++) {
       var unused = small.holder.inspector().list();
     }
     assertThat(count("leasehold.limited", "limit", "node")).isPositive();
@@ -226,23 +227,23 @@ final class ClientMetricsTest {
 
   @Test
   void watcherThatHasMissedEventsIsCounted() {
-    var unused = stage.holder.inspector().watchAll(event -> {});
-    stage.settle();
-    stage.store.replace();
-    stage.settle();
+    var unused = fixture.holder.inspector().watchAll(event -> {});
+    fixture.settle();
+    fixture.store.replace();
+    fixture.settle();
 
     assertThat(count("leasehold.rereads", "cause", "replaced")).isOne();
     assertThat(count("leasehold.rereads", "cause", "behind")).isZero();
   }
 
   @Test
-  void eventsOfTheStoreAndLeadersAreCounted() {
-    stage.held();
-    stage.otherRevokes();
-    stage.store.lead(Optional.of("n2"));
-    stage.store.lead(Optional.empty());
-    stage.store.lead(Optional.of("n2"));
-    stage.store.lead(Optional.of("n3"));
+  void storeEventsAndLeaderChangesAreCounted() {
+    fixture.held();
+    fixture.otherRevokes();
+    fixture.store.lead(Optional.of("n2"));
+    fixture.store.lead(Optional.empty());
+    fixture.store.lead(Optional.of("n2"));
+    fixture.store.lead(Optional.of("n3"));
 
     assertThat(events("granted")).isOne();
     assertThat(events("revoked")).isOne();
@@ -255,18 +256,18 @@ final class ClientMetricsTest {
   }
 
   @Test
-  void leaseIsATagOnlyWhereThatIsAskedFor() {
+  void leaseTagIsAddedOnlyWhenEnabled() {
     assertThat(registry.getMeters())
         .noneSatisfy(meter -> assertThat(meter.getId().getTag("lease")).isNotNull());
     MeterRegistry own = new SimpleMeterRegistry();
-    Stage named =
-        new Stage(
+    ClientFixture named =
+        new ClientFixture(
             Limits.DEFAULT, store -> NodeMeters.open(own, "shop", store, () -> 0, true).holder());
     named.held();
 
     assertThat(
             own.get("leasehold.acquires")
-                .tags("lease", Stage.PRINTER, "outcome", "acquired")
+                .tags("lease", ClientFixture.PRINTER, "outcome", "acquired")
                 .timers())
         .extracting(Timer::count)
         .containsExactlyInAnyOrder(1L, 0L);
@@ -274,7 +275,7 @@ final class ClientMetricsTest {
   }
 
   @Test
-  void metersGoWithTheirNodeAndLeaveThoseOfOthers() {
+  void closeRemovesOnlyTheNodesOwnMeters() {
     Meter own = registry.counter("jobs.done");
     assertThat(registry.getMeters()).hasSizeGreaterThan(50);
 

@@ -1,8 +1,8 @@
 package io.leasehold.raft;
 
-import static io.leasehold.raft.Stage.INTERVAL;
-import static io.leasehold.raft.Stage.LIFE;
-import static io.leasehold.raft.Stage.TTL;
+import static io.leasehold.raft.ClientFixture.INTERVAL;
+import static io.leasehold.raft.ClientFixture.TTL;
+import static io.leasehold.raft.ClientFixture.VALIDITY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
@@ -11,7 +11,7 @@ import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.raft.ManualStore.Proposal;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.SessionId;
@@ -22,285 +22,290 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** The end of a node's part. */
+/** Closing a node's lease client. */
 final class CloseTest {
 
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private final Stage stage = new Stage();
+  private final ClientFixture fixture = new ClientFixture();
 
   @Test
   void allLeasesOfTheNodeAreReleasedByOneCommand() {
     List<Lease> leases = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
-      Lease lease = stage.holder.lease(Stage.settings("a").withName("lease-" + i));
-      lease.onLost(stage.losses::add);
-      assertThat(stage.result(lease.acquire())).isTrue();
+      Lease lease = fixture.holder.lease(ClientFixture.settings("a").withName("lease-" + i));
+      lease.onLost(fixture.losses::add);
+      assertThat(fixture.result(lease.acquire())).isTrue();
       leases.add(lease);
     }
-    int before = stage.store.seen().size();
+    int before = fixture.store.seen().size();
 
-    assertThat(stage.result(stage.holder.close())).isTrue();
+    assertThat(fixture.result(fixture.holder.close())).isTrue();
 
-    assertThat(stage.store.seen()).hasSize(before + 1);
-    assertThat(stage.store.table().state().leases()).isZero();
-    assertThat(stage.store.table().state().sessions()).as("only the other node's").isEqualTo(1);
+    assertThat(fixture.store.seen()).hasSize(before + 1);
+    assertThat(fixture.store.table().state().leases()).isZero();
+    assertThat(fixture.store.table().state().sessions())
+        .as("the other node's session")
+        .isEqualTo(1);
     leases.forEach(lease -> assertThat(lease.checkAlive()).isFalse());
-    stage.assertNothingLost();
+    fixture.assertNothingLost();
   }
 
   @Test
-  void holdsAreOverBeforeTheCommandIsSent() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
+  void closeInvalidatesLeasesBeforeTheStoreResponds() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
 
-    CompletableFuture<Boolean> closed = stage.holder.close();
+    CompletableFuture<Boolean> closed = fixture.holder.close();
 
     assertThat(lease.checkAlive()).isFalse();
     assertThat(closed).isNotDone();
-    stage.store.goOn();
-    assertThat(stage.result(closed)).isTrue();
+    fixture.store.resumeProposals();
+    assertThat(fixture.result(closed)).isTrue();
   }
 
   /** cases.md, 65. */
   @Test
   void closeWithoutAQuorumIsBoundedAndItsHoldsAreLost() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
-    CompletableFuture<Boolean> closed = stage.holder.close();
-    stage.advance(HolderSide.CLOSE_TIMEOUT.minusNanos(1));
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
+    CompletableFuture<Boolean> closed = fixture.holder.close();
+    fixture.advance(ClientDriver.CLOSE_TIMEOUT.minusNanos(1));
     assertThat(closed).isNotDone();
 
-    stage.advance(Duration.ofNanos(1));
+    fixture.advance(Duration.ofNanos(1));
 
-    assertThat(stage.result(closed)).isFalse();
+    assertThat(fixture.result(closed)).isFalse();
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.CLOSED);
-    int sent = stage.store.seen().size();
-    stage.advance(Duration.ofMinutes(1));
-    assertThat(stage.store.seen()).as("nothing is sent any more").hasSize(sent);
+    fixture.assertLost(LeaseLost.Reason.CLOSED);
+    int sent = fixture.store.seen().size();
+    fixture.advance(Duration.ofMinutes(1));
+    assertThat(fixture.store.seen()).as("nothing is sent any more").hasSize(sent);
   }
 
   /** cases.md, 61. */
   @Test
   void acquireInFlightFailsAndLeavesNothingHeld() {
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire();
 
-    CompletableFuture<Boolean> closed = stage.holder.close();
-    stage.store.goOn();
+    CompletableFuture<Boolean> closed = fixture.holder.close();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.result(closed)).isTrue();
-    assertThat(stage.failure(acquired)).isInstanceOf(LeaseException.class);
+    assertThat(fixture.result(closed)).isTrue();
+    assertThat(fixture.failure(acquired)).isInstanceOf(LeaseException.class);
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(stage.holderInStore()).isEmpty();
-    stage.assertNothingLost();
+    assertThat(fixture.holderInStore()).isEmpty();
+    fixture.assertNothingLost();
   }
 
   /** A call that waits for an earlier one of the same hold must not begin during the shutdown. */
   @Test
-  void acquireThatWaitsForAnotherToLeaveFailsAndLeavesNothingHeld() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void acquireBehindAPendingQueueExitFailsAndLeavesNothingHeld() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> leaving = lease.acquire(Duration.ofSeconds(1));
-    stage.settle();
-    stage.store.holdBack();
-    stage.advance(Duration.ofSeconds(1));
+    fixture.settle();
+    fixture.store.holdProposals();
+    fixture.advance(Duration.ofSeconds(1));
     CompletionStage<Boolean> behind = lease.acquire(HOUR);
-    stage.otherReleases();
+    fixture.otherReleases();
 
-    CompletableFuture<Boolean> closed = stage.holder.close();
-    stage.store.goOn();
+    CompletableFuture<Boolean> closed = fixture.holder.close();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.result(closed)).isTrue();
-    assertThat(stage.failure(leaving)).isInstanceOf(LeaseException.class);
-    assertThat(stage.failure(behind)).isInstanceOf(LeaseUnavailableException.class);
+    assertThat(fixture.result(closed)).isTrue();
+    assertThat(fixture.failure(leaving)).isInstanceOf(LeaseException.class);
+    assertThat(fixture.failure(behind)).isInstanceOf(LeaseUnavailableException.class);
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
   void waitersFailAndLeaveTheQueue() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    stage.settle();
+    fixture.settle();
 
-    assertThat(stage.result(stage.holder.close())).isTrue();
+    assertThat(fixture.result(fixture.holder.close())).isTrue();
 
-    assertThat(stage.failure(acquired)).isInstanceOf(LeaseUnavailableException.class);
-    assertThat(stage.waitersInStore()).isZero();
-    assertThat(stage.holderInStore()).hasValue("other");
+    assertThat(fixture.failure(acquired)).isInstanceOf(LeaseUnavailableException.class);
+    assertThat(fixture.waitersInStore()).isZero();
+    assertThat(fixture.holderInStore()).hasValue("other");
   }
 
-  /** What a waiter was granted without hearing of it was an effect, though it does not last. */
+  /**
+   * A grant that the waiter has not received still counts as an effect, although the close releases
+   * it.
+   */
   @Test
-  void waiterThatMayHaveBeenGrantedIsNotToldThatNothingHappened() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void waiterWithAnUndeliveredGrantFailsAsIndeterminate() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    stage.settle();
-    stage.store.tellLater();
-    stage.otherReleases();
+    fixture.settle();
+    fixture.store.holdEvents();
+    fixture.otherReleases();
 
-    assertThat(stage.result(stage.holder.close())).isTrue();
+    assertThat(fixture.result(fixture.holder.close())).isTrue();
 
-    assertThat(stage.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
+    assertThat(fixture.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(stage.holderInStore()).isEmpty();
-    stage.assertNothingLost();
+    assertThat(fixture.holderInStore()).isEmpty();
+    fixture.assertNothingLost();
   }
 
   @Test
-  void waiterThatIsLeavingMayHaveBeenGrantedToo() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void waiterGrantedWhileLeavingTheQueueFailsAsIndeterminate() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(Duration.ofSeconds(1));
-    stage.settle();
-    stage.store.tellLater();
-    stage.store.holdBack();
-    stage.advance(Duration.ofSeconds(1));
-    stage.otherReleases();
+    fixture.settle();
+    fixture.store.holdEvents();
+    fixture.store.holdProposals();
+    fixture.advance(Duration.ofSeconds(1));
+    fixture.otherReleases();
 
-    CompletableFuture<Boolean> closed = stage.holder.close();
-    stage.store.goOn();
+    CompletableFuture<Boolean> closed = fixture.holder.close();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.result(closed)).isTrue();
-    assertThat(stage.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.result(closed)).isTrue();
+    assertThat(fixture.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
-  void waiterOfANodeThatIsCutOffDoesNotKnow() {
-    stage.otherAcquires();
-    CompletionStage<Boolean> acquired = stage.lease("a").acquire(HOUR);
-    stage.settle();
-    stage.store.holdBack();
+  void waiterOnAPartitionedNodeFailsAsIndeterminate() {
+    fixture.otherAcquires();
+    CompletionStage<Boolean> acquired = fixture.lease("a").acquire(HOUR);
+    fixture.settle();
+    fixture.store.holdProposals();
 
-    CompletableFuture<Boolean> closed = stage.holder.close();
-    stage.advance(HolderSide.CLOSE_TIMEOUT);
+    CompletableFuture<Boolean> closed = fixture.holder.close();
+    fixture.advance(ClientDriver.CLOSE_TIMEOUT);
 
-    assertThat(stage.result(closed)).isFalse();
-    assertThat(stage.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
+    assertThat(fixture.result(closed)).isFalse();
+    assertThat(fixture.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
   }
 
   @Test
-  void acquireAfterTheCloseFailsAtOnce() {
-    Lease lease = stage.held();
-    stage.result(stage.holder.close());
+  void acquireAfterCloseFailsImmediately() {
+    Lease lease = fixture.held();
+    fixture.result(fixture.holder.close());
 
-    assertThat(stage.failure(lease.acquire())).isInstanceOf(LeaseUnavailableException.class);
-    assertThat(stage.failure(lease.acquire(HOUR))).isInstanceOf(LeaseUnavailableException.class);
-    stage.result(lease.release());
+    assertThat(fixture.failure(lease.acquire())).isInstanceOf(LeaseUnavailableException.class);
+    assertThat(fixture.failure(lease.acquire(HOUR))).isInstanceOf(LeaseUnavailableException.class);
+    fixture.result(lease.release());
     assertThat(lease.checkAlive()).isFalse();
   }
 
-  /** cases.md, 11: exactly one of released and lost. */
+  /** cases.md, 11: a lease is either released or reported lost, never both. */
   @Test
-  void closeOfAHoldThatIsRevokedMeanwhileIsTheEndOfIt() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
-    CompletableFuture<Boolean> closed = stage.holder.close();
+  void revocationDuringCloseReportsNoLoss() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
+    CompletableFuture<Boolean> closed = fixture.holder.close();
 
-    stage.otherRevokes();
-    stage.store.goOn();
+    fixture.otherRevokes();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.result(closed)).isTrue();
+    assertThat(fixture.result(closed)).isTrue();
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertNothingLost();
-    assertThat(stage.holderInStore()).isEmpty();
+    fixture.assertNothingLost();
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
-  void lossBeforeTheCloseIsTheOnlyOne() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
-    stage.advance(LIFE);
+  void lossBeforeCloseIsNotReportedAgain() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
+    fixture.advance(VALIDITY);
 
-    CompletableFuture<Boolean> closed = stage.holder.close();
-    stage.advance(HolderSide.CLOSE_TIMEOUT);
+    CompletableFuture<Boolean> closed = fixture.holder.close();
+    fixture.advance(ClientDriver.CLOSE_TIMEOUT);
 
-    assertThat(stage.result(closed)).isFalse();
+    assertThat(fixture.result(closed)).isFalse();
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.UNREACHABLE);
+    fixture.assertLost(LeaseLost.Reason.UNREACHABLE);
   }
 
   @Test
-  void closeAfterTheDeadlineTellsTheLossThatNobodyHadNoticed() {
-    Lease lease = stage.held();
-    stage.standStill(LIFE);
+  void closeAfterTheDeadlineReportsTheLoss() {
+    Lease lease = fixture.held();
+    fixture.pauseProcess(VALIDITY);
 
-    assertThat(stage.result(stage.holder.close())).isTrue();
+    assertThat(fixture.result(fixture.holder.close())).isTrue();
 
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.UNREACHABLE);
-    assertThat(stage.holderInStore()).isEmpty();
+    fixture.assertLost(LeaseLost.Reason.UNREACHABLE);
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
-  void closeWhileARenewalIsInFlightFollowsIt() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
-    stage.advance(INTERVAL);
-    Proposal renewal = stage.store.next();
-    CompletableFuture<Boolean> closed = stage.holder.close();
+  void closeIsSentAfterTheRenewalInFlight() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
+    fixture.advance(INTERVAL);
+    Proposal renewal = fixture.store.next();
+    CompletableFuture<Boolean> closed = fixture.holder.close();
     BatchReply reply = renewal.apply();
 
-    renewal.answer(reply);
-    Proposal closing = stage.store.next();
-    closing.applyAndAnswer();
+    renewal.respond(reply);
+    Proposal closing = fixture.store.next();
+    closing.applyAndRespond();
 
     assertThat(closing.commands()).containsExactly(new Command.CloseSession());
-    assertThat(stage.result(closed)).isTrue();
+    assertThat(fixture.result(closed)).isTrue();
     assertThat(lease.checkAlive()).isFalse();
   }
 
   @Test
   void releaseInFlightIsConfirmedByTheClose() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
     CompletionStage<Void> released = lease.release();
 
-    CompletableFuture<Boolean> closed = stage.holder.close();
-    stage.store.goOn();
+    CompletableFuture<Boolean> closed = fixture.holder.close();
+    fixture.store.resumeProposals();
 
-    stage.result(released);
-    assertThat(stage.result(closed)).isTrue();
-    assertThat(stage.holderInStore()).isEmpty();
+    fixture.result(released);
+    assertThat(fixture.result(closed)).isTrue();
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
-  void closingTwiceIsClosingOnce() {
-    stage.held();
-    stage.result(stage.holder.close());
-    int sent = stage.store.seen().size();
+  void closeIsIdempotent() {
+    fixture.held();
+    fixture.result(fixture.holder.close());
+    int sent = fixture.store.seen().size();
 
-    assertThat(stage.result(stage.holder.close())).isTrue();
+    assertThat(fixture.result(fixture.holder.close())).isTrue();
 
-    stage.advance(TTL);
-    assertThat(stage.store.seen()).hasSize(sent);
+    fixture.advance(TTL);
+    assertThat(fixture.store.seen()).hasSize(sent);
   }
 
   @Test
   void closeBeforeTheSessionIsOpenSendsNothingMore() {
-    ManualStore store = new ManualStore(stage.time);
-    store.holdBack();
-    HolderSide holder =
-        new HolderSide(
+    ManualStore store = new ManualStore(fixture.time);
+    store.holdProposals();
+    ClientDriver holder =
+        new ClientDriver(
             store,
-            stage.time,
-            stage.time,
-            callback -> stage.time.schedule(Duration.ZERO, callback),
+            fixture.time,
+            fixture.time,
+            callback -> fixture.time.schedule(Duration.ZERO, callback),
             () -> new SessionId(5, 5),
-            HolderSide.Patience.USUAL);
-    CompletionStage<Boolean> acquired = holder.lease(Stage.settings("a")).acquire();
+            ClientDriver.Options.DEFAULT);
+    CompletionStage<Boolean> acquired = holder.lease(ClientFixture.settings("a")).acquire();
     store.next().reject();
 
     CompletableFuture<Boolean> closed = holder.close();
-    stage.advance(HolderSide.CLOSE_TIMEOUT);
+    fixture.advance(ClientDriver.CLOSE_TIMEOUT);
 
-    assertThat(stage.result(closed)).isTrue();
-    assertThat(stage.failure(acquired)).isInstanceOf(LeaseUnavailableException.class);
+    assertThat(fixture.result(closed)).isTrue();
+    assertThat(fixture.failure(acquired)).isInstanceOf(LeaseUnavailableException.class);
   }
 }

@@ -164,7 +164,7 @@ final class ConnectionProblemsIT {
   }
 
   @Test
-  void bothSidesLeadWithTheTimeoutOfASlowHandshake() throws IOException {
+  void slowHandshakeIsReportedAsATimeoutOnBothSides() throws IOException {
     start(member().withTls(ofMember));
     try (CuttableLink slow = CuttableLink.to(port)) {
       slow.deafen();

@@ -9,66 +9,64 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/**
- * While there is no leader nobody gets anything: it must not take longer than the election does.
- */
+/** No request succeeds without a leader, so retries must not prolong an election's outage. */
 final class ElectionTest {
 
   private static final Duration ELECTION = Duration.ofMillis(400);
   private static final Duration OUTAGE = Duration.ofMillis(700);
   private static final Duration LONG_OUTAGE = Duration.ofSeconds(3);
 
-  private final Stage stage = new Stage();
+  private final ClientFixture fixture = new ClientFixture();
 
   @Test
-  void batchThatWaitsForALeaderGoesAsSoonAsOneIsKnown() {
+  void rejectedBatchIsRetriedAsSoonAsALeaderIsKnown() {
     CompletionStage<Boolean> acquired = acquireDuringAnOutage();
 
-    stage.store.lead(Optional.of("n2"));
+    fixture.store.lead(Optional.of("n2"));
 
-    stage.store.next().applyAndAnswer();
-    assertThat(stage.result(acquired)).isTrue();
+    fixture.store.next().applyAndRespond();
+    assertThat(fixture.result(acquired)).isTrue();
   }
 
   @Test
-  void batchThatMayBeAppliedGoesAgainAsSoonAsALeaderIsKnown() {
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+  void indeterminateBatchIsRetriedAsSoonAsALeaderIsKnown() {
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire();
-    stage.store.next().fail();
+    fixture.store.next().fail();
     outage(OUTAGE);
 
-    stage.store.lead(Optional.of("n2"));
+    fixture.store.lead(Optional.of("n2"));
 
-    stage.store.next().applyAndAnswer();
-    assertThat(stage.result(acquired)).isTrue();
+    fixture.store.next().applyAndRespond();
+    assertThat(fixture.result(acquired)).isTrue();
   }
 
   @Test
-  void thatNoLeaderIsKnownIsNoReasonToTryAgain() {
+  void losingTheLeaderTriggersNoRetry() {
     CompletionStage<Boolean> unused = acquireDuringAnOutage();
 
-    stage.store.lead(Optional.empty());
+    fixture.store.lead(Optional.empty());
 
-    assertThat(stage.store.arrived()).isEmpty();
+    assertThat(fixture.store.arrived()).isEmpty();
   }
 
   @Test
-  void batchOnItsWayIsNotSentTwiceBecauseALeaderIsKnown() {
-    stage.store.holdBack();
-    CompletionStage<Boolean> unused = stage.lease("a").acquire();
-    Proposal first = stage.store.next();
+  void newLeaderTriggersNoRetryOfABatchInFlight() {
+    fixture.store.holdProposals();
+    CompletionStage<Boolean> unused = fixture.lease("a").acquire();
+    Proposal first = fixture.store.next();
 
-    stage.store.lead(Optional.of("n2"));
+    fixture.store.lead(Optional.of("n2"));
 
-    assertThat(stage.store.arrived()).isEmpty();
-    first.applyAndAnswer();
+    assertThat(fixture.store.arrived()).isEmpty();
+    first.applyAndRespond();
   }
 
   @Test
-  void aNodeAsksOftenForAsLongAsAnElectionTakesAndSeldomLater() {
-    stage.store.holdBack();
-    CompletionStage<Boolean> unused = stage.lease("a").acquire();
+  void retriesAreFrequentDuringAnElectionAndThenBackOff() {
+    fixture.store.holdProposals();
+    CompletionStage<Boolean> unused = fixture.lease("a").acquire();
 
     int early = outage(ELECTION);
     int late = outage(LONG_OUTAGE);
@@ -78,29 +76,29 @@ final class ElectionTest {
   }
 
   @Test
-  void soItDoesWithABatchThatMayBeApplied() {
-    stage.store.holdBack();
-    CompletionStage<Boolean> unused = stage.lease("a").acquire();
-    stage.store.next().fail();
+  void indeterminateBatchIsRetriedFrequentlyDuringAnElection() {
+    fixture.store.holdProposals();
+    CompletionStage<Boolean> unused = fixture.lease("a").acquire();
+    fixture.store.next().fail();
 
     assertThat(outage(ELECTION)).isBetween(9, 15);
   }
 
   private CompletionStage<Boolean> acquireDuringAnOutage() {
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire();
     outage(OUTAGE);
     return acquired;
   }
 
-  /** Rejects whatever comes, and returns how much. */
+  /** Rejects every proposal for the given time, and returns their number. */
   private int outage(Duration lasts) {
     int rejected = 0;
     for (long millis = 0; millis < lasts.toMillis(); millis++) {
-      stage.advance(Duration.ofMillis(1));
-      while (!stage.store.arrived().isEmpty()) {
-        stage.store.next().reject();
+      fixture.advance(Duration.ofMillis(1));
+      while (!fixture.store.arrived().isEmpty()) {
+        fixture.store.next().reject();
         rejected++;
       }
     }

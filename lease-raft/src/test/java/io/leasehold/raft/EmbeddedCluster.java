@@ -26,24 +26,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Three nodes of a real cluster in this JVM: Ratis over loopback, RocksDB in a folder. A node's
- * line to its store can be cut, which is what a partition is to a holder.
+ * A real three-node cluster in this JVM, with Ratis on loopback and RocksDB on disk. Partitions are
+ * injected between a node's client and its store, which a holder cannot distinguish from a network
+ * partition.
  */
 final class EmbeddedCluster implements ContractCluster {
 
   private static final List<String> NODES = List.of("n1", "n2", "n3");
   private static final Duration TTL = Duration.ofSeconds(3);
 
-  private final Path folder;
+  private final Path directory;
   private final Consumer<EmbeddedCluster> idle;
   private final List<Member> members;
   private final Map<String, Node> nodes = new HashMap<>();
 
   /**
-   * @param idle is told when a rule has ended and all is whole again
+   * Starts the nodes.
+   *
+   * @param idle is called after each test, once the cluster has been restored
    */
-  EmbeddedCluster(Path folder, Consumer<EmbeddedCluster> idle) {
-    this.folder = folder;
+  EmbeddedCluster(Path directory, Consumer<EmbeddedCluster> idle) {
+    this.directory = directory;
     this.idle = idle;
     this.members = NODES.stream().map(FreeMembers::named).toList();
     NODES.forEach(this::start);
@@ -57,38 +60,38 @@ final class EmbeddedCluster implements ContractCluster {
   @Override
   public LeaseProvider node(String name) {
     Node present = nodes.get(name);
-    return present == null || present.isOver() ? start(name).leases : present.leases;
+    return present == null || present.isStopped() ? start(name).leases : present.leases;
   }
 
   private Node start(String name) {
     StoreNode store = StoreNode.start(config(name).store());
-    CuttableStore line = new CuttableStore(store);
+    PartitionableStore link = new PartitionableStore(store);
     ExecutorTimer timer = new ExecutorTimer("lease-timer-" + name);
     CallbackExecutor callbacks = new CallbackExecutor(name, timer);
     RaftLeases leases =
         new RaftLeases(
-            line,
-            new ClientRuntime(time(), timer, callbacks, callbacks, line::abort),
+            link,
+            new ClientRuntime(time(), timer, callbacks, callbacks, link::abort),
             RandomSessionIds.create(new SecureRandom()),
             config(name).clientSettings(),
             ClientMetrics.NONE,
             List.of(store, timer, callbacks));
-    Node node = new Node(leases, line, store);
+    Node node = new Node(leases, link, store);
     nodes.put(name, node);
     return node;
   }
 
   private RaftLeasesConfig config(String name) {
-    return RaftLeasesConfig.of("contract", name, members, folder.resolve(name));
+    return RaftLeasesConfig.of("contract", name, members, directory.resolve(name));
   }
 
   @Override
   public void advance(Duration duration) {
     try {
-      // Nobody counts it down: real time has to pass.
+      // The latch is never counted down, so this waits for the full duration.
       boolean counted = new CountDownLatch(1).await(duration.toNanos(), TimeUnit.NANOSECONDS);
       if (counted) {
-        throw new IllegalStateException("nobody counts down");
+        throw new IllegalStateException("the latch was counted down unexpectedly");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -108,36 +111,36 @@ final class EmbeddedCluster implements ContractCluster {
 
   @Override
   public void disconnect(String name) {
-    running(name).line.cut();
+    running(name).link.partition();
   }
 
   @Override
   public void deafen(String name) {
-    running(name).line.deafen();
+    running(name).link.blockResponses();
   }
 
   @Override
   public void reconnect(String name) {
-    running(name).line.mend();
+    running(name).link.heal();
   }
 
   @Override
   public void crash(String name) {
     Node node = running(name);
-    node.line.cut();
+    node.link.partition();
     node.store.close();
     node.crashed = true;
   }
 
-  /** Ends a rule: whatever was broken is whole again for the next one. */
+  /** Heals partitions and restarts stopped nodes for the next test. */
   @Override
   public void close() {
-    nodes.values().forEach(node -> node.line.mend());
+    nodes.values().forEach(node -> node.link.heal());
     NODES.forEach(this::node);
     idle.accept(this);
   }
 
-  /** Waits until the cluster has begun, which takes a JVM that has just started a while. */
+  /** Waits until every node knows a leader, which can be slow in a cold JVM. */
   void awaitLeader() {
     await()
         .atMost(Duration.ofMinutes(1))
@@ -149,7 +152,7 @@ final class EmbeddedCluster implements ContractCluster {
 
   void shutDown() {
     for (Node node : nodes.values()) {
-      node.line.mend();
+      node.link.heal();
       node.leases.close();
     }
   }
@@ -164,17 +167,17 @@ final class EmbeddedCluster implements ContractCluster {
 
   private static final class Node {
     final RaftLeases leases;
-    final CuttableStore line;
+    final PartitionableStore link;
     final StoreNode store;
     boolean crashed;
 
-    Node(RaftLeases leases, CuttableStore line, StoreNode store) {
+    Node(RaftLeases leases, PartitionableStore link, StoreNode store) {
       this.leases = leases;
-      this.line = line;
+      this.link = link;
       this.store = store;
     }
 
-    boolean isOver() {
+    boolean isStopped() {
       return crashed || leases.isClosed();
     }
   }

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 
 final class ExternalHolderTest {
 
-  private final Stage stage = new Stage();
-  private final Lease lease = stage.held();
-  private final long token = stage.tokenInStore();
+  private final ClientFixture fixture = new ClientFixture();
+  private final Lease lease = fixture.held();
+  private final long token = fixture.tokenInStore();
 
   @BeforeEach
   void protect() {
@@ -25,84 +25,93 @@ final class ExternalHolderTest {
 
   @Test
   void closeReleasesOnlyTheOtherLeases() {
-    assertThat(stage.result(stage.holder.lease(LeaseSettings.of("own", "a", Stage.TTL)).acquire()))
+    assertThat(
+            fixture.result(
+                fixture.holder.lease(LeaseSettings.of("own", "a", ClientFixture.TTL)).acquire()))
         .isTrue();
-    stage.result(stage.holder.close());
-    assertThat(stage.store.table().lease("own")).isEmpty();
+    fixture.result(fixture.holder.close());
+    assertThat(fixture.store.table().lease("own")).isEmpty();
     assertKeptForOneTtl();
   }
 
   @Test
   void closeReleasesOnRequest() {
     ExternalHolder.protect(lease, false);
-    stage.result(stage.holder.close());
-    assertThat(stage.holderInStore()).isEmpty();
+    fixture.result(fixture.holder.close());
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
   void revokedGrantOutlastsAClose() {
-    stage.otherRevokes();
-    stage.assertLost(LeaseLost.Reason.REVOKED);
-    stage.result(stage.holder.close());
+    fixture.otherRevokes();
+    fixture.assertLost(LeaseLost.Reason.REVOKED);
+    fixture.result(fixture.holder.close());
     assertKeptForOneTtl();
   }
 
   @Test
   void revokedGrantOutlastsItsOwnersAcquires() {
-    stage.store.tellLater(); // The acquire's confirmation finds the loss.
-    stage.otherRevokes();
-    assertThat(stage.result(lease.acquire())).isFalse();
+    fixture.store.holdEvents(); // The acquire's confirmation finds the loss.
+    fixture.otherRevokes();
+    assertThat(fixture.result(lease.acquire())).isFalse();
     var waiting = lease.acquire(Duration.ofMinutes(1));
     assertKeptForOneTtl();
-    stage.advance(Stage.INTERVAL);
-    assertThat(stage.result(waiting)).isTrue();
+    fixture.advance(ClientFixture.INTERVAL);
+    assertThat(fixture.result(waiting)).isTrue();
   }
 
   @Test
   void releaseFreesARevokedGrant() {
-    stage.otherRevokes();
-    assertThat(stage.holderInStore()).isPresent();
-    stage.result(lease.release());
-    assertThat(stage.holderInStore()).isEmpty();
+    fixture.otherRevokes();
+    assertThat(fixture.holderInStore()).isPresent();
+    fixture.result(lease.release());
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
   void ownerAcquiresImmediatelyAfterAnUnsafeRevocation() {
-    stage.otherDoes(new Command.Revoke(Stage.PRINTER, token, "test", true));
-    stage.advance(Stage.A_MOMENT);
+    fixture.otherDoes(new Command.Revoke(ClientFixture.PRINTER, token, "test", true));
+    fixture.advance(ClientFixture.PAST_LINGER);
     var again = lease.acquire();
-    stage.advance(Stage.A_MOMENT);
-    assertThat(stage.result(again)).isTrue();
+    fixture.advance(ClientFixture.PAST_LINGER);
+    assertThat(fixture.result(again)).isTrue();
   }
 
   @Test
   void grantOutlastsASuspend() {
-    stage.holder.distrustClock();
+    fixture.holder.distrustClock();
     assertKeptForOneTtl();
   }
 
   @Test
   void grantOutlastsALostSession() {
-    stage.store.rewind(stage.session(), 1_000);
+    fixture.store.rewind(fixture.session(), 1_000);
     assertKeptForOneTtl();
-    stage.assertLost(LeaseLost.Reason.SESSION_LOST);
+    fixture.assertLost(LeaseLost.Reason.SESSION_LOST);
   }
 
   @Test
   void overdueGrantIsReleasedAfterTheMargin() {
-    stage.store.holdBack();
-    stage.advance(Stage.LIFE.plus(Stage.A_MOMENT));
-    stage.store.goOn();
+    fixture.store.holdProposals();
+    fixture.advance(ClientFixture.VALIDITY.plus(ClientFixture.PAST_LINGER));
+    fixture.store.resumeProposals();
     assertKeptForOneTtl();
   }
 
   private void assertKeptForOneTtl() {
-    stage.advance(Stage.TTL.minusNanos(stage.time.nanos()).minus(Stage.A_MOMENT));
-    stage.store.expireDue();
-    assertThat(stage.store.table().lease(Stage.PRINTER).map(HeldLease::token)).contains(token);
-    stage.advance(Stage.A_MOMENT.multipliedBy(2));
-    stage.store.expireDue();
-    assertThat(stage.store.table().lease(Stage.PRINTER).filter(held -> held.token() == token))
+    fixture.advance(
+        ClientFixture.TTL.minusNanos(fixture.time.nanos()).minus(ClientFixture.PAST_LINGER));
+    fixture.store.expireDue();
+    assertThat(fixture.store.table().lease(ClientFixture.PRINTER).map(HeldLease::token))
+        .contains(token);
+    fixture.advance(ClientFixture.PAST_LINGER.multipliedBy(2));
+    fixture.store.expireDue();
+    assertThat(
+            fixture
+                .store
+                .table()
+                .lease(ClientFixture.PRINTER)
+                .filter(held -> held.token() == token))
         .isEmpty();
   }
 }

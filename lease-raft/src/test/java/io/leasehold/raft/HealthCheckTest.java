@@ -17,22 +17,22 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** What is said of a node, and when a majority is asked for that. */
+/** The health that a node reports, and when the check probes the quorum. */
 final class HealthCheckTest {
 
   private static final Duration LIMIT = Duration.ofMillis(1_500);
 
   private final VirtualTime time = new VirtualTime();
-  private final List<CompletableFuture<String>> questions = new ArrayList<>();
+  private final List<CompletableFuture<String>> probes = new ArrayList<>();
   private StoreStatus status = with(Optional.of("n2"), Optional.empty(), Optional.empty());
   private StoreFigures figures = StoreFigures.NONE;
   private final HealthCheck check =
-      new HealthCheck(() -> status, () -> figures, this::ask, time, LIMIT);
+      new HealthCheck(() -> status, () -> figures, this::startProbe, time, LIMIT);
 
-  private CompletableFuture<String> ask() {
-    CompletableFuture<String> question = new CompletableFuture<>();
-    questions.add(question);
-    return question;
+  private CompletableFuture<String> startProbe() {
+    CompletableFuture<String> probe = new CompletableFuture<>();
+    probes.add(probe);
+    return probe;
   }
 
   private static StoreStatus with(
@@ -67,10 +67,10 @@ final class HealthCheckTest {
     return health.toCompletableFuture().join();
   }
 
-  /** A majority answers. */
-  private NodeHealth answered() {
+  /** Returns the result of a check whose quorum probe succeeds. */
+  private NodeHealth checkWithQuorum() {
     CompletionStage<NodeHealth> health = check.look();
-    questions.get(questions.size() - 1).complete("free");
+    probes.get(probes.size() - 1).complete("free");
     return result(health);
   }
 
@@ -112,12 +112,13 @@ final class HealthCheckTest {
   }
 
   @Test
-  void nodeThatAMajorityAnswersIsReady() {
-    assertThat(answered()).isEqualTo(new NodeHealth(NodeHealth.State.READY, List.of(), status));
+  void nodeIsReadyIfAQuorumResponds() {
+    assertThat(checkWithQuorum())
+        .isEqualTo(new NodeHealth(NodeHealth.State.READY, List.of(), status));
   }
 
   @Test
-  void whatIsWrongHereAndElsewhereIsSaidWhileItServes() {
+  void servingNodeWithLocalAndPeerWarningsIsDegraded() {
     status =
         with(
             Optional.of("n2"),
@@ -126,7 +127,7 @@ final class HealthCheckTest {
             Map.of("n3", "has not answered for 12 s: see to it"),
             Optional.empty());
 
-    NodeHealth health = answered();
+    NodeHealth health = checkWithQuorum();
 
     assertThat(health.state()).isEqualTo(NodeHealth.State.DEGRADED);
     assertThat(health.serves()).isTrue();
@@ -136,7 +137,7 @@ final class HealthCheckTest {
   }
 
   @Test
-  void nodeThatKnowsWhyItDoesNotServeAsksNobody() {
+  void knownCauseOfAnOutageSkipsTheQuorumProbe() {
     status = with(Optional.of("n2"), Optional.of("add it elsewhere"), Optional.empty());
     assertNotServing(result(check.look()), "this node is not serving yet: add it elsewhere");
     status = with(Optional.empty(), Optional.empty(), Optional.empty());
@@ -155,11 +156,11 @@ final class HealthCheckTest {
         .startsWith("no leader is known: ")
         .endsWith("; member n2 has not answered for 12 s: see its TLS files");
 
-    assertThat(questions).isEmpty();
+    assertThat(probes).isEmpty();
   }
 
   @Test
-  void onlyANodeThatHasEndedForGoodNeedsARestart() {
+  void onlyAPermanentlyFailedNodeNeedsARestart() {
     status = with(Optional.empty(), Optional.empty(), Optional.of("the disk is full"));
     NodeHealth ended = result(check.look());
     assertNotServing(ended, "this node has stopped serving: the disk is full");
@@ -169,9 +170,9 @@ final class HealthCheckTest {
     assertThat(result(check.look()).needsRestart()).as("without a majority").isFalse();
   }
 
-  /** A probe would have it started again for ever. */
+  /** Otherwise a liveness probe would restart the node forever. */
   @Test
-  void aNodeThatWasTakenOutNeedsNoRestart() {
+  void removedMemberNeedsNoRestart() {
     StoreStatus ended =
         with(Optional.empty(), Optional.empty(), Optional.of("it is not a member any more"));
     status =
@@ -190,15 +191,15 @@ final class HealthCheckTest {
             ended.failure(),
             true);
 
-    NodeHealth dismissed = result(check.look());
+    NodeHealth removed = result(check.look());
 
-    assertNotServing(dismissed, "this node has stopped serving: it is not a member any more");
-    assertThat(dismissed.needsRestart()).isFalse();
+    assertNotServing(removed, "this node has stopped serving: it is not a member any more");
+    assertThat(removed.needsRestart()).isFalse();
   }
 
-  /** It knows a leader still, or takes itself for it. */
+  /** The node still knows a leader, or considers itself the leader. */
   @Test
-  void nodeThatWasCutOffDoesNotServe() {
+  void partitionedNodeIsNotServing() {
     CompletionStage<NodeHealth> health = check.look();
     time.advance(LIMIT.minusNanos(1));
     assertThat(health.toCompletableFuture()).isNotDone();
@@ -210,36 +211,36 @@ final class HealthCheckTest {
   }
 
   @Test
-  void whyAQuestionFailsIsTheReason() {
+  void probeFailureIsReportedAsTheReason() {
     CompletionStage<NodeHealth> health = check.look();
-    questions.get(0).completeExceptionally(new IllegalStateException("no answer: too much to do"));
+    probes.get(0).completeExceptionally(new IllegalStateException("no answer: too much to do"));
 
     assertNotServing(result(health), "no answer: too much to do");
   }
 
   @Test
-  void manyWhoAskShareOneQuestionWhileItIsUnderWay() {
-    List<CompletionStage<NodeHealth>> asked = List.of(check.look(), check.look(), check.look());
-    assertThat(questions).hasSize(1);
-    questions.get(0).complete("free");
+  void concurrentChecksShareOneProbe() {
+    List<CompletionStage<NodeHealth>> checks = List.of(check.look(), check.look(), check.look());
+    assertThat(probes).hasSize(1);
+    probes.get(0).complete("free");
 
-    assertThat(asked).allSatisfy(health -> assertThat(result(health).serves()).isTrue());
+    assertThat(checks).allSatisfy(health -> assertThat(result(health).serves()).isTrue());
     CompletionStage<NodeHealth> unused = check.look();
-    assertThat(questions).as("an answer is none to who asks later").hasSize(2);
+    assertThat(probes).as("a later check starts a new probe").hasSize(2);
   }
 
-  /** It may have lost its leader while the question was under way. */
+  /** The node may have lost its leader while the probe was in flight. */
   @Test
-  void whatIsKnownWhenTheAnswerComesCounts() {
+  void statusIsReadAgainWhenTheProbeCompletes() {
     CompletionStage<NodeHealth> health = check.look();
     status = with(Optional.empty(), Optional.empty(), Optional.of("the node is closed"));
-    questions.get(0).complete("free");
+    probes.get(0).complete("free");
 
     assertNotServing(result(health), "this node has stopped serving: the node is closed");
   }
 
   @Test
-  void allButReadyHasAReason() {
+  void everyStateExceptReadyHasAReason() {
     assertThatThrownBy(() -> new NodeHealth(NodeHealth.State.DEGRADED, List.of(), status))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new NodeHealth(NodeHealth.State.READY, List.of("slow"), status))

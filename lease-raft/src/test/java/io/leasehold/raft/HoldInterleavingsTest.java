@@ -1,6 +1,6 @@
 package io.leasehold.raft;
 
-import static io.leasehold.raft.Stage.PRINTER;
+import static io.leasehold.raft.ClientFixture.PRINTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.raft.internal.hold.Hold;
@@ -74,7 +74,7 @@ final class HoldInterleavingsTest {
     }
 
     void play() {
-      cluster.store.holdBack();
+      cluster.store.holdProposals();
       for (int step = 0; step < 1_000; step++) {
         act(random.nextInt(members.size()), random.nextInt(200));
         while (!cluster.store.arrived().isEmpty()) {
@@ -88,7 +88,7 @@ final class HoldInterleavingsTest {
               "a grant ends before its confirmed time");
         }
       }
-      cluster.store.goOn();
+      cluster.store.resumeProposals();
       cluster.advance(30_000);
       check(cluster.sessions() == 0, "a session leaked");
       check(requests.stream().allMatch(CompletableFuture::isDone), "a request never completed");
@@ -101,9 +101,9 @@ final class HoldInterleavingsTest {
       } else if (choice == 5) {
         var unused = members.set(at, cluster.start("shop")).stop("restart");
       } else if (choice == 6) {
-        cluster.store.tellLater();
+        cluster.store.holdEvents();
       } else if (choice == 7) {
-        cluster.store.tell();
+        cluster.store.deliverEvents();
       } else if (choice == 8) {
         cluster.store.replace();
       } else if (!callers.isEmpty()) {
@@ -128,7 +128,7 @@ final class HoldInterleavingsTest {
     void acquire(Holds member) {
       long sentNanos = cluster.time.nanos();
       on(
-          member.acquire(Stage.settings("a"), Duration.ofSeconds(4L * random.nextInt(3))),
+          member.acquire(ClientFixture.settings("a"), Duration.ofSeconds(4L * random.nextInt(3))),
           result ->
               result.ifPresent(
                   hold -> {
@@ -179,7 +179,7 @@ final class HoldInterleavingsTest {
             later(
                 () -> {
                   BatchReply reply = proposal.apply();
-                  later(() -> proposal.answer(reply));
+                  later(() -> proposal.respond(reply));
                 });
       }
     }

@@ -39,11 +39,13 @@ final class HoldMembers {
 
   void revoke(long token, boolean unsafe) {
     store.new OtherNode("operator", ++operators)
-        .does(new Command.Revoke(Stage.PRINTER, token, "test", unsafe), new Command.CloseSession());
+        .does(
+            new Command.Revoke(ClientFixture.PRINTER, token, "test", unsafe),
+            new Command.CloseSession());
   }
 
   Optional<HeldLease> lease() {
-    return store.table().lease(Stage.PRINTER);
+    return store.table().lease(ClientFixture.PRINTER);
   }
 
   int sessions() {

@@ -1,6 +1,6 @@
 package io.leasehold.raft;
 
-import static io.leasehold.raft.Stage.PRINTER;
+import static io.leasehold.raft.ClientFixture.PRINTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 final class HoldsTest {
 
-  private static final LeaseSettings LEASE = Stage.settings("a");
+  private static final LeaseSettings LEASE = ClientFixture.settings("a");
   private static final Duration WAIT = Duration.ofMinutes(1);
 
   private final HoldMembers members = new HoldMembers();
@@ -31,7 +31,7 @@ final class HoldsTest {
     Hold hold = acquire();
     n1.close();
     members.advance(2_000);
-    assertThat(hold.validity()).isEqualTo(Stage.LIFE);
+    assertThat(hold.validity()).isEqualTo(ClientFixture.VALIDITY);
     assertThat(renew(hold)).contains(hold);
 
     members.advance(2_999);
@@ -136,34 +136,34 @@ final class HoldsTest {
   }
 
   @Test
-  void unansweredAcquireIsUndone() {
-    store.holdBack();
+  void acquireWithoutAResponseIsRolledBack() {
+    store.holdProposals();
     var attempt = n1.acquire(LeaseSettings.of(PRINTER, "a", WAIT), Duration.ZERO);
-    store.next().applyAndAnswer();
+    store.next().applyAndRespond();
     store.next().apply();
     members.advance(HoldMembers.REQUEST_TIMEOUT.toMillis());
     assertFails(attempt, LeaseIndeterminateException.class);
     assertThat(members.lease()).isPresent();
 
-    store.goOn();
+    store.resumeProposals();
     assertThat(members.sessions()).isZero();
   }
 
   @Test
   void renewalDoesNotShareABarrierThatPrecededIt() {
     Hold hold = acquire();
-    store.holdBack();
+    store.holdProposals();
     var early = n2.renew(PRINTER, hold.id());
     ManualStore.Proposal barrier = store.next();
     BatchReply shared = barrier.apply();
     var other = n1.renew(PRINTER, hold.id());
-    store.next().answer(shared); // as if both barriers had been in one entry
-    store.next().applyAndAnswer();
+    store.next().respond(shared); // as if both barriers had been in one entry
+    store.next().applyAndRespond();
     members.advance(400);
 
     var late = n2.renew(PRINTER, hold.id());
-    barrier.answer(shared);
-    store.goOn();
+    barrier.respond(shared);
+    store.resumeProposals();
 
     assertThat(List.of(early, other, late)).allMatch(each -> done(each).isPresent());
     members.advance(2_999);
@@ -171,13 +171,13 @@ final class HoldsTest {
   }
 
   @Test
-  void releaseIsRepeatedIfARenewalTookItsNumber() {
+  void releaseIsRetriedIfARenewalTookItsSequenceNumber() {
     Hold hold = acquire();
-    store.holdBack();
+    store.holdProposals();
     var unusedFirst = n1.renew(PRINTER, hold.id());
     var renewal = n1.renew(PRINTER, hold.id());
     var release = n1.release(PRINTER, hold.id());
-    store.goOn();
+    store.resumeProposals();
 
     assertThat(done(renewal)).isPresent();
     assertThat(done(release)).isTrue();

@@ -28,18 +28,18 @@ final class LargeSessionIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String LONGEST_OWNER = "o".repeat(LeaseLimits.OWNER_BYTES_MAX);
 
-  /** The leader first. */
+  /** The leader is the first element. */
   private final List<RaftLeases> nodes = new ArrayList<>();
 
   private final AtomicInteger losses = new AtomicInteger();
 
   @BeforeEach
-  void start(@TempDir Path folder) {
+  void start(@TempDir Path directory) {
     List<Member> members = List.of("n1", "n2", "n3").stream().map(FreeMembers::named).toList();
     for (Member member : members) {
       nodes.add(
           RaftLeases.start(
-              RaftLeasesConfig.of("large", member.id(), members, folder.resolve(member.id()))
+              RaftLeasesConfig.of("large", member.id(), members, directory.resolve(member.id()))
                   .withRequestTimeout(Duration.ofSeconds(30))
                   .withCloseTimeout(Duration.ofSeconds(5))));
     }

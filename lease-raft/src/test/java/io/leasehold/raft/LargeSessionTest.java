@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseLost;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.Placeholders;
@@ -25,39 +25,39 @@ final class LargeSessionTest {
   private static final int AWAITED = 150;
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private final Stage stage = new Stage();
+  private final ClientFixture fixture = new ClientFixture();
 
   @Test
   void droppedHandOversAreRestoredWithoutListingTheSession() {
     List<Lease> held = hold(HELD);
     List<CompletionStage<Boolean>> queued = queueBehindOther();
 
-    stage.otherDoes(new Command.CloseSession());
-    stage.advance(Stage.TTL.multipliedBy(2));
+    fixture.otherDoes(new Command.CloseSession());
+    fixture.advance(ClientFixture.TTL.multipliedBy(2));
 
-    assertThat(queued).allMatch(stage::result);
+    assertThat(queued).allMatch(fixture::result);
     assertThat(held).allMatch(Lease::checkAlive);
     assertThat(sent()).doesNotContain(new Command.Reconcile(), Placeholders.BARRIER);
-    stage.assertNothingLost();
+    fixture.assertNothingLost();
   }
 
   @Test
   void changesHiddenByASnapshotAreFoundByScanningTheReplica() {
     List<Lease> held = hold(HELD);
     List<CompletionStage<Boolean>> queued = queueBehindOther();
-    stage.store.tellLater();
+    fixture.store.holdEvents();
     Lease revoked = held.remove(HELD - 1);
-    stage.otherDoes(
+    fixture.otherDoes(
         new Command.Revoke(
             revoked.settings().name(), revoked.fencingToken().orElseThrow(), "test", false));
-    stage.otherDoes(new Command.CloseSession());
+    fixture.otherDoes(new Command.CloseSession());
 
-    stage.store.replace();
-    stage.advance(Stage.TTL.multipliedBy(2));
+    fixture.store.replace();
+    fixture.advance(ClientFixture.TTL.multipliedBy(2));
 
-    assertThat(queued).allMatch(stage::result);
+    assertThat(queued).allMatch(fixture::result);
     assertThat(held).allMatch(Lease::checkAlive);
-    assertThat(stage.losses)
+    assertThat(fixture.losses)
         .extracting(LeaseLost::lease)
         .containsExactly(revoked.settings().name());
     assertThat(sent()).doesNotContain(new Command.Reconcile());
@@ -66,19 +66,19 @@ final class LargeSessionTest {
   /** The grant and its revocation cancel out in the store's digest. */
   @Test
   void grantKnownOnlyFromTheReplicaIsNotRenewedAfterItsRevocationWasDropped() {
-    Stage small = new Stage(new Limits(2_000, 100, 1_000, 100, 1));
+    ClientFixture small = new ClientFixture(new Limits(2_000, 100, 1_000, 100, 1));
     small.otherAcquires();
     Lease lease = small.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
     small.otherReleases();
     assertThat(small.result(acquired)).isTrue();
-    small.store.tellLater();
+    small.store.holdEvents();
     small.otherRevokes();
-    small.store.holdBack();
+    small.store.holdProposals();
 
-    small.advance(Stage.INTERVAL);
-    small.store.next().applyAndAnswer();
-    small.advance(Stage.TTL.minus(Stage.INTERVAL));
+    small.advance(ClientFixture.INTERVAL);
+    small.store.next().applyAndRespond();
+    small.advance(ClientFixture.TTL.minus(ClientFixture.INTERVAL));
 
     assertThat(small.otherAcquires()).isInstanceOf(Reply.Granted.class);
     assertThat(lease.checkAlive()).as("alive while another owner holds it").isFalse();
@@ -88,45 +88,45 @@ final class LargeSessionTest {
   void closeLeavesTheReleasesToTheLeader() {
     List<Lease> held = hold(HELD);
 
-    assertThat(stage.result(stage.holder.close())).isTrue();
+    assertThat(fixture.result(fixture.holder.close())).isTrue();
 
     assertThat(held).noneMatch(Lease::checkAlive);
-    assertThat(stage.store.table().state().leases()).isEqualTo(HELD);
-    assertThat(stage.otherDoes(acquire("held-7", 1))).isInstanceOf(Reply.Granted.class);
+    assertThat(fixture.store.table().state().leases()).isEqualTo(HELD);
+    assertThat(fixture.otherDoes(acquire("held-7", 1))).isInstanceOf(Reply.Granted.class);
     for (int i = 0; i < 4; i++) {
-      stage.store.expireDue();
+      fixture.store.expireDue();
     }
-    assertThat(stage.store.table().state().leases()).isEqualTo(1);
-    assertThat(stage.store.table().state().sessions()).isEqualTo(1);
-    stage.assertNothingLost();
+    assertThat(fixture.store.table().state().leases()).isEqualTo(1);
+    assertThat(fixture.store.table().state().sessions()).isEqualTo(1);
+    fixture.assertNothingLost();
   }
 
   @Test
   void closeReleasesInBatchesWhileAnOlderMemberRemains() {
     hold(HELD);
-    stage.store.holdBack();
+    fixture.store.holdProposals();
 
-    CompletableFuture<Boolean> closed = stage.holder.close();
+    CompletableFuture<Boolean> closed = fixture.holder.close();
 
     for (int left : List.of(1_700, 1_200, 700, 200, 0)) {
       rejectAbandonAndApplyReleases();
-      assertThat(stage.store.table().state().leases()).isEqualTo(left);
+      assertThat(fixture.store.table().state().leases()).isEqualTo(left);
     }
-    assertThat(stage.result(closed)).isTrue();
-    stage.assertNothingLost();
+    assertThat(fixture.result(closed)).isTrue();
+    fixture.assertNothingLost();
   }
 
   @Test
   void closeThatTimesOutReportsOnlyUnreleasedLeasesAsLost() {
     hold(HELD);
-    stage.store.holdBack();
-    CompletableFuture<Boolean> closed = stage.holder.close();
+    fixture.store.holdProposals();
+    CompletableFuture<Boolean> closed = fixture.holder.close();
 
     rejectAbandonAndApplyReleases();
-    stage.advance(HolderSide.CLOSE_TIMEOUT);
+    fixture.advance(ClientDriver.CLOSE_TIMEOUT);
 
-    assertThat(stage.result(closed)).isFalse();
-    assertThat(stage.losses).hasSize(HELD - 500);
+    assertThat(fixture.result(closed)).isFalse();
+    assertThat(fixture.losses).hasSize(HELD - 500);
   }
 
   @Test
@@ -134,11 +134,11 @@ final class LargeSessionTest {
     hold(HELD);
     RecordedLog log = RecordedLog.of("io.leasehold.raft.Claimant");
     try (log) {
-      stage.store.holdBack();
-      stage.advance(Duration.ofSeconds(15));
+      fixture.store.holdProposals();
+      fixture.advance(Duration.ofSeconds(15));
     }
 
-    assertThat(stage.losses).hasSize(HELD);
+    assertThat(fixture.losses).hasSize(HELD);
     assertThat(log.warningsWith(""))
         .hasSize(21)
         .last()
@@ -150,11 +150,11 @@ final class LargeSessionTest {
   void changesDuringAPagedWatchAreReportedOnceAndAfterTheState() {
     List<Lease> held = hold(HELD);
     List<LeaseEvent> seen = new ArrayList<>();
-    var unused = stage.holder.inspector().watchAll(seen::add);
+    var unused = fixture.holder.inspector().watchAll(seen::add);
 
     held.get(1).release(); // on the first page, which has been read
     held.get(999).release(); // on the last page
-    stage.advance(Stage.A_MOMENT);
+    fixture.advance(ClientFixture.PAST_LINGER);
 
     assertThat(seen).hasSize(HELD).extracting(LeaseEvent::name).doesNotContain("held-999");
     assertThat(seen.subList(0, HELD - 1))
@@ -165,16 +165,16 @@ final class LargeSessionTest {
   }
 
   private void rejectAbandonAndApplyReleases() {
-    stage.store.next().reject();
-    stage.advance(Duration.ofMillis(10));
-    stage.store.next().applyAndAnswer();
+    fixture.store.next().reject();
+    fixture.advance(Duration.ofMillis(10));
+    fixture.store.next().applyAndRespond();
   }
 
   private List<Lease> hold(int count) {
     List<Lease> leases = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       Lease lease = lease("held-" + i);
-      assertThat(stage.result(lease.acquire())).isTrue();
+      assertThat(fixture.result(lease.acquire())).isTrue();
       leases.add(lease);
     }
     return leases;
@@ -183,25 +183,25 @@ final class LargeSessionTest {
   private List<CompletionStage<Boolean>> queueBehindOther() {
     List<CompletionStage<Boolean>> queued = new ArrayList<>();
     for (int i = 1; i <= AWAITED; i++) {
-      stage.otherDoes(acquire("awaited-" + i, i));
+      fixture.otherDoes(acquire("awaited-" + i, i));
       queued.add(lease("awaited-" + i).acquire(HOUR));
     }
-    stage.advance(Stage.A_MOMENT);
+    fixture.advance(ClientFixture.PAST_LINGER);
     return queued;
   }
 
   private Lease lease(String name) {
-    Lease lease = stage.holder.lease(Stage.settings("a").withName(name));
-    lease.onLost(stage.losses::add);
+    Lease lease = fixture.holder.lease(ClientFixture.settings("a").withName(name));
+    lease.onLost(fixture.losses::add);
     return lease;
   }
 
   private static Command acquire(String name, long id) {
-    return new Command.Acquire(name, "other", Stage.TTL.toNanos(), id, false, false);
+    return new Command.Acquire(name, "other", ClientFixture.TTL.toNanos(), id, false, false);
   }
 
   private List<Command> sent() {
-    return stage.store.seen().stream()
+    return fixture.store.seen().stream()
         .flatMap(proposal -> proposal.commands().stream())
         .filter(command -> !(command instanceof Command.Acquire))
         .toList();

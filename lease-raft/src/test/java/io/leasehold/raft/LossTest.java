@@ -1,9 +1,9 @@
 package io.leasehold.raft;
 
-import static io.leasehold.raft.Stage.INTERVAL;
-import static io.leasehold.raft.Stage.LIFE;
-import static io.leasehold.raft.Stage.PRINTER;
-import static io.leasehold.raft.Stage.TTL;
+import static io.leasehold.raft.ClientFixture.INTERVAL;
+import static io.leasehold.raft.ClientFixture.PRINTER;
+import static io.leasehold.raft.ClientFixture.TTL;
+import static io.leasehold.raft.ClientFixture.VALIDITY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
@@ -11,7 +11,7 @@ import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseLost;
 import io.leasehold.Subscription;
 import io.leasehold.raft.ManualStore.Proposal;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
@@ -21,144 +21,144 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** Each loss is found once, whoever tells it first, and told once. */
+/** Each loss is reported exactly once, regardless of how it is detected first. */
 final class LossTest {
 
-  private final Stage stage = new Stage();
+  private final ClientFixture fixture = new ClientFixture();
 
   /** cases.md, 104, 14. */
   @Test
-  void revocationIsToldAtOnceAndConfirmed() {
-    Lease lease = stage.held();
+  void revocationIsReportedImmediatelyAndConfirmed() {
+    Lease lease = fixture.held();
 
-    stage.otherRevokes();
+    fixture.otherRevokes();
 
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.REVOKED);
-    assertThat(stage.losses.get(0).message()).contains("maintenance");
-    assertThat(stage.holderInStore()).as("confirmed, so free").isEmpty();
+    fixture.assertLost(LeaseLost.Reason.REVOKED);
+    assertThat(fixture.losses.get(0).message()).contains("maintenance");
+    assertThat(fixture.holderInStore()).as("freed by the holder's confirmation").isEmpty();
   }
 
-  /** cases.md, 35: whatever ends a hold gives its reason. */
+  /** cases.md, 35: every loss carries its reason. */
   @Test
-  void takeoverByANewerSessionOfTheSameOwnerIsToldAsSuch() {
-    Lease lease = stage.held();
+  void reclaimByANewerSessionIsReportedAsTakenOver() {
+    Lease lease = fixture.held();
 
     Reply reply =
-        stage.otherDoes(new Command.Acquire(PRINTER, "a", TTL.toNanos(), 99, false, true));
+        fixture.otherDoes(new Command.Acquire(PRINTER, "a", TTL.toNanos(), 99, false, true));
 
     // The other node's session is older than this one's: it may not reclaim.
     assertThat(reply).isInstanceOf(Reply.HeldByOther.class);
     assertThat(lease.checkAlive()).isTrue();
-    ManualStore.OtherNode newer = stage.store.new OtherNode("n3", 7);
+    ManualStore.OtherNode newer = fixture.store.new OtherNode("n3", 7);
     newer.does(new Command.Acquire(PRINTER, "a", TTL.toNanos(), 1, false, true));
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.TAKEN_OVER);
-    assertThat(stage.losses.get(0).message()).contains("'a'", "n3");
+    fixture.assertLost(LeaseLost.Reason.TAKEN_OVER);
+    assertThat(fixture.losses.get(0).message()).contains("'a'", "n3");
   }
 
-  /** The store's clock may be ahead of what this node believes. */
+  /** The store may expire a lease before the node notices that its deadline has passed. */
   @Test
-  void expiryInTheStoreIsToldAsSuch() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
-    stage.standStill(TTL);
-    stage.store.expireDue();
+  void expiryInTheStoreIsReportedAsExpired() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
+    fixture.pauseProcess(TTL);
+    fixture.store.expireDue();
 
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.EXPIRED);
+    fixture.assertLost(LeaseLost.Reason.EXPIRED);
   }
 
   @Test
-  void lossThatManyTellIsToldOnce() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
-    stage.standStill(TTL);
-    stage.store.expireDue();
-    stage.otherAcquires();
-    stage.store.goOn();
-    stage.advance(TTL.multipliedBy(3));
+  void lossDetectedInSeveralWaysIsReportedOnce() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
+    fixture.pauseProcess(TTL);
+    fixture.store.expireDue();
+    fixture.otherAcquires();
+    fixture.store.resumeProposals();
+    fixture.advance(TTL.multipliedBy(3));
 
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.EXPIRED);
+    fixture.assertLost(LeaseLost.Reason.EXPIRED);
   }
 
-  /** cases.md, 62: late news of an older hold. */
+  /** cases.md, 62. */
   @Test
-  void newsOfAnOlderHoldLeavesTheNewerOneAlone() {
-    Lease lease = stage.held();
-    stage.store.tellLater();
-    stage.otherRevokes();
-    stage.advance(INTERVAL);
-    stage.assertLost(LeaseLost.Reason.REVOKED);
-    assertThat(stage.result(lease.acquire())).isTrue();
+  void lateEventForAnOlderGrantDoesNotAffectTheNewerOne() {
+    Lease lease = fixture.held();
+    fixture.store.holdEvents();
+    fixture.otherRevokes();
+    fixture.advance(INTERVAL);
+    fixture.assertLost(LeaseLost.Reason.REVOKED);
+    assertThat(fixture.result(lease.acquire())).isTrue();
 
-    stage.store.tell();
+    fixture.store.deliverEvents();
 
     assertThat(lease.checkAlive()).isTrue();
-    stage.advance(TTL);
+    fixture.advance(TTL);
     assertThat(lease.checkAlive()).isTrue();
-    stage.assertLost(LeaseLost.Reason.REVOKED);
+    fixture.assertLost(LeaseLost.Reason.REVOKED);
   }
 
-  /** News can be faster than the answer that the grant comes with. */
+  /** The revocation event can overtake the response that carries the grant. */
   @Test
-  void grantThatIsRevokedBeforeItsAnswerArrivesIsNeverBelievedIn() {
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+  void grantRevokedBeforeItsResponseArrivesIsNeverValid() {
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire();
-    Proposal proposal = stage.store.next();
+    Proposal proposal = fixture.store.next();
     BatchReply granted = proposal.apply();
-    long revoked = stage.tokenInStore();
-    stage.otherRevokes();
+    long revoked = fixture.tokenInStore();
+    fixture.otherRevokes();
 
-    proposal.answer(granted);
+    proposal.respond(granted);
 
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(stage.isDone(acquired)).isFalse();
-    stage.store.goOn();
-    assertThat(stage.result(acquired)).as("asked again").isTrue();
+    assertThat(fixture.isDone(acquired)).isFalse();
+    fixture.store.resumeProposals();
+    assertThat(fixture.result(acquired)).as("the acquire was retried").isTrue();
     assertThat(lease.fencingToken().orElseThrow()).isGreaterThan(revoked);
-    assertThat(lease.fencingToken()).hasValue(stage.tokenInStore());
-    stage.assertNothingLost();
+    assertThat(lease.fencingToken()).hasValue(fixture.tokenInStore());
+    fixture.assertNothingLost();
   }
 
   /** cases.md, 23. */
   @Test
-  void whatWasNeverHeldIsNeverLost() {
-    Lease lease = stage.lease("a");
-    stage.otherAcquires();
-    assertThat(stage.result(lease.acquire())).isFalse();
-    stage.store.holdBack();
-    stage.advance(HolderSide.SESSION_TTL.multipliedBy(2));
-    stage.store.goOn();
-    stage.result(stage.holder.close());
+  void leaseThatWasNeverHeldReportsNoLoss() {
+    Lease lease = fixture.lease("a");
+    fixture.otherAcquires();
+    assertThat(fixture.result(lease.acquire())).isFalse();
+    fixture.store.holdProposals();
+    fixture.advance(ClientDriver.SESSION_TTL.multipliedBy(2));
+    fixture.store.resumeProposals();
+    fixture.result(fixture.holder.close());
 
-    stage.assertNothingLost();
+    fixture.assertNothingLost();
   }
 
   /** cases.md, 32. */
   @Test
-  void handlerThatIsRegisteredAfterTheLossHearsOfTheNextOneOnly() {
-    Lease lease = stage.held();
-    stage.otherRevokes();
+  void handlerRegisteredAfterALossReceivesOnlyLaterLosses() {
+    Lease lease = fixture.held();
+    fixture.otherRevokes();
     List<LeaseLost> late = new ArrayList<>();
     lease.onLost(late::add);
-    stage.settle();
+    fixture.settle();
     assertThat(late).isEmpty();
 
-    assertThat(stage.result(lease.acquire())).isTrue();
-    stage.otherRevokes();
-    stage.settle();
+    assertThat(fixture.result(lease.acquire())).isTrue();
+    fixture.otherRevokes();
+    fixture.settle();
 
     assertThat(late).hasSize(1);
-    assertThat(stage.losses).hasSize(2);
+    assertThat(fixture.losses).hasSize(2);
   }
 
   /** cases.md, 34. */
   @Test
   void handlersMayUnsubscribeThemselvesAndOthersAndAddMore() {
-    Lease lease = stage.held();
+    Lease lease = fixture.held();
     List<String> called = new ArrayList<>();
     List<Subscription> subscriptions = new ArrayList<>();
     subscriptions.add(
@@ -170,29 +170,29 @@ final class LossTest {
             }));
     subscriptions.add(lease.onLost(lost -> called.add("second")));
 
-    stage.otherRevokes();
-    stage.settle();
+    fixture.otherRevokes();
+    fixture.settle();
     assertThat(called).containsExactly("first", "second");
-    assertThat(stage.result(lease.acquire())).isTrue();
-    stage.otherRevokes();
-    stage.settle();
+    assertThat(fixture.result(lease.acquire())).isTrue();
+    fixture.otherRevokes();
+    fixture.settle();
 
     assertThat(called).containsExactly("first", "second", "added");
   }
 
   @Test
-  void handlerThatThrowsDisturbsNoOther() {
-    Lease lease = stage.holder.lease(Stage.settings("a"));
+  void throwingHandlerDoesNotAffectOtherHandlers() {
+    Lease lease = fixture.holder.lease(ClientFixture.settings("a"));
     lease.onLost(
         lost -> {
-          throw new IllegalStateException("as handlers may");
+          throw new IllegalStateException("injected failure");
         });
     List<LeaseLost> losses = new ArrayList<>();
     lease.onLost(losses::add);
-    assertThat(stage.result(lease.acquire())).isTrue();
+    assertThat(fixture.result(lease.acquire())).isTrue();
 
-    stage.otherRevokes();
-    stage.settle();
+    fixture.otherRevokes();
+    fixture.settle();
 
     assertThat(losses).hasSize(1);
   }
@@ -200,104 +200,105 @@ final class LossTest {
   /** cases.md, 28. */
   @Test
   void handlerMayRelease() {
-    Lease lease = stage.held();
+    Lease lease = fixture.held();
     List<CompletionStage<Void>> released = new ArrayList<>();
     lease.onLost(lost -> released.add(lease.release()));
 
-    stage.otherRevokes();
-    stage.settle();
+    fixture.otherRevokes();
+    fixture.settle();
 
-    stage.result(released.get(0));
-    stage.assertLost(LeaseLost.Reason.REVOKED);
-    assertThat(stage.holderInStore()).isEmpty();
+    fixture.result(released.get(0));
+    fixture.assertLost(LeaseLost.Reason.REVOKED);
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   /** cases.md, 46. */
   @Test
   void handlerMayAcquireAgain() {
-    Lease lease = stage.held();
+    Lease lease = fixture.held();
     List<CompletionStage<Boolean>> acquired = new ArrayList<>();
     lease.onLost(lost -> acquired.add(lease.acquire()));
 
-    stage.otherRevokes();
-    stage.settle();
+    fixture.otherRevokes();
+    fixture.settle();
 
-    assertThat(stage.result(acquired.get(0))).isTrue();
+    assertThat(fixture.result(acquired.get(0))).isTrue();
     assertThat(lease.checkAlive()).isTrue();
   }
 
   @Test
-  void handlerKeepsItsHoldObservedWhenTheHandleIsDropped() {
-    stage.held();
+  void handlerIsStillCalledAfterItsHandleIsGarbageCollected() {
+    fixture.held();
     System.gc();
 
-    stage.otherRevokes();
+    fixture.otherRevokes();
 
-    stage.assertLost(LeaseLost.Reason.REVOKED);
+    fixture.assertLost(LeaseLost.Reason.REVOKED);
   }
 
   /** correctness.md, P10: a suspend may stop the clock that deadlines are read from. */
   @Test
-  void clockThatCannotBeTrustedEndsAllHolds() {
-    Lease lease = stage.held();
+  void detectedSuspendEndsAllHolds() {
+    Lease lease = fixture.held();
 
-    stage.holder.distrustClock();
+    fixture.holder.distrustClock();
 
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.UNREACHABLE);
-    assertThat(stage.holderInStore()).as("given back").isEmpty();
-    assertThat(stage.result(lease.acquire())).isTrue();
+    fixture.assertLost(LeaseLost.Reason.UNREACHABLE);
+    assertThat(fixture.holderInStore()).as("the grant was released").isEmpty();
+    assertThat(fixture.result(lease.acquire())).isTrue();
   }
 
-  /** How long ago it was asked for, the clock that stood still does not tell. */
+  /** A clock that stopped cannot measure how long ago the acquire was sent. */
   @Test
-  void acquireThatWasUnderWayWhileTheClockStoodStillIsNoHold() {
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+  void acquireInFlightDuringASuspendFailsAndIsReleased() {
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire();
-    stage.settle();
+    fixture.settle();
 
-    stage.holder.distrustClock();
-    stage.store.goOn();
+    fixture.holder.distrustClock();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
+    assertThat(fixture.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(stage.holderInStore()).as("given back").isEmpty();
-    assertThat(stage.result(lease.acquire())).isTrue();
-    stage.assertNothingLost();
+    assertThat(fixture.holderInStore()).as("the grant was released").isEmpty();
+    assertThat(fixture.result(lease.acquire())).isTrue();
+    fixture.assertNothingLost();
   }
 
   @Test
-  void handOverBeforeTheFirstRenewalAfterTheClockStoodStillIsNoHold() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void handOverBetweenASuspendAndTheNextRenewalFailsAndIsReleased() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(TTL);
-    stage.settle();
+    fixture.settle();
 
-    stage.holder.distrustClock();
-    stage.otherReleases();
+    fixture.holder.distrustClock();
+    fixture.otherReleases();
 
-    assertThat(stage.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
+    assertThat(fixture.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(stage.holderInStore()).as("given back").isEmpty();
+    assertThat(fixture.holderInStore()).as("the grant was released").isEmpty();
   }
 
   @Test
   void onlyTheLeasesWhoseDeadlineHasPassedAreLost() {
-    Lease brief = stage.held();
+    Lease brief = fixture.held();
     Lease lasting =
-        stage.holder.lease(Stage.settings("a").withName("lasting").withTtl(Duration.ofSeconds(30)));
-    assertThat(stage.result(lasting.acquire())).isTrue();
-    stage.store.holdBack();
+        fixture.holder.lease(
+            ClientFixture.settings("a").withName("lasting").withTtl(Duration.ofSeconds(30)));
+    assertThat(fixture.result(lasting.acquire())).isTrue();
+    fixture.store.holdProposals();
 
-    stage.advance(LIFE);
+    fixture.advance(VALIDITY);
 
     assertThat(brief.checkAlive()).isFalse();
     assertThat(lasting.checkAlive()).isTrue();
-    stage.assertLost(LeaseLost.Reason.UNREACHABLE);
-    stage.store.goOn();
+    fixture.assertLost(LeaseLost.Reason.UNREACHABLE);
+    fixture.store.resumeProposals();
     assertThat(lasting.checkAlive()).isTrue();
-    stage.advance(Duration.ofMinutes(1));
+    fixture.advance(Duration.ofMinutes(1));
     assertThat(lasting.checkAlive()).isTrue();
   }
 }

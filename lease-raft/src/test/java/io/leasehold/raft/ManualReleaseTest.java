@@ -9,35 +9,35 @@ import org.junit.jupiter.api.Test;
 
 final class ManualReleaseTest {
 
-  private final Stage stage = new Stage();
+  private final ClientFixture fixture = new ClientFixture();
 
   @Test
   void revokedGrantIsKeptUntilTheClose() {
-    ManualRelease.enable(stage.held());
+    ManualRelease.enable(fixture.held());
 
-    stage.otherRevokes();
+    fixture.otherRevokes();
 
     assertKeptUntilTheClose(LeaseLost.Reason.REVOKED);
   }
 
   @Test
   void overdueGrantIsKeptUntilTheClose() {
-    ManualRelease.enable(stage.held());
+    ManualRelease.enable(fixture.held());
 
-    stage.store.holdBack();
-    stage.advance(Stage.LIFE.plus(Stage.A_MOMENT));
-    stage.store.goOn();
+    fixture.store.holdProposals();
+    fixture.advance(ClientFixture.VALIDITY.plus(ClientFixture.PAST_LINGER));
+    fixture.store.resumeProposals();
 
     assertKeptUntilTheClose(LeaseLost.Reason.UNREACHABLE);
   }
 
   private void assertKeptUntilTheClose(LeaseLost.Reason reason) {
-    stage.store.replace(); // triggers a reconciliation
-    stage.advance(Stage.INTERVAL);
-    stage.assertLost(reason);
-    assertThat(stage.otherAcquires()).isInstanceOf(Reply.HeldByOther.class);
+    fixture.store.replace(); // triggers a reconciliation
+    fixture.advance(ClientFixture.INTERVAL);
+    fixture.assertLost(reason);
+    assertThat(fixture.otherAcquires()).isInstanceOf(Reply.HeldByOther.class);
 
-    assertThat(stage.result(stage.holder.close())).isTrue();
-    assertThat(stage.otherAcquires()).isInstanceOf(Reply.Granted.class);
+    assertThat(fixture.result(fixture.holder.close())).isTrue();
+    assertThat(fixture.otherAcquires()).isInstanceOf(Reply.Granted.class);
   }
 }

@@ -1,7 +1,7 @@
 package io.leasehold.raft;
 
 import io.leasehold.Subscription;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.Member;
 import io.leasehold.store.ProposeException;
@@ -32,9 +32,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A store with the real rules on one table, whose every step a test can take itself: what arrives,
- * is applied, answered, and told to watchers. Left alone it does all of that at once. Its lease
- * time is the ticker's. Confined to one thread.
+ * A store that runs the real state machine on one table. A test can control when each proposal is
+ * applied, when its response is sent and when watchers are notified; by default all three happen
+ * immediately. Lease time follows the ticker. Confined to one thread.
  */
 public final class ManualStore implements LeaseStore {
 
@@ -45,14 +45,15 @@ public final class ManualStore implements LeaseStore {
   private final LeaseMachine machine;
   private final MapLeaseTable table = new MapLeaseTable();
   private final List<Watcher> watchers = new ArrayList<>();
-  private final List<Runnable> untold = new ArrayList<>();
+  private final List<Runnable> bufferedEvents = new ArrayList<>();
   private final List<Proposal> arrived = new ArrayList<>();
   private final List<Proposal> seen = new ArrayList<>();
-  private boolean prompt = true;
-  private boolean telling = true;
+  private boolean automatic = true;
+  private boolean delivering = true;
   private Optional<String> stopped = Optional.empty();
   private CompletableFuture<Void> membersChange =
-      CompletableFuture.failedFuture(new IllegalStateException("there are no operators here"));
+      CompletableFuture.failedFuture(
+          new IllegalStateException("this test store does not support administration"));
   private long index;
 
   ManualStore(Ticker ticker) {
@@ -64,66 +65,66 @@ public final class ManualStore implements LeaseStore {
     this.machine = new LeaseMachine(limits);
   }
 
-  /** Leaves what arrives from now on to the test. */
-  public void holdBack() {
-    prompt = false;
+  /** Queues later proposals for the test to process. */
+  public void holdProposals() {
+    automatic = false;
   }
 
-  /** Deals with what has arrived, and from now on with everything at once. */
-  void goOn() {
-    prompt = true;
+  /** Processes the queued proposals, and later ones immediately. */
+  void resumeProposals() {
+    automatic = true;
     List<Proposal> waiting = List.copyOf(arrived);
     arrived.clear();
-    waiting.forEach(Proposal::applyAndAnswer);
+    waiting.forEach(Proposal::applyAndRespond);
   }
 
-  /** Keeps events from watchers until {@link #tell}. */
-  void tellLater() {
-    telling = false;
+  /** Buffers events until {@link #deliverEvents}. */
+  void holdEvents() {
+    delivering = false;
   }
 
-  /** Tells watchers what has been kept from them. */
-  void tell() {
-    telling = true;
-    List<Runnable> news = List.copyOf(untold);
-    untold.clear();
-    news.forEach(Runnable::run);
+  /** Delivers the buffered events to watchers, and later ones immediately. */
+  void deliverEvents() {
+    delivering = true;
+    List<Runnable> deliveries = List.copyOf(bufferedEvents);
+    bufferedEvents.clear();
+    deliveries.forEach(Runnable::run);
   }
 
-  /** Stops for good: refuses whatever arrives, and answers nothing that has. */
+  /** Stops permanently: rejects new proposals and does not respond to queued ones. */
   void stop(String why) {
     stopped = Optional.of(why);
     watchers.forEach(watcher -> watcher.stopped(why));
   }
 
-  /** What becomes of changes of the members from now on. */
+  /** Makes later membership changes fail with this exception. */
   void failMembersChanges(ProposeException failure) {
     membersChange = CompletableFuture.failedFuture(failure);
   }
 
-  /** Tells watchers who leads. */
+  /** Notifies watchers of a leader change. */
   void lead(Optional<String> leader) {
     watchers.forEach(watcher -> watcher.leaderChanged(leader));
   }
 
-  /** Tells watchers that the table was replaced by a snapshot, instead of what was kept back. */
+  /** Drops the buffered events and notifies watchers that a snapshot replaced the table. */
   void replace() {
-    telling = true;
-    untold.clear();
+    delivering = true;
+    bufferedEvents.clear();
     watchers.forEach(watcher -> watcher.replaced(index));
   }
 
-  /** Takes the oldest proposal that nobody has dealt with. */
+  /** Removes and returns the oldest queued proposal. */
   public Proposal next() {
     return arrived.remove(0);
   }
 
-  /** Returns what has arrived and was not dealt with. */
+  /** Returns the queued proposals. */
   public List<Proposal> arrived() {
     return List.copyOf(arrived);
   }
 
-  /** Returns everything that has ever arrived, or the first of it if it is very much. */
+  /** Returns all proposals received so far, up to a limit. */
   List<Proposal> seen() {
     return List.copyOf(seen);
   }
@@ -132,7 +133,7 @@ public final class ManualStore implements LeaseStore {
     return table;
   }
 
-  /** Expires what is due. */
+  /** Expires the leases, waiters and sessions that are due. */
   void expireDue() {
     List<Command> due = Expiry.due(table, ticker.nanos(), EXPIRIES_MAX);
     if (!due.isEmpty()) {
@@ -140,7 +141,7 @@ public final class ManualStore implements LeaseStore {
     }
   }
 
-  /** Lets it forget that it has seen a batch with a higher number. */
+  /** Overwrites the sequence number of a session's last applied batch. */
   void rewind(SessionId id, long sequence) {
     Session session = table.session(id).orElseThrow();
     Session rewound =
@@ -160,19 +161,19 @@ public final class ManualStore implements LeaseStore {
     index++;
     Outcome outcome = machine.apply(table, batch, new Entry(index, 1, ticker.nanos(), 1, 0));
     table.write(outcome.changes(), 1, index);
-    tell(index, outcome.events());
+    deliverEvents(index, outcome.events());
     return outcome.reply();
   }
 
-  private void tell(long at, List<Event> events) {
+  private void deliverEvents(long at, List<Event> events) {
     if (events.isEmpty()) {
       return;
     }
-    Runnable telling = () -> List.copyOf(watchers).forEach(watcher -> watcher.applied(at, events));
-    if (this.telling) {
-      telling.run();
+    Runnable delivery = () -> List.copyOf(watchers).forEach(watcher -> watcher.applied(at, events));
+    if (this.delivering) {
+      delivery.run();
     } else {
-      untold.add(telling);
+      bufferedEvents.add(delivery);
     }
   }
 
@@ -189,8 +190,8 @@ public final class ManualStore implements LeaseStore {
     }
     if (stopped.isPresent()) {
       proposal.reject();
-    } else if (prompt) {
-      proposal.applyAndAnswer();
+    } else if (automatic) {
+      proposal.applyAndRespond();
     } else {
       arrived.add(proposal);
     }
@@ -262,36 +263,36 @@ public final class ManualStore implements LeaseStore {
 
   @Override
   public CompletionStage<Boolean> transferLeadership(String to) {
-    throw new UnsupportedOperationException("there are no operators here");
+    throw new UnsupportedOperationException("this test store does not support administration");
   }
 
   @Override
   public CompletionStage<Long> backup(Path file) {
-    throw new UnsupportedOperationException("there are no operators here");
+    throw new UnsupportedOperationException("this test store does not support administration");
   }
 
   @Override
   public CompletionStage<TableDigest> digestAt(long upTo) {
-    throw new UnsupportedOperationException("there are no operators here");
+    throw new UnsupportedOperationException("this test store does not support administration");
   }
 
   @Override
   public CompletionStage<Long> snapshot() {
-    throw new UnsupportedOperationException("there are no operators here");
+    throw new UnsupportedOperationException("this test store does not support administration");
   }
 
-  /** One hand-over of a batch. */
+  /** One attempt to send a batch. */
   public final class Proposal {
     private final Batch batch;
     private final int attempt;
-    private final long handedNanos;
+    private final long sentNanos;
     private final CompletableFuture<BatchReply> future;
 
     private Proposal(
-        Batch batch, int attempt, long handedNanos, CompletableFuture<BatchReply> future) {
+        Batch batch, int attempt, long sentNanos, CompletableFuture<BatchReply> future) {
       this.batch = batch;
       this.attempt = attempt;
-      this.handedNanos = handedNanos;
+      this.sentNanos = sentNanos;
       this.future = future;
     }
 
@@ -303,8 +304,8 @@ public final class ManualStore implements LeaseStore {
       return attempt;
     }
 
-    long handedNanos() {
-      return handedNanos;
+    long sentNanos() {
+      return sentNanos;
     }
 
     public List<Command> commands() {
@@ -315,38 +316,38 @@ public final class ManualStore implements LeaseStore {
       return batch.origin().orElseThrow().sequence();
     }
 
-    /** Gets it into the log and applied; nobody is told. */
+    /** Applies the batch without sending the response. */
     BatchReply apply() {
       return ManualStore.this.apply(batch);
     }
 
-    void answer(BatchReply reply) {
+    void respond(BatchReply reply) {
       future.complete(reply);
     }
 
-    public void applyAndAnswer() {
-      answer(apply());
+    public void applyAndRespond() {
+      respond(apply());
     }
 
-    /** The attempt fails; whether it has had or will have an effect is not known. */
+    /** Fails the attempt with an indeterminate outcome. */
     void fail() {
-      future.completeExceptionally(new ProposeException("cut off", false, null));
+      future.completeExceptionally(new ProposeException("partitioned", false, null));
     }
 
-    /** The attempt is refused before it can get into the log. */
+    /** Rejects the attempt before it reaches the log. */
     void reject() {
-      future.completeExceptionally(new ProposeException("does not lead", true, null));
+      future.completeExceptionally(new ProposeException("not the leader", true, null));
     }
   }
 
-  /** Another node, as far as the store can see. */
+  /** The session of another node, whose commands are applied directly. */
   final class OtherNode {
     private final SessionId session;
     private long sequence;
 
     OtherNode(String node, long id) {
       this.session = new SessionId(id, id);
-      sequence = does(new Command.OpenSession(node, HolderSide.SESSION_TTL.toNanos())).index();
+      sequence = does(new Command.OpenSession(node, ClientDriver.SESSION_TTL.toNanos())).index();
     }
 
     BatchReply does(Command... commands) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.meters.ClientMetrics;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** What whoever changes the members is told when that fails. */
+/** The exceptions of failed membership changes. */
 final class MembersChangeTest {
 
   private final VirtualTime time = new VirtualTime();
@@ -33,11 +33,11 @@ final class MembersChangeTest {
               store::abort),
           () -> new SessionId(1, 1),
           new ClientSettings(
-              HolderSide.MARGIN,
-              HolderSide.REQUEST_TIMEOUT,
-              HolderSide.SESSION_TTL,
-              HolderSide.CLOSE_TIMEOUT,
-              HolderSide.CALLS_MAX),
+              ClientDriver.MARGIN,
+              ClientDriver.REQUEST_TIMEOUT,
+              ClientDriver.SESSION_TTL,
+              ClientDriver.CLOSE_TIMEOUT,
+              ClientDriver.CALLS_MAX),
           ClientMetrics.NONE,
           List.of());
 
@@ -47,7 +47,7 @@ final class MembersChangeTest {
   }
 
   @Test
-  void aChangeThatWasRefusedHasNoEffect() {
+  void rejectedChangeFailsAsUnavailable() {
     store.failMembersChanges(new ProposeException("n4 does not answer", true, null));
 
     assertThat(failure(leases.addMember(new Member("n4", "127.0.0.1", 7104))))
@@ -55,14 +55,14 @@ final class MembersChangeTest {
         .hasMessageContaining("n4 does not answer");
   }
 
-  /** Its leader was killed in the middle. */
+  /** For example, the leader was killed during the change. */
   @Test
-  void aChangeThatMayStillBeMadeIsNotSaidToHaveHadNoEffect() {
-    store.failMembersChanges(new ProposeException("look who they are", false, null));
+  void changeWithAnUnknownOutcomeFailsAsIndeterminate() {
+    store.failMembersChanges(new ProposeException("check the member list", false, null));
 
     assertThat(failure(leases.addMember(new Member("n4", "127.0.0.1", 7104))))
         .isInstanceOf(LeaseIndeterminateException.class)
-        .hasMessageContaining("look who they are");
+        .hasMessageContaining("check the member list");
     assertThat(failure(leases.removeMember("n3"))).isInstanceOf(LeaseIndeterminateException.class);
   }
 }

@@ -10,7 +10,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.concurrent.Futures;
 import io.leasehold.memory.InMemoryCluster;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
@@ -66,14 +66,14 @@ final class MemoryDifferentialTest {
     for (String node : NODES) {
       LeaseProvider provider = cluster.node(node);
       memory.addNode(provider::lease, provider.inspector());
-      HolderSide client =
-          new HolderSide(
+      ClientDriver client =
+          new ClientDriver(
               store,
               time,
               time,
               task -> time.schedule(Duration.ZERO, task),
               () -> new SessionId(1, ++sessions),
-              HolderSide.Patience.USUAL);
+              ClientDriver.Options.DEFAULT);
       raft.addNode(client::lease, client.inspector());
     }
     memory.watch();
@@ -98,11 +98,11 @@ final class MemoryDifferentialTest {
   private void partitionUntilAllLeasesExpire() {
     time.advance(TTL); // ends all waits, whose fate would depend on the phase of the renewals
     NODES.forEach(cluster::disconnect);
-    store.holdBack();
+    store.holdProposals();
     time.advance(TTL.multipliedBy(2));
     store.expireDue();
     NODES.forEach(cluster::reconnect);
-    store.goOn();
+    store.resumeProposals();
     time.advance(TTL);
   }
 

@@ -27,12 +27,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The table of meters says what a node exports, and nothing else. */
+/** The table in metrics.md lists exactly the meters that a node exports. */
 final class MetersDocumentTest {
 
   private static final Path DOCUMENT = Path.of("..", "docs", "metrics.md");
 
-  /** Those of the harness are compared there. */
+  /** Meters with this prefix are checked by the tests under cluster-harness. */
   private static final String HARNESS = "leasehold.http.";
 
   private static final String PARTITIONS = "leasehold.partitions.";
@@ -40,11 +40,11 @@ final class MetersDocumentTest {
   private final MeterRegistry registry = new SimpleMeterRegistry();
 
   /**
-   * A line of the table.
+   * A row of the table.
    *
-   * @param tags beside those of all, in their order
+   * @param tags the sorted tags, without those that all meters have
    */
-  private record Row(String name, String kind, String unit, List<String> tags, String tells) {
+  private record Row(String name, String kind, String unit, List<String> tags, String description) {
 
     static Row of(String line) {
       String[] cells = line.split(" *\\| *");
@@ -106,13 +106,13 @@ final class MetersDocumentTest {
   }
 
   @Test
-  void hasEveryMeterThatIsDeclaredInItsOrder() throws IOException {
+  void tableListsEveryMeterInDeclarationOrder() throws IOException {
     assertThat(documented())
         .containsExactlyElementsOf(Arrays.stream(NodeMeter.values()).map(Row::of).toList());
   }
 
   @Test
-  void hasWhatAPartitionWorkerExportsUntilItsMetersAreClosed() throws IOException {
+  void partitionWorkerExportsTheDocumentedMetersUntilTheyAreClosed() throws IOException {
     VirtualTime time = new VirtualTime();
     try (InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time)) {
       LeaseSettings settings = LeaseSettings.of("orders", "a", Duration.ofSeconds(10));
@@ -145,8 +145,8 @@ final class MetersDocumentTest {
   }
 
   @Test
-  void hasWhatANodeExports() throws IOException {
-    new Stage(
+  void nodeExportsExactlyTheDocumentedMeters() throws IOException {
+    new ClientFixture(
         Limits.DEFAULT, store -> NodeMeters.open(registry, "shop", store, () -> 0, false).holder());
 
     Set<Row> exported = registry.getMeters().stream().map(Row::of).collect(toSet());

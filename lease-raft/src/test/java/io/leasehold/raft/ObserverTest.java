@@ -11,39 +11,42 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** What observers are told, and in which order. */
+/** The events that observers receive, and their order. */
 final class ObserverTest {
 
-  private final Stage stage = new Stage();
+  private final ClientFixture fixture = new ClientFixture();
   private final List<LeaseEvent> seen = new ArrayList<>();
 
-  /** A replica writes its table before it tells: what is in the state that was told is no news. */
+  /**
+   * A replica writes its table before it publishes events, so the initial state may already include
+   * a pending event.
+   */
   @Test
-  void changeThatTheToldStateHasIsNotToldAgain() {
-    stage.store.tellLater();
-    stage.otherAcquires();
-    stage.otherReleases();
-    stage.otherAcquires();
+  void changeIncludedInTheInitialStateIsNotReportedAgain() {
+    fixture.store.holdEvents();
+    fixture.otherAcquires();
+    fixture.otherReleases();
+    fixture.otherAcquires();
     watch();
 
-    stage.store.tell();
-    stage.settle();
+    fixture.store.deliverEvents();
+    fixture.settle();
 
     assertThat(seen).extracting(LeaseEvent::kind).containsExactly(Kind.CURRENT);
-    stage.otherReleases();
-    stage.settle();
+    fixture.otherReleases();
+    fixture.settle();
     assertThat(seen).extracting(LeaseEvent::kind).containsExactly(Kind.CURRENT, Kind.RELEASED);
   }
 
-  /** An end that was still to be told is forgotten with all that was, and told as such. */
+  /** A snapshot discards the undelivered release event, so the observer gets FREE instead. */
   @Test
-  void endThatASnapshotHidesIsToldAsFree() {
+  void releaseHiddenByASnapshotIsReportedAsFree() {
     watch();
-    stage.otherAcquires(); // whose event is on its way to the observer
-    stage.otherReleases(); // whose event waits behind it
+    fixture.otherAcquires(); // this event is being delivered
+    fixture.otherReleases(); // this event is queued behind it
 
-    stage.store.replace();
-    stage.settle();
+    fixture.store.replace();
+    fixture.settle();
 
     assertThat(seen).extracting(LeaseEvent::kind).containsExactly(Kind.GRANTED, Kind.FREE);
   }
@@ -52,7 +55,7 @@ final class ObserverTest {
   void observerThatClosesItsWatchReceivesNoMoreOfABurst() {
     AtomicReference<Subscription> watch = new AtomicReference<>();
     watch.set(
-        stage
+        fixture
             .holder
             .inspector()
             .watchAll(
@@ -62,7 +65,7 @@ final class ObserverTest {
                     watch.get().close();
                   }
                 }));
-    stage.settle();
+    fixture.settle();
 
     burst(5);
 
@@ -72,7 +75,7 @@ final class ObserverTest {
   @Test
   void observerThatThrowsReceivesAWholeBurstInOrder() {
     var unused =
-        stage
+        fixture
             .holder
             .inspector()
             .watchAll(
@@ -84,7 +87,7 @@ final class ObserverTest {
                     throwUndeclared(new IOException("as a Kotlin observer may"));
                   }
                 });
-    stage.settle();
+    fixture.settle();
 
     burst(100);
 
@@ -98,14 +101,14 @@ final class ObserverTest {
 
   private void burst(int cycles) {
     for (int i = 0; i < cycles; i++) {
-      stage.otherAcquires();
-      stage.otherReleases();
+      fixture.otherAcquires();
+      fixture.otherReleases();
     }
-    stage.settle();
+    fixture.settle();
   }
 
   private void watch() {
-    var unused = stage.holder.inspector().watchAll(seen::add);
-    stage.settle();
+    var unused = fixture.holder.inspector().watchAll(seen::add);
+    fixture.settle();
   }
 }

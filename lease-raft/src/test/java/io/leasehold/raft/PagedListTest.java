@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 /** Listing leases page by page. */
 final class PagedListTest {
 
-  private final Stage stage = new Stage();
-  private final LeaseInspector inspector = stage.holder.inspector();
+  private final ClientFixture fixture = new ClientFixture();
+  private final LeaseInspector inspector = fixture.holder.inspector();
 
   @Test
   void pagesFollowTheByteOrderOfNames() {
     for (String name : List.of("\ud83d\ude00", "\uff21", "ab", "a")) {
-      stage.result(stage.holder.lease(Stage.settings("a").withName(name)).acquire());
+      fixture.result(fixture.holder.lease(ClientFixture.settings("a").withName(name)).acquire());
     }
 
     assertThat(page("", 3)).containsExactly("a", "ab", "\uff21");
@@ -36,6 +36,6 @@ final class PagedListTest {
   }
 
   private List<String> page(String after, int limit) {
-    return stage.result(inspector.list(after, limit)).stream().map(LeaseStatus::name).toList();
+    return fixture.result(inspector.list(after, limit)).stream().map(LeaseStatus::name).toList();
   }
 }

@@ -1,7 +1,7 @@
 package io.leasehold.raft;
 
-import static io.leasehold.raft.Stage.LIFE;
-import static io.leasehold.raft.Stage.TTL;
+import static io.leasehold.raft.ClientFixture.TTL;
+import static io.leasehold.raft.ClientFixture.VALIDITY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
@@ -19,395 +19,394 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** Waiting in a lease's queue, and being handed the lease. */
+/** Waiting in a lease's queue, and the hand-over to a waiter. */
 final class QueueTest {
 
   private static final Duration HOUR = Duration.ofHours(1);
 
-  /** A second piece of news is one too many. */
-  private static final Limits ONE_NEWS = new Limits(2_000, 100, 1_000, 100, 1);
+  /** The store keeps only one undelivered event per session, so a second one overflows. */
+  private static final Limits ONE_EVENT = new Limits(2_000, 100, 1_000, 100, 1);
 
-  private final Stage stage = new Stage();
+  private final ClientFixture fixture = new ClientFixture();
 
   @Test
   void waiterIsGrantedByTheCommandThatFreesTheLease() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    assertThat(stage.isDone(acquired)).isFalse();
+    assertThat(fixture.isDone(acquired)).isFalse();
 
-    stage.otherReleases();
+    fixture.otherReleases();
 
-    assertThat(stage.result(acquired)).isTrue();
-    assertThat(lease.fencingToken()).hasValue(stage.tokenInStore());
-    stage.result(lease.release());
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.result(acquired)).isTrue();
+    assertThat(lease.fencingToken()).hasValue(fixture.tokenInStore());
+    fixture.result(lease.release());
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
-  /** The grantee sent nothing when it was granted: its last renewal counts. */
+  /** The waiter sends no request at the hand-over, so its last renewal sets the deadline. */
   @Test
   void deadlineOfAHandOverCountsFromTheLastRenewal() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    stage.advance(Duration.ofMillis(700));
+    fixture.advance(Duration.ofMillis(700));
 
-    stage.otherReleases();
+    fixture.otherReleases();
 
-    assertThat(stage.result(acquired)).isTrue();
-    assertThat(lease.remaining()).isEqualTo(LIFE.minusMillis(700));
+    assertThat(fixture.result(acquired)).isTrue();
+    assertThat(lease.remaining()).isEqualTo(VALIDITY.minusMillis(700));
   }
 
-  /** A hand-over can be heard of before the answer that there is a place in the queue. */
+  /** The hand-over event can overtake the response that confirms the place in the queue. */
   @Test
-  void handOverThatIsHeardOfBeforeTheAnswerIsAGrant() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+  void handOverEventBeforeTheQueuedResponseGrantsTheLease() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    Proposal proposal = stage.store.next();
+    Proposal proposal = fixture.store.next();
     BatchReply queued = proposal.apply();
-    stage.otherReleases();
-    assertThat(stage.isDone(acquired)).isFalse();
+    fixture.otherReleases();
+    assertThat(fixture.isDone(acquired)).isFalse();
 
-    proposal.answer(queued);
+    proposal.respond(queued);
 
-    assertThat(stage.result(acquired)).isTrue();
+    assertThat(fixture.result(acquired)).isTrue();
     assertThat(lease.checkAlive()).isTrue();
   }
 
-  /** The watch is only faster; the next reply tells it all again. */
+  /** The watch only reduces latency: the next response repeats the session's events. */
   @Test
-  void handOverThatTheReplicaDoesNotTellComesWithTheNextReply() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void handOverMissedByTheWatchArrivesWithTheNextResponse() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    stage.store.tellLater();
-    stage.otherReleases();
-    assertThat(stage.isDone(acquired)).isFalse();
+    fixture.store.holdEvents();
+    fixture.otherReleases();
+    assertThat(fixture.isDone(acquired)).isFalse();
 
-    stage.advance(Stage.INTERVAL);
+    fixture.advance(ClientFixture.INTERVAL);
 
-    assertThat(stage.result(acquired)).isTrue();
+    assertThat(fixture.result(acquired)).isTrue();
     assertThat(lease.checkAlive()).isTrue();
   }
 
   @Test
-  void handOverToldByAReplicaThatIsBehindRevivesNothing() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void staleHandOverEventFromALaggingReplicaIsIgnored() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> first = lease.acquire(HOUR);
-    stage.store.tellLater();
-    stage.otherReleases();
-    stage.advance(Stage.INTERVAL);
-    assertThat(stage.result(first)).isTrue();
-    stage.result(lease.release());
-    stage.otherAcquires();
+    fixture.store.holdEvents();
+    fixture.otherReleases();
+    fixture.advance(ClientFixture.INTERVAL);
+    assertThat(fixture.result(first)).isTrue();
+    fixture.result(lease.release());
+    fixture.otherAcquires();
     CompletionStage<Boolean> second = lease.acquire(HOUR);
 
-    stage.store.tell();
+    fixture.store.deliverEvents();
 
-    assertThat(stage.isDone(second)).isFalse();
+    assertThat(fixture.isDone(second)).isFalse();
     assertThat(lease.checkAlive()).isFalse();
-    stage.otherReleases();
-    assertThat(stage.result(second)).isTrue();
+    fixture.otherReleases();
+    assertThat(fixture.result(second)).isTrue();
   }
 
   /** cases.md, 2, for a hand-over. */
   @Test
-  void handOverThatIsHeardOfAfterItsDeadlineIsGivenBack() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void handOverReceivedAfterItsDeadlineIsReleased() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    stage.store.tellLater();
-    stage.store.holdBack();
-    stage.otherReleases();
-    stage.advance(LIFE);
+    fixture.store.holdEvents();
+    fixture.store.holdProposals();
+    fixture.otherReleases();
+    fixture.advance(VALIDITY);
 
-    assertThat(stage.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
-    stage.store.tell();
+    assertThat(fixture.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
+    fixture.store.deliverEvents();
     assertThat(lease.checkAlive()).isFalse();
-    stage.store.goOn();
-    assertThat(stage.holderInStore()).isEmpty();
-    stage.assertNothingLost();
+    fixture.store.resumeProposals();
+    assertThat(fixture.holderInStore()).isEmpty();
+    fixture.assertNothingLost();
   }
 
-  /**
-   * cases.md, 1, 58, 64: a waiter that was silent for its ttl is granted nothing and learns of it.
-   */
+  /** cases.md, 1, 58, 64. */
   @Test
-  void waiterThatWasSilentForItsTtlIsSkippedAndTold() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void waiterWithoutARenewalForItsTtlIsSkippedAndFails() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    stage.settle();
-    stage.store.holdBack();
-    stage.advance(TTL);
-    stage.otherRenews();
-    stage.otherReleases();
+    fixture.settle();
+    fixture.store.holdProposals();
+    fixture.advance(TTL);
+    fixture.otherRenews();
+    fixture.otherReleases();
 
-    assertThat(stage.holderInStore()).isEmpty();
-    assertThat(stage.failure(acquired)).isInstanceOf(LeaseException.class);
-    stage.store.goOn();
+    assertThat(fixture.holderInStore()).isEmpty();
+    assertThat(fixture.failure(acquired)).isInstanceOf(LeaseException.class);
+    fixture.store.resumeProposals();
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(stage.holderInStore()).isEmpty();
-    stage.assertNothingLost();
+    assertThat(fixture.holderInStore()).isEmpty();
+    fixture.assertNothingLost();
   }
 
   @Test
-  void waitThatIsOverLeavesTheQueueAndIsRefused() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void timedOutWaitLeavesTheQueueAndReturnsFalse() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(Duration.ofMillis(1_500));
-    stage.advance(Duration.ofMillis(1_500).minusNanos(1));
-    stage.otherRenews();
-    assertThat(stage.isDone(acquired)).isFalse();
+    fixture.advance(Duration.ofMillis(1_500).minusNanos(1));
+    fixture.otherRenews();
+    assertThat(fixture.isDone(acquired)).isFalse();
 
-    stage.advance(Duration.ofNanos(1));
+    fixture.advance(Duration.ofNanos(1));
 
-    assertThat(stage.result(acquired)).isFalse();
-    assertThat(stage.waitersInStore()).isZero();
+    assertThat(fixture.result(acquired)).isFalse();
+    assertThat(fixture.waitersInStore()).isZero();
   }
 
-  /** cases.md, 57: the grant may have been made when the wait is over. */
+  /** cases.md, 57: the lease may already have been granted when the wait times out. */
   @Test
-  void handOverThatCrossesTheLeavingIsUndone() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void handOverRacingWithTheWaitTimeoutIsReleased() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(Duration.ofMillis(1_500));
-    stage.settle();
-    stage.store.tellLater();
-    stage.advance(Duration.ofMillis(1_400));
-    stage.otherReleases();
+    fixture.settle();
+    fixture.store.holdEvents();
+    fixture.advance(Duration.ofMillis(1_400));
+    fixture.otherReleases();
 
-    stage.advance(Duration.ofMillis(100));
-    stage.store.tell();
+    fixture.advance(Duration.ofMillis(100));
+    fixture.store.deliverEvents();
 
-    assertThat(stage.result(acquired)).isFalse();
+    assertThat(fixture.result(acquired)).isFalse();
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(stage.holderInStore()).isEmpty();
-    stage.assertNothingLost();
+    assertThat(fixture.holderInStore()).isEmpty();
+    fixture.assertNothingLost();
   }
 
   /** cases.md, 57, 59. */
   @Test
   void cancellingLeavesTheQueue() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    stage.settle();
+    fixture.settle();
 
     acquired.toCompletableFuture().cancel(false);
 
-    assertThat(stage.waitersInStore()).isZero();
-    stage.otherReleases();
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.waitersInStore()).isZero();
+    fixture.otherReleases();
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
-  void cancellingOneOfTwoCallsKeepsThePlace() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void cancellingOneOfTwoCallsKeepsTheQueuePosition() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> first = lease.acquire(HOUR);
     CompletionStage<Boolean> second = lease.acquire(HOUR);
-    stage.settle();
+    fixture.settle();
 
     first.toCompletableFuture().cancel(false);
-    assertThat(stage.waitersInStore()).isEqualTo(1);
-    stage.otherReleases();
+    assertThat(fixture.waitersInStore()).isEqualTo(1);
+    fixture.otherReleases();
 
-    assertThat(stage.result(second)).isTrue();
+    assertThat(fixture.result(second)).isTrue();
     assertThat(lease.checkAlive()).isTrue();
   }
 
   @Test
-  void callThatDoesNotWaitIsRefusedByARoundTripAndKeepsThePlaceOfOthers() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void nonWaitingAcquireReturnsFalseAfterARoundTripAndKeepsWaitersQueued() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> waiting = lease.acquire(HOUR);
-    stage.settle();
-    stage.store.holdBack();
+    fixture.settle();
+    fixture.store.holdProposals();
 
     CompletionStage<Boolean> now = lease.acquire();
-    assertThat(stage.isDone(now)).as("without a round trip").isFalse();
+    assertThat(fixture.isDone(now)).as("without a round trip").isFalse();
     CompletionStage<Boolean> alsoWaiting = lease.acquire(HOUR);
-    assertThat(stage.isDone(now)).as("because another call came").isFalse();
-    stage.store.goOn();
+    assertThat(fixture.isDone(now)).as("after another call joined").isFalse();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.result(now)).isFalse();
-    assertThat(stage.waitersInStore()).isEqualTo(1);
-    stage.otherReleases();
-    assertThat(stage.result(waiting)).isTrue();
-    assertThat(stage.result(alsoWaiting)).isTrue();
+    assertThat(fixture.result(now)).isFalse();
+    assertThat(fixture.waitersInStore()).isEqualTo(1);
+    fixture.otherReleases();
+    assertThat(fixture.result(waiting)).isTrue();
+    assertThat(fixture.result(alsoWaiting)).isTrue();
   }
 
   @Test
-  void queueIsLeftWhenTheLastCallThatWaitsIsCancelled() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void cancellingTheLastWaitingCallLeavesTheQueue() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> waiting = lease.acquire(HOUR);
-    stage.settle();
-    stage.store.holdBack();
+    fixture.settle();
+    fixture.store.holdProposals();
     CompletionStage<Boolean> now = lease.acquire();
 
     waiting.toCompletableFuture().cancel(false);
-    stage.store.goOn();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.result(now)).isFalse();
-    assertThat(stage.waitersInStore()).isZero();
-    stage.otherReleases();
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.result(now)).isFalse();
+    assertThat(fixture.waitersInStore()).isZero();
+    fixture.otherReleases();
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
-  void callThatIsCancelledWhileItWaitsForAnEarlierOneToLeaveNeverQueues() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void acquireCancelledBehindAPendingQueueExitNeverQueues() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> first = lease.acquire(Duration.ofSeconds(1));
-    stage.settle();
-    stage.store.holdBack();
-    stage.advance(Duration.ofSeconds(1));
+    fixture.settle();
+    fixture.store.holdProposals();
+    fixture.advance(Duration.ofSeconds(1));
     CompletionStage<Boolean> second = lease.acquire(HOUR);
 
     second.toCompletableFuture().cancel(false);
-    stage.store.goOn();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.result(first)).isFalse();
-    assertThat(stage.waitersInStore()).isZero();
+    assertThat(fixture.result(first)).isFalse();
+    assertThat(fixture.waitersInStore()).isZero();
   }
 
   @Test
-  void handOverThatIsRevokedBeforeTheAnswerIsNoGrant() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+  void handOverRevokedBeforeTheQueuedResponseIsDiscarded() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    Proposal proposal = stage.store.next();
+    Proposal proposal = fixture.store.next();
     BatchReply queued = proposal.apply();
-    stage.otherReleases();
-    long revoked = stage.tokenInStore();
-    stage.otherRevokes();
-    stage.otherAcquires(true);
+    fixture.otherReleases();
+    long revoked = fixture.tokenInStore();
+    fixture.otherRevokes();
+    fixture.otherAcquires(true);
 
-    proposal.answer(queued);
-    stage.settle();
+    proposal.respond(queued);
+    fixture.settle();
     assertThat(lease.checkAlive()).isFalse();
-    stage.store.goOn();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.holderInStore()).as("first come").hasValue("other");
-    assertThat(stage.isDone(acquired)).isFalse();
-    stage.otherReleases();
-    assertThat(stage.result(acquired)).isTrue();
+    assertThat(fixture.holderInStore()).as("queue order").hasValue("other");
+    assertThat(fixture.isDone(acquired)).isFalse();
+    fixture.otherReleases();
+    assertThat(fixture.result(acquired)).isTrue();
     assertThat(lease.fencingToken().orElseThrow()).isGreaterThan(revoked);
   }
 
   /**
-   * A node that waits for many leases may be handed more at once than the store keeps news of, and
-   * its own replica may be behind.
+   * A node that waits for many leases may get more hand-overs than the store keeps events for,
+   * while its own replica lags.
    */
   @Test
-  void handOversThatAreTooManyToBeToldAreFoundByComparing() {
-    Stage crowded = new Stage(new Limits(2_000, 100, 1_000, 100, 10));
+  void handOversBeyondTheEventLimitAreFoundByReconciliation() {
+    ClientFixture limited = new ClientFixture(new Limits(2_000, 100, 1_000, 100, 10));
     List<Lease> leases = new ArrayList<>();
-    List<CompletionStage<Boolean>> answers = new ArrayList<>();
+    List<CompletionStage<Boolean>> results = new ArrayList<>();
     List<Reply.Granted> grants = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       String name = "lease-" + i;
       grants.add(
           (Reply.Granted)
-              crowded.otherDoes(
+              limited.otherDoes(
                   new Command.Acquire(name, "other", TTL.toNanos(), i + 1, false, false)));
-      Lease lease = crowded.holder.lease(Stage.settings("a").withName(name));
+      Lease lease = limited.holder.lease(ClientFixture.settings("a").withName(name));
       leases.add(lease);
-      answers.add(lease.acquire(HOUR));
+      results.add(lease.acquire(HOUR));
     }
-    crowded.settle();
-    crowded.store.tellLater();
+    limited.settle();
+    limited.store.holdEvents();
     for (int i = 0; i < 20; i++) {
-      crowded.otherDoes(new Command.Release("lease-" + i, grants.get(i).token()));
+      limited.otherDoes(new Command.Release("lease-" + i, grants.get(i).token()));
     }
 
-    crowded.advance(Stage.INTERVAL);
+    limited.advance(ClientFixture.INTERVAL);
 
-    answers.forEach(answer -> assertThat(crowded.result(answer)).isTrue());
+    results.forEach(result -> assertThat(limited.result(result)).isTrue());
     leases.forEach(lease -> assertThat(lease.checkAlive()).isTrue());
-    crowded.store.tell();
+    limited.store.deliverEvents();
     leases.forEach(lease -> assertThat(lease.checkAlive()).isTrue());
-    assertThat(crowded.store.table().state().leases()).isEqualTo(20);
-    crowded.assertNothingLost();
+    assertThat(limited.store.table().state().leases()).isEqualTo(20);
+    limited.assertNothingLost();
   }
 
-  /** Nothing of the hand-over is left in the store, and nothing was told of it. */
+  /** The store keeps no trace of the hand-over, and the client received no event for it. */
   @Test
-  void waiterWhoseHandOverWasRevokedUntoldAsksAgain() {
-    Stage crowded = new Stage(ONE_NEWS);
-    crowded.otherAcquires();
-    Lease lease = crowded.lease("a");
+  void waiterThatMissedAnUnsafelyRevokedHandOverQueuesAgain() {
+    ClientFixture limited = new ClientFixture(ONE_EVENT);
+    limited.otherAcquires();
+    Lease lease = limited.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    crowded.settle();
-    crowded.store.tellLater();
-    crowded.otherReleases();
-    crowded.otherDoes(new Command.Revoke(Stage.PRINTER, crowded.tokenInStore(), "now", true));
-    assertThat(crowded.otherAcquires()).isInstanceOf(Reply.Granted.class);
+    limited.settle();
+    limited.store.holdEvents();
+    limited.otherReleases();
+    limited.otherDoes(
+        new Command.Revoke(ClientFixture.PRINTER, limited.tokenInStore(), "now", true));
+    assertThat(limited.otherAcquires()).isInstanceOf(Reply.Granted.class);
 
-    crowded.advance(Stage.INTERVAL);
+    limited.advance(ClientFixture.INTERVAL);
 
-    assertThat(crowded.waitersInStore()).isEqualTo(1);
-    crowded.otherReleases();
-    crowded.advance(Stage.INTERVAL);
-    assertThat(crowded.result(acquired)).isTrue();
+    assertThat(limited.waitersInStore()).isEqualTo(1);
+    limited.otherReleases();
+    limited.advance(ClientFixture.INTERVAL);
+    assertThat(limited.result(acquired)).isTrue();
     assertThat(lease.checkAlive()).isTrue();
-    crowded.assertNothingLost();
+    limited.assertNothingLost();
   }
 
-  /** The safe form: the store waits for this node to confirm. */
+  /** In a safe revocation, the store waits for this node's confirmation. */
   @Test
-  void waiterWhoseHandOverIsBeingRevokedUntoldConfirmsAndAsksAgain() {
-    Stage crowded = new Stage(ONE_NEWS);
-    crowded.otherAcquires();
-    Lease lease = crowded.lease("a");
+  void waiterThatMissedASafelyRevokedHandOverConfirmsAndRetries() {
+    ClientFixture limited = new ClientFixture(ONE_EVENT);
+    limited.otherAcquires();
+    Lease lease = limited.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    crowded.settle();
-    crowded.store.tellLater();
-    crowded.otherReleases();
-    long revoked = crowded.tokenInStore();
-    crowded.otherDoes(new Command.Revoke(Stage.PRINTER, revoked, "maintenance", false));
+    limited.settle();
+    limited.store.holdEvents();
+    limited.otherReleases();
+    long revoked = limited.tokenInStore();
+    limited.otherDoes(new Command.Revoke(ClientFixture.PRINTER, revoked, "maintenance", false));
 
-    crowded.advance(Stage.INTERVAL);
+    limited.advance(ClientFixture.INTERVAL);
 
-    assertThat(crowded.result(acquired)).isTrue();
+    assertThat(limited.result(acquired)).isTrue();
     assertThat(lease.checkAlive()).isTrue();
     assertThat(lease.fencingToken().orElseThrow()).isGreaterThan(revoked);
-    crowded.assertNothingLost();
+    limited.assertNothingLost();
   }
 
   @Test
-  void comparingKeepsThePlacesThatAreThere() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void reconciliationKeepsQueuePositions() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    stage.settle();
-    stage.otherDoes(
-        new Command.Acquire(Stage.PRINTER, "second", TTL.toNanos(), 1_000, true, false));
+    fixture.settle();
+    fixture.otherDoes(
+        new Command.Acquire(ClientFixture.PRINTER, "second", TTL.toNanos(), 1_000, true, false));
 
-    stage.store.replace();
-    stage.otherReleases();
+    fixture.store.replace();
+    fixture.otherReleases();
 
-    assertThat(stage.result(acquired)).as("first come").isTrue();
+    assertThat(fixture.result(acquired)).as("queue order").isTrue();
   }
 
   @Test
-  void sessionThatEndsTakesThePlaceWithIt() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void endedSessionLosesItsQueuePosition() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    stage.settle();
-    stage.store.apply(Batch.of(stage.session(), 1_000, List.of(new Command.CloseSession())));
+    fixture.settle();
+    fixture.store.apply(Batch.of(fixture.session(), 1_000, List.of(new Command.CloseSession())));
 
-    assertThat(stage.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
-    stage.otherReleases();
-    assertThat(stage.holderInStore()).isEmpty();
-    assertThat(stage.result(lease.acquire())).isTrue();
-    stage.assertNothingLost();
+    assertThat(fixture.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
+    fixture.otherReleases();
+    assertThat(fixture.holderInStore()).isEmpty();
+    assertThat(fixture.result(lease.acquire())).isTrue();
+    fixture.assertNothingLost();
   }
 }

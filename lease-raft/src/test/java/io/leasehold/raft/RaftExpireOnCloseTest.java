@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseLost;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.session.RandomSessionIds;
@@ -20,58 +20,59 @@ import org.junit.jupiter.api.Test;
 /** A closing node keeps its session in the store while a lease has to expire. */
 final class RaftExpireOnCloseTest {
 
-  private final Stage stage = new Stage();
+  private final ClientFixture fixture = new ClientFixture();
 
   @Test
   void markedLeaseIsLostLocallyAndExpiresInTheStore() {
-    stage.held().expireOnClose();
+    fixture.held().expireOnClose();
 
-    assertThat(stage.result(stage.holder.close())).isTrue();
+    assertThat(fixture.result(fixture.holder.close())).isTrue();
 
-    stage.assertLost(LeaseLost.Reason.CLOSED);
-    assertThat(stage.otherAcquires()).isInstanceOf(Reply.HeldByOther.class);
-    stage.advance(Stage.TTL.plus(Stage.A_MOMENT));
-    assertThat(stage.otherAcquires()).isInstanceOf(Reply.Granted.class);
+    fixture.assertLost(LeaseLost.Reason.CLOSED);
+    assertThat(fixture.otherAcquires()).isInstanceOf(Reply.HeldByOther.class);
+    fixture.advance(ClientFixture.TTL.plus(ClientFixture.PAST_LINGER));
+    assertThat(fixture.otherAcquires()).isInstanceOf(Reply.Granted.class);
   }
 
   @Test
-  void reconciliationDuringTheCloseDoesNotReleaseIt() {
-    stage.held().expireOnClose();
-    stage.store.holdBack();
-    stage.store.replace();
-    stage.advance(Stage.A_MOMENT);
+  void reconciliationDuringCloseDoesNotReleaseAMarkedLease() {
+    fixture.held().expireOnClose();
+    fixture.store.holdProposals();
+    fixture.store.replace();
+    fixture.advance(ClientFixture.PAST_LINGER);
 
-    CompletionStage<Boolean> closed = stage.holder.close();
-    stage.store.goOn();
-    stage.advance(Stage.A_MOMENT);
+    CompletionStage<Boolean> closed = fixture.holder.close();
+    fixture.store.resumeProposals();
+    fixture.advance(ClientFixture.PAST_LINGER);
 
-    assertThat(stage.result(closed)).isTrue();
-    assertThat(stage.holderInStore()).hasValue("a");
+    assertThat(fixture.result(closed)).isTrue();
+    assertThat(fixture.holderInStore()).hasValue("a");
   }
 
   @Test
   void workThatOutlastsTheCloseLimitKeepsItsLease() {
     RaftLeases leases =
         new RaftLeases(
-            stage.store,
+            fixture.store,
             new ClientRuntime(
-                stage.clock, stage.time, Runnable::run, Runnable::run, stage.store::abort),
+                fixture.clock, fixture.time, Runnable::run, Runnable::run, fixture.store::abort),
             RandomSessionIds.create(new Random(1)),
             new ClientSettings(
-                HolderSide.MARGIN,
-                HolderSide.REQUEST_TIMEOUT,
-                HolderSide.SESSION_TTL,
+                ClientDriver.MARGIN,
+                ClientDriver.REQUEST_TIMEOUT,
+                ClientDriver.SESSION_TTL,
                 Duration.ofMillis(100),
-                HolderSide.CALLS_MAX),
+                ClientDriver.CALLS_MAX),
             ClientMetrics.NONE,
             List.of());
     assertThat(
-            stage.result(leases.lease(Stage.settings("a").withTtl(LeaseLimits.TTL_MIN)).acquire()))
+            fixture.result(
+                leases.lease(ClientFixture.settings("a").withTtl(LeaseLimits.TTL_MIN)).acquire()))
         .isTrue();
     var unused = leases.beforeClose(CompletableFuture::new);
 
     leases.close();
 
-    assertThat(stage.holderInStore()).hasValue("a");
+    assertThat(fixture.holderInStore()).hasValue("a");
   }
 }

@@ -14,24 +14,24 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * The contract on the real thing: three nodes, one of which each rule may break. The rules wait
- * more than they work, so four clusters are put to it side by side, each to one rule at a time.
+ * The contract tests on real three-node clusters, in which each test may fail one node. The tests
+ * mostly wait, so four clusters run in parallel, each with one test at a time.
  */
 @Execution(ExecutionMode.CONCURRENT)
 final class RaftLeasesIT extends LeaseContract {
 
   private static final int CLUSTERS = 4;
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static final List<EmbeddedCluster> STARTED = new ArrayList<>();
   private static final BlockingQueue<EmbeddedCluster> IDLE = new LinkedBlockingQueue<>();
 
-  /** All before the first rule: a port of a node that has crashed is free for a moment. */
+  /** Starts all clusters first, because a later one could take the port of a crashed node. */
   @BeforeAll
   static void start() {
     for (int i = 0; i < CLUSTERS; i++) {
-      EmbeddedCluster cluster = new EmbeddedCluster(folder.resolve("cluster-" + i), IDLE::add);
+      EmbeddedCluster cluster = new EmbeddedCluster(directory.resolve("cluster-" + i), IDLE::add);
       cluster.awaitLeader();
       STARTED.add(cluster);
       IDLE.add(cluster);

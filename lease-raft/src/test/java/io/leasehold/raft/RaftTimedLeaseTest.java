@@ -1,6 +1,6 @@
 package io.leasehold.raft;
 
-import static io.leasehold.raft.Stage.PRINTER;
+import static io.leasehold.raft.ClientFixture.PRINTER;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.TimedLease;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.raft.internal.lease.LeaseClient;
 import io.leasehold.raft.internal.lease.TimedCalls;
 import io.leasehold.raft.internal.session.RandomSessionIds;
@@ -32,21 +32,21 @@ final class RaftTimedLeaseTest {
 
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private final Stage stage = new Stage();
-  private final LeaseClient leases = stage.holder.node();
+  private final ClientFixture fixture = new ClientFixture();
+  private final LeaseClient leases = fixture.holder.node();
   private final TimedLease lease = leases.timedLease(PRINTER, "a");
 
   private void acquire(Duration duration) {
-    assertThat(stage.result(lease.acquire(duration))).isTrue();
+    assertThat(fixture.result(lease.acquire(duration))).isTrue();
   }
 
   private void assertExpiresAfter(Duration duration) {
-    stage.advance(duration.minusNanos(1));
-    stage.store.expireDue();
-    assertThat(stage.holderInStore()).get().asString().startsWith("a/");
-    stage.advance(Duration.ofNanos(1));
-    stage.store.expireDue();
-    assertThat(stage.holderInStore()).isEmpty();
+    fixture.advance(duration.minusNanos(1));
+    fixture.store.expireDue();
+    assertThat(fixture.holderInStore()).get().asString().startsWith("a/");
+    fixture.advance(Duration.ofNanos(1));
+    fixture.store.expireDue();
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
@@ -54,17 +54,17 @@ final class RaftTimedLeaseTest {
     acquire(ofSeconds(10));
 
     assertExpiresAfter(ofSeconds(10));
-    stage.store.expireDue();
+    fixture.store.expireDue();
 
-    assertThat(stage.store.table().sessions()).filteredOn(s -> s.node().equals("n1")).hasSize(1);
+    assertThat(fixture.store.table().sessions()).filteredOn(s -> s.node().equals("n1")).hasSize(1);
   }
 
   @Test
   void expiryIgnoresTheNodesRenewalsAndItsClose() {
     acquire(HOUR);
-    stage.advance(Duration.ofMinutes(20));
+    fixture.advance(Duration.ofMinutes(20));
 
-    assertThat(stage.result(stage.holder.close())).isTrue();
+    assertThat(fixture.result(fixture.holder.close())).isTrue();
 
     assertExpiresAfter(Duration.ofMinutes(40));
   }
@@ -73,10 +73,10 @@ final class RaftTimedLeaseTest {
   @ValueSource(ints = {5, 10, 20})
   void changingTheExpiryDoesNotLetAWaiterIn(int seconds) {
     acquire(ofSeconds(10));
-    stage.advance(ofSeconds(1));
-    assertThat(stage.otherAcquires(true)).isInstanceOf(Reply.Queued.class);
+    fixture.advance(ofSeconds(1));
+    assertThat(fixture.otherAcquires(true)).isInstanceOf(Reply.Queued.class);
 
-    assertThat(stage.result(lease.expireAfter(ofSeconds(seconds)))).isTrue();
+    assertThat(fixture.result(lease.expireAfter(ofSeconds(seconds)))).isTrue();
 
     assertExpiresAfter(ofSeconds(seconds));
   }
@@ -85,10 +85,10 @@ final class RaftTimedLeaseTest {
   @ValueSource(ints = {5, 10, 20})
   void revokedLeaseKeepsItsExpiry(int seconds) {
     acquire(ofSeconds(10));
-    stage.advance(ofSeconds(1));
-    stage.otherRevokes();
+    fixture.advance(ofSeconds(1));
+    fixture.otherRevokes();
 
-    assertThat(stage.result(lease.expireAfter(ofSeconds(seconds)))).isFalse();
+    assertThat(fixture.result(lease.expireAfter(ofSeconds(seconds)))).isFalse();
 
     assertExpiresAfter(ofSeconds(9));
   }
@@ -102,24 +102,24 @@ final class RaftTimedLeaseTest {
         mixed
             ? new Command.Confirm("unsupported", 0)
             : new Command.ExpireSession(new SessionId(0, 0));
-    stage.store.holdBack();
+    fixture.store.holdProposals();
 
     CompletionStage<Boolean> changed = lease.expireAfter(HOUR);
-    for (stage.advance(Duration.ZERO);
-        !stage.store.arrived().isEmpty();
-        stage.advance(Duration.ZERO)) {
-      ManualStore.Proposal next = stage.store.next();
+    for (fixture.advance(Duration.ZERO);
+        !fixture.store.arrived().isEmpty();
+        fixture.advance(Duration.ZERO)) {
+      ManualStore.Proposal next = fixture.store.next();
       List<Command> commands = new ArrayList<>(next.commands());
       for (int i = acquiresLeft; i < commands.size(); i++) {
         if (commands.get(i) instanceof Command.Acquire) {
           commands.set(i, substitute);
         }
       }
-      next.answer(stage.store.apply(new Batch(next.batch().origin(), commands)));
+      next.respond(fixture.store.apply(new Batch(next.batch().origin(), commands)));
     }
-    stage.store.goOn();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.failure(changed))
+    assertThat(fixture.failure(changed))
         .isInstanceOf(LeaseUnavailableException.class)
         .hasMessageContaining(cause);
     assertExpiresAfter(ofSeconds(10));
@@ -128,43 +128,43 @@ final class RaftTimedLeaseTest {
   @Test
   void acquiringAgainAfterAnExpiryEndsThePreviousSession() {
     acquire(ofSeconds(1));
-    long sessions = stage.store.table().state().sessions();
+    long sessions = fixture.store.table().state().sessions();
     assertExpiresAfter(ofSeconds(1));
 
     acquire(ofSeconds(1));
 
-    assertThat(stage.store.table().state().sessions()).isEqualTo(sessions);
+    assertThat(fixture.store.table().state().sessions()).isEqualTo(sessions);
   }
 
   @Test
   void revokedLeaseCanStillBeReleased() {
     acquire(ofSeconds(10));
-    stage.otherRevokes();
-    assertThat(stage.result(lease.expireAfter(HOUR))).isFalse();
+    fixture.otherRevokes();
+    assertThat(fixture.result(lease.expireAfter(HOUR))).isFalse();
 
-    stage.result(lease.release());
+    fixture.result(lease.release());
 
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
   void callsCompleteWhileTheCallbackExecutorIsBlocked() {
-    HolderSide blocked =
-        new HolderSide(
-            stage.store,
-            stage.clock,
-            stage.time,
+    ClientDriver blocked =
+        new ClientDriver(
+            fixture.store,
+            fixture.clock,
+            fixture.time,
             neverRun -> {},
             RandomSessionIds.create(new Random(1)),
-            HolderSide.Patience.USUAL,
+            ClientDriver.Options.DEFAULT,
             ClientMetrics.NONE);
     TimedLease timed = blocked.node().timedLease(PRINTER, "a");
 
-    assertThat(stage.result(timed.acquire(HOUR))).isTrue();
-    assertThat(stage.result(timed.expireAfter(ofSeconds(5)))).isTrue();
-    stage.result(timed.release());
+    assertThat(fixture.result(timed.acquire(HOUR))).isTrue();
+    assertThat(fixture.result(timed.expireAfter(ofSeconds(5)))).isTrue();
+    fixture.result(timed.release());
 
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
@@ -172,65 +172,65 @@ final class RaftTimedLeaseTest {
     acquire(ofSeconds(1));
     assertExpiresAfter(ofSeconds(1));
 
-    assertThat(stage.result(lease.expireAfter(HOUR))).isFalse();
+    assertThat(fixture.result(lease.expireAfter(HOUR))).isFalse();
 
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
   void expiredHandleCannotAffectASuccessorWithTheSameOwner() {
     TimedLease successor = leases.timedLease(PRINTER, "a");
     acquire(ofSeconds(1));
-    assertThat(stage.result(successor.acquire(HOUR))).isFalse();
-    stage.advance(ofSeconds(1));
-    assertThat(stage.result(successor.acquire(HOUR))).isTrue();
+    assertThat(fixture.result(successor.acquire(HOUR))).isFalse();
+    fixture.advance(ofSeconds(1));
+    assertThat(fixture.result(successor.acquire(HOUR))).isTrue();
 
-    assertThat(stage.result(lease.expireAfter(ofSeconds(2)))).isFalse();
-    stage.result(lease.release());
+    assertThat(fixture.result(lease.expireAfter(ofSeconds(2)))).isFalse();
+    fixture.result(lease.release());
 
     assertExpiresAfter(HOUR);
   }
 
   @Test
   void grantAfterTheTimeoutIsReleased() {
-    stage.store.holdBack();
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    stage.store.next().applyAndAnswer();
-    stage.store.next().apply();
-    stage.advance(HolderSide.REQUEST_TIMEOUT);
-    assertThat(stage.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
-    assertThat(stage.holderInStore()).isPresent();
+    fixture.store.next().applyAndRespond();
+    fixture.store.next().apply();
+    fixture.advance(ClientDriver.REQUEST_TIMEOUT);
+    assertThat(fixture.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
+    assertThat(fixture.holderInStore()).isPresent();
 
-    stage.store.goOn();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
   void grantThatMayHaveExpiredInTransitIsNotReported() {
-    stage.store.holdBack();
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire(ofSeconds(1));
-    stage.store.next().applyAndAnswer();
-    stage.store.next().apply();
-    stage.advance(ofSeconds(1));
+    fixture.store.next().applyAndRespond();
+    fixture.store.next().apply();
+    fixture.advance(ofSeconds(1));
 
-    stage.store.goOn();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
+    assertThat(fixture.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
   }
 
   @Test
   void pendingCallsAreLimitedAndFailOnClose() {
-    stage.store.holdBack();
+    fixture.store.holdProposals();
     CompletionStage<Boolean> first = lease.acquire(HOUR);
     for (int i = 1; i < TimedCalls.PENDING_MAX; i++) {
       assertThat(leases.timedLease(PRINTER, "a").acquire(HOUR)).isNotDone();
     }
-    assertThat(stage.failure(lease.acquire(HOUR))).hasMessageContaining("already pending");
+    assertThat(fixture.failure(lease.acquire(HOUR))).hasMessageContaining("already pending");
 
     leases.failTimedCalls();
 
-    assertThat(stage.failure(first)).isInstanceOf(LeaseUnavailableException.class);
+    assertThat(fixture.failure(first)).isInstanceOf(LeaseUnavailableException.class);
   }
 
   @Test
@@ -246,32 +246,32 @@ final class RaftTimedLeaseTest {
   void unreliableNetworkNeitherFreesNorLeaksTheLease(long seed) {
     Random random = new Random(seed);
     acquire(HOUR);
-    stage.store.holdBack();
+    fixture.store.holdProposals();
     for (int step = 0; step < 300; step++) {
       if (random.nextInt(8) == 0) {
         var unused = lease.expireAfter(HOUR.plusMinutes(random.nextInt(3)));
       }
-      stage.advance(Duration.ofMillis(random.nextInt(400)));
-      List<ManualStore.Proposal> seen = stage.store.seen();
+      fixture.advance(Duration.ofMillis(random.nextInt(400)));
+      List<ManualStore.Proposal> seen = fixture.store.seen();
       seen.get(random.nextInt(seen.size())).apply();
-      if (!stage.store.arrived().isEmpty()) {
-        ManualStore.Proposal next = stage.store.next();
+      if (!fixture.store.arrived().isEmpty()) {
+        ManualStore.Proposal next = fixture.store.next();
         switch (random.nextInt(3)) {
           case 0 -> next.fail();
           case 1 -> next.apply();
-          default -> next.applyAndAnswer();
+          default -> next.applyAndRespond();
         }
       }
-      stage.store.expireDue();
-      assertThat(stage.holderInStore()).isPresent();
+      fixture.store.expireDue();
+      assertThat(fixture.holderInStore()).isPresent();
     }
 
     CompletionStage<Void> released = lease.release();
-    stage.store.goOn();
-    stage.advance(ofSeconds(1));
-    stage.result(released);
-    stage.store.seen().forEach(ManualStore.Proposal::apply);
+    fixture.store.resumeProposals();
+    fixture.advance(ofSeconds(1));
+    fixture.result(released);
+    fixture.store.seen().forEach(ManualStore.Proposal::apply);
 
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 }

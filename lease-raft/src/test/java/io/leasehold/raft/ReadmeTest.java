@@ -81,13 +81,13 @@ final class ReadmeTest {
   }
 
   @Test
-  void namesTheVersionThatIsInstalled() throws IOException {
+  void readmeVersionMatchesThePom() throws IOException {
     assertThat(between(read("README.md"), "<version>", "</version>"))
         .isEqualTo(between(read("pom.xml"), "<version>", "</version>"));
   }
 
   @Test
-  void namesTheVersionOfRocksDbThatIsUsed() throws IOException {
+  void documentedRocksDbVersionMatchesThePom() throws IOException {
     String used = between(read("pom.xml"), "<rocksdb.version>", "</rocksdb");
 
     assertThat(read("docs/embedding.md"))

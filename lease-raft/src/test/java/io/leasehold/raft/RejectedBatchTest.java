@@ -22,91 +22,91 @@ final class RejectedBatchTest {
   private static final Duration STEP = Duration.ofMillis(10);
   private static final BatchCodec CODEC = new BatchCodec(Limits.DEFAULT);
 
-  private final Stage stage = new Stage();
-  private final Lease held = stage.held();
+  private final ClientFixture fixture = new ClientFixture();
+  private final Lease held = fixture.held();
 
   @Test
   void longRevocationsAreSplitIntoBatchesThatThePortAccepts() {
-    stage.store.holdBack();
+    fixture.store.holdProposals();
     String reason = "漢".repeat(1_000);
     List<CompletionStage<Boolean>> revocations =
         IntStream.range(0, 1_000)
-            .mapToObj(i -> stage.holder.inspector().revoke("n".repeat(150) + i, 1, reason))
+            .mapToObj(i -> fixture.holder.inspector().revoke("n".repeat(150) + i, 1, reason))
             .toList();
 
     serve(
-        Stage.TTL,
+        ClientFixture.TTL,
         proposal -> CODEC.encode(proposal.batch()).length > ClientProtocol.REQUEST_BYTES_MAX);
 
-    assertThat(revocations).noneMatch(stage::result);
+    assertThat(revocations).noneMatch(fixture::result);
     assertThat(held.checkAlive()).isTrue();
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void renewalsContinueWhileCommandsAreRejected(boolean firstAttemptIndeterminate) {
-    stage.store.holdBack();
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = other().acquire();
-    stage.advance(STEP);
+    fixture.advance(STEP);
     if (firstAttemptIndeterminate) {
-      stage.store.next().fail();
+      fixture.store.next().fail();
     }
 
-    serve(Stage.TTL, proposal -> !proposal.commands().isEmpty());
+    serve(ClientFixture.TTL, proposal -> !proposal.commands().isEmpty());
 
     assertThat(held.checkAlive()).isTrue();
-    assertThat(stage.isDone(acquired)).isFalse();
-    serve(Stage.INTERVAL, proposal -> false);
-    assertThat(stage.result(acquired)).isTrue();
-    stage.assertNothingLost();
+    assertThat(fixture.isDone(acquired)).isFalse();
+    serve(ClientFixture.INTERVAL, proposal -> false);
+    assertThat(fixture.result(acquired)).isTrue();
+    fixture.assertNothingLost();
   }
 
   @Test
   void renewalWithoutTheCommandsReceivesTheResponseOfAnAppliedAttempt() {
-    stage.store.holdBack();
+    fixture.store.holdProposals();
     Lease other = other();
     CompletionStage<Boolean> acquired = other.acquire();
-    stage.advance(STEP);
-    ManualStore.Proposal first = stage.store.next();
+    fixture.advance(STEP);
+    ManualStore.Proposal first = fixture.store.next();
     first.apply();
     first.fail();
 
-    serve(Stage.INTERVAL.multipliedBy(2), proposal -> !proposal.commands().isEmpty());
+    serve(ClientFixture.INTERVAL.multipliedBy(2), proposal -> !proposal.commands().isEmpty());
 
-    assertThat(stage.result(acquired)).isTrue();
+    assertThat(fixture.result(acquired)).isTrue();
     assertThat(other.fencingToken()).hasValue(held.fencingToken().orElseThrow() + 1);
   }
 
   @Test
   void attemptsThatOnlyTimeOutKeepTheirCommands() {
-    stage.store.holdBack();
+    fixture.store.holdProposals();
     var unused = other().acquire();
-    stage.advance(STEP);
-    stage.store.next().fail();
-    serve(Stage.INTERVAL, proposal -> true);
+    fixture.advance(STEP);
+    fixture.store.next().fail();
+    serve(ClientFixture.INTERVAL, proposal -> true);
 
-    for (long i = 0; i < Stage.INTERVAL.multipliedBy(4).dividedBy(STEP); i++) {
-      stage.advance(STEP);
+    for (long i = 0; i < ClientFixture.INTERVAL.multipliedBy(4).dividedBy(STEP); i++) {
+      fixture.advance(STEP);
     }
 
-    assertThat(stage.store.arrived().stream().skip(1).map(proposal -> proposal.commands().size()))
+    assertThat(fixture.store.arrived().stream().skip(1).map(proposal -> proposal.commands().size()))
         .hasSizeGreaterThan(1)
         .containsOnly(1);
   }
 
   private Lease other() {
-    return stage.holder.lease(LeaseSettings.of("other", "a", Stage.TTL));
+    return fixture.holder.lease(LeaseSettings.of("other", "a", ClientFixture.TTL));
   }
 
   private void serve(Duration duration, Predicate<ManualStore.Proposal> rejects) {
     for (long i = 0; i < duration.dividedBy(STEP); i++) {
-      stage.advance(STEP);
-      while (!stage.store.arrived().isEmpty()) {
-        ManualStore.Proposal next = stage.store.next();
+      fixture.advance(STEP);
+      while (!fixture.store.arrived().isEmpty()) {
+        ManualStore.Proposal next = fixture.store.next();
         if (rejects.test(next)) {
           next.reject();
         } else {
-          next.applyAndAnswer();
+          next.applyAndRespond();
         }
       }
     }

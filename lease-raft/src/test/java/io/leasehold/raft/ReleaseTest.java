@@ -1,7 +1,7 @@
 package io.leasehold.raft;
 
-import static io.leasehold.raft.Stage.INTERVAL;
-import static io.leasehold.raft.Stage.TTL;
+import static io.leasehold.raft.ClientFixture.INTERVAL;
+import static io.leasehold.raft.ClientFixture.TTL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
@@ -9,212 +9,212 @@ import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.ManualStore.Proposal;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** Giving a lease up. */
+/** Releases, and their ordering with acquires, renewals and losses. */
 final class ReleaseTest {
 
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private final Stage stage = new Stage();
+  private final ClientFixture fixture = new ClientFixture();
 
   /** correctness.md, P9. */
   @Test
-  void holdIsOverBeforeAnythingIsSent() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
-    stage.advance(INTERVAL); // a renewal is in flight, so nothing else goes
+  void releaseInvalidatesTheLeaseBeforeTheRequestIsSent() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
+    fixture.advance(INTERVAL); // a renewal is in flight, which blocks other batches
 
     CompletionStage<Void> released = lease.release();
 
-    assertThat(stage.store.seen())
+    assertThat(fixture.store.seen())
         .flatExtracting(Proposal::commands)
         .noneMatch(Command.Release.class::isInstance);
     assertThat(lease.checkAlive()).isFalse();
     assertThat(lease.remaining()).isZero();
     assertThat(lease.fencingToken()).isEmpty();
-    assertThat(stage.isDone(released)).isFalse();
-    stage.store.goOn();
-    stage.result(released);
-    assertThat(stage.holderInStore()).isEmpty();
-    stage.assertNothingLost();
+    assertThat(fixture.isDone(released)).isFalse();
+    fixture.store.resumeProposals();
+    fixture.result(released);
+    assertThat(fixture.holderInStore()).isEmpty();
+    fixture.assertNothingLost();
   }
 
   @Test
-  void releaseDoesNotWaitBehindAcquiresThatHaveComeBefore() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
-    stage.advance(INTERVAL); // a renewal is in flight, so nothing else goes
-    for (int i = 0; i < HolderSide.CALLS_MAX; i++) {
-      var unused = stage.holder.lease(LeaseSettings.of("wanted-" + i, "a", TTL)).acquire();
+  void releaseOvertakesPendingAcquires() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
+    fixture.advance(INTERVAL); // a renewal is in flight, which blocks other batches
+    for (int i = 0; i < ClientDriver.CALLS_MAX; i++) {
+      var unused = fixture.holder.lease(LeaseSettings.of("wanted-" + i, "a", TTL)).acquire();
     }
 
     CompletionStage<Void> released = lease.release();
-    stage.store.next().applyAndAnswer();
-    stage.settle();
-    stage.store.next().applyAndAnswer();
+    fixture.store.next().applyAndRespond();
+    fixture.settle();
+    fixture.store.next().applyAndRespond();
 
-    stage.result(released);
-    assertThat(stage.holderInStore()).isEmpty();
+    fixture.result(released);
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   /** cases.md, 70. */
   @Test
-  void releaseOfWhatIsNotHeldDoesNothing() {
-    Lease lease = stage.lease("a");
-    stage.otherAcquires();
+  void releaseOfAnUnheldLeaseDoesNothing() {
+    Lease lease = fixture.lease("a");
+    fixture.otherAcquires();
 
-    stage.result(lease.release());
-    assertThat(stage.result(lease.acquire())).isFalse();
-    stage.result(lease.release());
+    fixture.result(lease.release());
+    assertThat(fixture.result(lease.acquire())).isFalse();
+    fixture.result(lease.release());
 
-    assertThat(stage.holderInStore()).hasValue("other");
-    stage.assertNothingLost();
+    assertThat(fixture.holderInStore()).hasValue("other");
+    fixture.assertNothingLost();
   }
 
-  /** cases.md, 11: whoever comes back from a pause and releases has lost it before. */
+  /** cases.md, 11: a holder that was paused past its deadline lost the lease before the release. */
   @Test
-  void releaseAfterTheDeadlineIsTheLossThatNobodyHadNoticed() {
-    Lease lease = stage.held();
-    stage.standStill(Stage.LIFE);
+  void releaseAfterTheDeadlineReportsTheLossOnce() {
+    Lease lease = fixture.held();
+    fixture.pauseProcess(ClientFixture.VALIDITY);
 
     CompletionStage<Void> released = lease.release();
 
-    stage.assertLost(LeaseLost.Reason.UNREACHABLE);
-    stage.result(released);
-    assertThat(stage.holderInStore()).isEmpty();
-    stage.result(lease.release());
-    stage.assertLost(LeaseLost.Reason.UNREACHABLE);
+    fixture.assertLost(LeaseLost.Reason.UNREACHABLE);
+    fixture.result(released);
+    assertThat(fixture.holderInStore()).isEmpty();
+    fixture.result(lease.release());
+    fixture.assertLost(LeaseLost.Reason.UNREACHABLE);
   }
 
   /** cases.md, 73, 74. */
   @Test
-  void releaseWithoutAnAnswerIsUnknownAndGoesOn() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
+  void timedOutReleaseFailsAsIndeterminateAndStillTakesEffect() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
     CompletionStage<Void> released = lease.release();
 
-    stage.advance(HolderSide.REQUEST_TIMEOUT);
+    fixture.advance(ClientDriver.REQUEST_TIMEOUT);
 
-    assertThat(stage.failure(released)).isInstanceOf(LeaseIndeterminateException.class);
+    assertThat(fixture.failure(released)).isInstanceOf(LeaseIndeterminateException.class);
     assertThat(lease.checkAlive()).isFalse();
-    stage.store.goOn();
-    assertThat(stage.holderInStore()).isEmpty();
-    stage.result(lease.release());
-    stage.assertNothingLost();
+    fixture.store.resumeProposals();
+    assertThat(fixture.holderInStore()).isEmpty();
+    fixture.result(lease.release());
+    fixture.assertNothingLost();
   }
 
-  /** cases.md, 73: at the latest the ttl ends it. */
+  /** cases.md, 73. */
   @Test
-  void leaseWhoseReleaseGetsNowhereIsFreeAfterItsTtl() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
+  void leaseWithAnUndeliveredReleaseIsFreeAfterItsTtl() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
     CompletionStage<Void> released = lease.release();
 
-    stage.advance(TTL.minusNanos(1));
-    assertThat(stage.otherAcquires()).isInstanceOf(Reply.HeldByOther.class);
-    stage.advance(Duration.ofNanos(1));
+    fixture.advance(TTL.minusNanos(1));
+    assertThat(fixture.otherAcquires()).isInstanceOf(Reply.HeldByOther.class);
+    fixture.advance(Duration.ofNanos(1));
 
-    assertThat(stage.otherAcquires()).isInstanceOf(Reply.Granted.class);
-    stage.store.goOn();
-    stage.result(released);
-    assertThat(stage.holderInStore()).hasValue("other");
-    stage.assertNothingLost();
+    assertThat(fixture.otherAcquires()).isInstanceOf(Reply.Granted.class);
+    fixture.store.resumeProposals();
+    fixture.result(released);
+    assertThat(fixture.holderInStore()).hasValue("other");
+    fixture.assertNothingLost();
   }
 
   /** cases.md, 76. */
   @Test
-  void secondReleaseLeavesTheNextHolderAlone() {
-    Lease lease = stage.held();
-    stage.result(lease.release());
-    stage.otherAcquires();
+  void secondReleaseDoesNotAffectTheNextHolder() {
+    Lease lease = fixture.held();
+    fixture.result(lease.release());
+    fixture.otherAcquires();
 
-    stage.result(lease.release());
+    fixture.result(lease.release());
 
-    assertThat(stage.holderInStore()).hasValue("other");
+    assertThat(fixture.holderInStore()).hasValue("other");
   }
 
   @Test
   void secondReleaseWaitsForTheFirst() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
     CompletionStage<Void> first = lease.release();
     CompletionStage<Void> second = lease.release();
-    assertThat(stage.isDone(second)).isFalse();
+    assertThat(fixture.isDone(second)).isFalse();
 
-    stage.store.goOn();
+    fixture.store.resumeProposals();
 
-    stage.result(first);
-    stage.result(second);
+    fixture.result(first);
+    fixture.result(second);
   }
 
   /** cases.md, 103; correctness.md, P6: an old release never frees a later grant. */
   @Test
-  void releaseThatIsLateLeavesTheNextHoldAlone() {
-    Lease lease = stage.held();
+  void lateDuplicateReleaseDoesNotAffectTheNextGrant() {
+    Lease lease = fixture.held();
     long token = lease.fencingToken().orElseThrow();
-    stage.store.holdBack();
+    fixture.store.holdProposals();
     CompletionStage<Void> released = lease.release();
-    Proposal release = stage.store.next();
+    Proposal release = fixture.store.next();
     CompletionStage<Boolean> again = lease.acquire();
 
-    release.applyAndAnswer();
-    stage.store.goOn();
-    stage.result(released);
-    assertThat(stage.result(again)).isTrue();
-    release.applyAndAnswer();
-    stage.advance(TTL);
+    release.applyAndRespond();
+    fixture.store.resumeProposals();
+    fixture.result(released);
+    assertThat(fixture.result(again)).isTrue();
+    release.applyAndRespond();
+    fixture.advance(TTL);
 
     assertThat(lease.checkAlive()).isTrue();
     assertThat(lease.fencingToken().orElseThrow()).isGreaterThan(token);
-    assertThat(stage.holderInStore()).hasValue("a");
+    assertThat(fixture.holderInStore()).hasValue("a");
   }
 
   /** cases.md, 80. */
   @Test
   void releaseDuringAnAcquireUndoesItsGrant() {
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire();
     CompletionStage<Void> released = lease.release();
-    assertThat(stage.isDone(released)).isFalse();
+    assertThat(fixture.isDone(released)).isFalse();
 
-    stage.store.goOn();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.result(acquired)).isTrue();
-    stage.result(released);
+    assertThat(fixture.result(acquired)).isTrue();
+    fixture.result(released);
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(stage.holderInStore()).isEmpty();
-    stage.assertNothingLost();
+    assertThat(fixture.holderInStore()).isEmpty();
+    fixture.assertNothingLost();
   }
 
   @Test
-  void acquireAfterAReleaseDuringAnAcquireIsAGrantOfItsOwn() {
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+  void pipelinedAcquireReleaseAcquireEndsWithTheLeaseHeld() {
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> first = lease.acquire();
     CompletionStage<Void> released = lease.release();
     CompletionStage<Boolean> second = lease.acquire();
 
-    stage.store.goOn();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.result(first)).isTrue();
-    stage.result(released);
-    assertThat(stage.result(second)).isTrue();
+    assertThat(fixture.result(first)).isTrue();
+    fixture.result(released);
+    assertThat(fixture.result(second)).isTrue();
     assertThat(lease.checkAlive()).isTrue();
-    assertThat(lease.fencingToken()).hasValue(stage.tokenInStore());
+    assertThat(lease.fencingToken()).hasValue(fixture.tokenInStore());
   }
 
   /** cases.md, 80: calls on one hold take effect in their order. */
   @Test
-  void releaseUndoesAlsoTheAcquiresThatWaitForAnEarlierOneToEnd() {
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+  void pipelinedAcquireReleasePairsEndWithTheLeaseFree() {
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> first = lease.acquire();
     CompletionStage<Void> firstReleased = lease.release();
     CompletionStage<Boolean> second = lease.acquire();
@@ -222,129 +222,129 @@ final class ReleaseTest {
     CompletionStage<Boolean> third = lease.acquire(HOUR);
     CompletionStage<Void> thirdReleased = lease.release();
 
-    stage.store.goOn();
-    stage.advance(Stage.A_MOMENT);
+    fixture.store.resumeProposals();
+    fixture.advance(ClientFixture.PAST_LINGER);
 
-    assertThat(stage.result(first)).isTrue();
-    stage.result(firstReleased);
-    assertThat(stage.result(second)).isTrue();
-    stage.result(secondReleased);
-    assertThat(stage.result(third)).isTrue();
-    stage.result(thirdReleased);
+    assertThat(fixture.result(first)).isTrue();
+    fixture.result(firstReleased);
+    assertThat(fixture.result(second)).isTrue();
+    fixture.result(secondReleased);
+    assertThat(fixture.result(third)).isTrue();
+    fixture.result(thirdReleased);
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
-  void releaseBeforeTheAcquireIsSentUndoesItToo() {
-    stage.store.holdBack();
+  void releaseBeforeTheAcquireIsSentLeavesTheLeaseFree() {
+    fixture.store.holdProposals();
     CompletionStage<Boolean> ahead =
-        stage.holder.lease(Stage.settings("a").withName("x")).acquire();
-    Lease lease = stage.lease("a");
+        fixture.holder.lease(ClientFixture.settings("a").withName("x")).acquire();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire();
     CompletionStage<Void> released = lease.release();
 
-    stage.store.goOn();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.result(ahead)).isTrue();
-    assertThat(stage.isDone(acquired)).isTrue();
-    stage.result(released);
+    assertThat(fixture.result(ahead)).isTrue();
+    assertThat(fixture.isDone(acquired)).isTrue();
+    fixture.result(released);
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
-  void releaseBetweenTwoTriesEndsTheAttempt() {
-    Lease lease = stage.holder.lease(Stage.settings("a").withAcquireRetries(5));
-    stage.otherAcquires();
+  void releaseBetweenRetriesEndsTheAcquire() {
+    Lease lease = fixture.holder.lease(ClientFixture.settings("a").withAcquireRetries(5));
+    fixture.otherAcquires();
     CompletionStage<Boolean> acquired = lease.acquire();
-    stage.settle();
+    fixture.settle();
 
     CompletionStage<Void> released = lease.release();
 
-    assertThat(stage.result(acquired)).isFalse();
-    stage.result(released);
-    stage.otherReleases();
-    stage.advance(TTL);
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.result(acquired)).isFalse();
+    fixture.result(released);
+    fixture.otherReleases();
+    fixture.advance(TTL);
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
   @Test
   void releaseWhileQueuedLeavesTheQueue() {
-    Lease lease = stage.lease("a");
-    stage.otherAcquires();
+    Lease lease = fixture.lease("a");
+    fixture.otherAcquires();
     CompletionStage<Boolean> acquired = lease.acquire(HOUR);
-    stage.settle();
+    fixture.settle();
 
     CompletionStage<Void> released = lease.release();
 
-    assertThat(stage.result(acquired)).isFalse();
-    stage.result(released);
-    assertThat(stage.waitersInStore()).isZero();
+    assertThat(fixture.result(acquired)).isFalse();
+    fixture.result(released);
+    assertThat(fixture.waitersInStore()).isZero();
   }
 
   @Test
-  void releaseWhileTheQueueIsBeingLeftWaitsForThat() {
-    Lease lease = stage.lease("a");
-    stage.otherAcquires();
+  void releaseWaitsForAPendingQueueExit() {
+    Lease lease = fixture.lease("a");
+    fixture.otherAcquires();
     CompletionStage<Boolean> acquired = lease.acquire(Duration.ofSeconds(1));
-    stage.settle();
-    stage.store.holdBack();
-    stage.advance(Duration.ofSeconds(1));
-    stage.otherReleases();
+    fixture.settle();
+    fixture.store.holdProposals();
+    fixture.advance(Duration.ofSeconds(1));
+    fixture.otherReleases();
 
     CompletionStage<Void> released = lease.release();
-    assertThat(stage.isDone(released)).isFalse();
-    stage.store.goOn();
+    assertThat(fixture.isDone(released)).isFalse();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.result(acquired)).isFalse();
-    stage.result(released);
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.result(acquired)).isFalse();
+    fixture.result(released);
+    assertThat(fixture.holderInStore()).isEmpty();
     assertThat(lease.checkAlive()).isFalse();
   }
 
   @Test
-  void releaseWhileAHoldIsConfirmedEndsIt() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
+  void releaseDuringAReacquireEndsTheHold() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
     CompletionStage<Boolean> confirmed = lease.acquire();
     CompletionStage<Void> released = lease.release();
     assertThat(lease.checkAlive()).isFalse();
 
-    stage.store.goOn();
+    fixture.store.resumeProposals();
 
-    assertThat(stage.result(confirmed)).isTrue();
-    stage.result(released);
+    assertThat(fixture.result(confirmed)).isTrue();
+    fixture.result(released);
     assertThat(lease.checkAlive()).isFalse();
-    assertThat(stage.holderInStore()).isEmpty();
-    stage.assertNothingLost();
+    assertThat(fixture.holderInStore()).isEmpty();
+    fixture.assertNothingLost();
   }
 
   @Test
-  void releaseOfAnAcquireWithoutAnAnswerIsUnknown() {
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+  void releaseOfATimedOutAcquireFailsAsIndeterminate() {
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire();
     CompletionStage<Void> released = lease.release();
 
-    stage.advance(HolderSide.REQUEST_TIMEOUT);
+    fixture.advance(ClientDriver.REQUEST_TIMEOUT);
 
-    assertThat(stage.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
-    assertThat(stage.failure(released)).isInstanceOf(LeaseIndeterminateException.class);
-    stage.store.goOn();
-    assertThat(stage.holderInStore()).isEmpty();
+    assertThat(fixture.failure(acquired)).isInstanceOf(LeaseIndeterminateException.class);
+    assertThat(fixture.failure(released)).isInstanceOf(LeaseIndeterminateException.class);
+    fixture.store.resumeProposals();
+    assertThat(fixture.holderInStore()).isEmpty();
   }
 
-  /** cases.md, 38, in small: the random loop is in {@link ChurnTest}. */
+  /** cases.md, 38. {@link ChurnTest} has the randomized version. */
   @Test
   void releasedLeaseIsNotRenewed() {
-    Lease lease = stage.held();
-    stage.result(lease.release());
+    Lease lease = fixture.held();
+    fixture.result(lease.release());
 
-    stage.advance(TTL.multipliedBy(10));
+    fixture.advance(TTL.multipliedBy(10));
 
-    assertThat(stage.holderInStore()).isEmpty();
-    assertThat(stage.holder.renewalIntervalNanos())
-        .isEqualTo(HolderSide.SESSION_TTL.dividedBy(3).toNanos());
+    assertThat(fixture.holderInStore()).isEmpty();
+    assertThat(fixture.holder.renewalIntervalNanos())
+        .isEqualTo(ClientDriver.SESSION_TTL.dividedBy(3).toNanos());
   }
 }

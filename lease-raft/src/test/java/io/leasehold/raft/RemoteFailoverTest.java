@@ -67,7 +67,7 @@ final class RemoteFailoverTest {
 
   @ParameterizedTest
   @CsvSource({"LEADERLESS,2000", "STALLED,2000", "SILENT,2000"})
-  void anElectionOrSlowSpellCausesNoReconnect(Fault fault, int millis) {
+  void anElectionOrBriefSlowdownCausesNoReconnect(Fault fault, int millis) {
     List<Lease> fleet = fleet(TTL);
     time.advance(Duration.ofMillis(3_100)); // the renewals are almost due
 
@@ -121,7 +121,7 @@ final class RemoteFailoverTest {
   }
 
   @Test
-  void losingTheStreamEndsTheLongPauseOfAnOutage() {
+  void losingTheStreamDuringAnOutageEndsTheBackoff() {
     members.reconnectSpreadMillis = 8_000;
     RemoteLeases client = members.connect("n2:1");
     held(client, TTL);
@@ -168,7 +168,7 @@ final class RemoteFailoverTest {
   }
 
   @Test
-  void aSlowQueryIsNoReasonToMove() {
+  void aSlowQueryCausesNoFailover() {
     RemoteLeases client = members.connect("n2:1");
     held(client, Duration.ofSeconds(1));
     members.queryTime = Duration.ofSeconds(3);
@@ -178,7 +178,7 @@ final class RemoteFailoverTest {
   }
 
   @Test
-  void aMemberThatGoesSilentDuringAQueryIsLeft() {
+  void aMemberThatStopsRespondingDuringAQueryCausesAFailover() {
     RemoteLeases client = members.connect("n2:1");
     members.queryTime = Duration.ofMillis(900);
     CompletionStage<List<LeaseStatus>> list = client.inspector().list();
@@ -202,7 +202,7 @@ final class RemoteFailoverTest {
   }
 
   @Test
-  void aBatchThatEveryMemberRejectsIsNoReasonToMove() {
+  void aBatchThatEveryMemberRejectsCausesNoFailover() {
     members.setAll(Fault.REJECTING);
     members.connect("n2:1");
     time.advance(Duration.ofMinutes(1));

@@ -1,8 +1,8 @@
 package io.leasehold.raft;
 
-import static io.leasehold.raft.Stage.INTERVAL;
-import static io.leasehold.raft.Stage.LIFE;
-import static io.leasehold.raft.Stage.TTL;
+import static io.leasehold.raft.ClientFixture.INTERVAL;
+import static io.leasehold.raft.ClientFixture.TTL;
+import static io.leasehold.raft.ClientFixture.VALIDITY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
@@ -18,299 +18,302 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Keeping a lease. */
+/** Renewals, their retries and the local deadline. */
 final class RenewalTest {
 
-  private final Stage stage = new Stage();
+  private final ClientFixture fixture = new ClientFixture();
 
   /** cases.md, 52: with default settings. */
   @Test
   void holdLastsForTwentyTtls() {
-    Lease lease = stage.held();
+    Lease lease = fixture.held();
     long token = lease.fencingToken().orElseThrow();
 
     for (int i = 0; i < 200; i++) {
-      stage.advance(TTL.dividedBy(10));
-      stage.store.expireDue();
+      fixture.advance(TTL.dividedBy(10));
+      fixture.store.expireDue();
       assertThat(lease.checkAlive()).isTrue();
     }
 
     assertThat(lease.fencingToken()).hasValue(token);
-    stage.assertNothingLost();
+    fixture.assertNothingLost();
   }
 
   @Test
   void renewalIsMadeAfterTheIntervalAndNotBefore() {
-    stage.held();
-    int before = stage.store.seen().size();
+    fixture.held();
+    int before = fixture.store.seen().size();
 
-    stage.advance(INTERVAL.minusNanos(1));
-    assertThat(stage.store.seen()).hasSize(before);
-    stage.advance(Duration.ofNanos(1));
+    fixture.advance(INTERVAL.minusNanos(1));
+    assertThat(fixture.store.seen()).hasSize(before);
+    fixture.advance(Duration.ofNanos(1));
 
-    assertThat(stage.store.seen()).hasSize(before + 1);
-    assertThat(stage.store.seen().get(before).commands()).isEmpty();
+    assertThat(fixture.store.seen()).hasSize(before + 1);
+    assertThat(fixture.store.seen().get(before).commands()).isEmpty();
   }
 
   @Test
   void oneRenewalKeepsAllLeasesOfTheNode() {
     List<Lease> leases = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      Lease lease = stage.holder.lease(Stage.settings("a").withName("lease-" + i));
-      assertThat(stage.result(lease.acquire())).isTrue();
+      Lease lease = fixture.holder.lease(ClientFixture.settings("a").withName("lease-" + i));
+      assertThat(fixture.result(lease.acquire())).isTrue();
       leases.add(lease);
     }
-    int before = stage.store.seen().size();
+    int before = fixture.store.seen().size();
 
-    stage.advance(INTERVAL.multipliedBy(10));
+    fixture.advance(INTERVAL.multipliedBy(10));
 
-    assertThat(stage.store.seen()).hasSize(before + 10);
+    assertThat(fixture.store.seen()).hasSize(before + 10);
     leases.forEach(lease -> assertThat(lease.checkAlive()).isTrue());
   }
 
   @Test
-  void shortestIntervalOfWhatIsHeldSetsThePace() {
-    Lease slow = stage.held();
-    LeaseSettings settings = Stage.settings("a").withName("fast").withTtl(Duration.ofMillis(300));
-    Lease fast = stage.holder.lease(settings);
-    assertThat(stage.result(fast.acquire())).isTrue();
+  void shortestIntervalOfTheHeldLeasesSetsTheRenewalRate() {
+    Lease slow = fixture.held();
+    LeaseSettings settings =
+        ClientFixture.settings("a").withName("fast").withTtl(Duration.ofMillis(300));
+    Lease fast = fixture.holder.lease(settings);
+    assertThat(fixture.result(fast.acquire())).isTrue();
 
     assertThat(renewalsWithin(Duration.ofSeconds(6))).isEqualTo(60);
-    stage.result(fast.release());
+    fixture.result(fast.release());
     assertThat(renewalsWithin(Duration.ofSeconds(6))).isEqualTo(6);
-    stage.result(slow.release());
+    fixture.result(slow.release());
     assertThat(renewalsWithin(Duration.ofSeconds(60))).isEqualTo(6);
   }
 
   private int renewalsWithin(Duration duration) {
-    int before = stage.store.seen().size();
-    stage.advance(duration);
-    return stage.store.seen().size() - before;
+    int before = fixture.store.seen().size();
+    fixture.advance(duration);
+    return fixture.store.seen().size() - before;
   }
 
-  /** cases.md, 44, 46, 47: errors inside the budget cost nothing. */
+  /** cases.md, 44, 46, 47. */
   @ParameterizedTest(name = "{0} failures")
   @ValueSource(ints = {1, 2, 3, 4})
-  void failedAttemptsWithinTheBudgetCostNothing(int failures) {
-    Lease lease = stage.held();
-    stage.store.holdBack();
-    stage.advance(INTERVAL);
+  void leaseSurvivesFailedRenewalAttemptsBeforeItsDeadline(int failures) {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
+    fixture.advance(INTERVAL);
     for (int i = 0; i < failures; i++) {
-      stage.store.next().fail();
-      stage.advance(Duration.ofMillis(150));
+      fixture.store.next().fail();
+      fixture.advance(Duration.ofMillis(150));
     }
     assertThat(lease.checkAlive()).isTrue();
 
-    stage.store.goOn();
-    stage.advance(TTL);
+    fixture.store.resumeProposals();
+    fixture.advance(TTL);
 
     assertThat(lease.checkAlive()).isTrue();
-    stage.assertNothingLost();
+    fixture.assertNothingLost();
   }
 
-  /** cases.md, 49, 50: an attempt that hangs is repeated with another member within a third. */
+  /** cases.md, 49, 50: the retry goes to another member within a third of the renewal interval. */
   @Test
-  void attemptThatHangsIsRepeatedInTime() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
-    stage.advance(INTERVAL);
+  void hangingRenewalIsRetriedBeforeTheDeadline() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
+    fixture.advance(INTERVAL);
 
-    stage.advance(INTERVAL.dividedBy(3));
+    fixture.advance(INTERVAL.dividedBy(3));
 
-    List<Proposal> copies = stage.store.arrived();
+    List<Proposal> copies = fixture.store.arrived();
     assertThat(copies).extracting(Proposal::attempt).containsExactly(0, 1);
     assertThat(copies.get(1).batch()).isEqualTo(copies.get(0).batch());
     assertThat(lease.checkAlive()).isTrue();
   }
 
-  /** cases.md, 4, 7, 17, 20: both sides of the edge. */
+  /** cases.md, 4, 7, 17, 20: checks both sides of the boundary. */
   @Test
-  void silenceEndsTheHoldAtItsDeadlineAndNotBefore() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
+  void leaseWithoutRenewalResponsesIsLostExactlyAtItsDeadline() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
 
-    stage.advance(LIFE.minusNanos(1));
+    fixture.advance(VALIDITY.minusNanos(1));
     assertThat(lease.checkAlive()).isTrue();
     assertThat(lease.remaining()).isEqualTo(Duration.ofNanos(1));
-    stage.assertNothingLost();
-    stage.advance(Duration.ofNanos(1));
+    fixture.assertNothingLost();
+    fixture.advance(Duration.ofNanos(1));
 
     assertThat(lease.checkAlive()).isFalse();
     assertThat(lease.remaining()).isZero();
     assertThat(lease.fencingToken()).isEmpty();
-    stage.assertLost(LeaseLost.Reason.UNREACHABLE);
+    fixture.assertLost(LeaseLost.Reason.UNREACHABLE);
   }
 
   /** cases.md, 5; correctness.md, P8. */
   @Test
-  void renewalThatIsAcknowledgedAfterTheDeadlineRevivesNothing() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
-    stage.advance(INTERVAL);
-    Proposal renewal = stage.store.next();
+  void renewalAcknowledgedAfterTheDeadlineDoesNotReviveTheLease() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
+    fixture.advance(INTERVAL);
+    Proposal renewal = fixture.store.next();
     BatchReply reply = renewal.apply();
-    stage.advance(LIFE.minus(INTERVAL));
+    fixture.advance(VALIDITY.minus(INTERVAL));
     assertThat(lease.checkAlive()).isFalse();
 
-    renewal.answer(reply);
+    renewal.respond(reply);
 
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.UNREACHABLE);
-    stage.store.goOn();
-    assertThat(stage.holderInStore()).as("cases.md, 47: given back, so nobody waits").isEmpty();
+    fixture.assertLost(LeaseLost.Reason.UNREACHABLE);
+    fixture.store.resumeProposals();
+    assertThat(fixture.holderInStore()).as("cases.md, 47: released before its expiry").isEmpty();
   }
 
-  /** A pause: the acknowledgement comes before the timer, and finds the deadline passed. */
+  /**
+   * After a pause past the deadline, the acknowledgement is handled before the deadline's timer.
+   */
   @Test
-  void acknowledgementThatComesBeforeTheTimerAfterAPauseRevivesNothing() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
-    stage.advance(INTERVAL);
-    Proposal renewal = stage.store.next();
+  void renewalAcknowledgedAfterALongPauseDoesNotReviveTheLease() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
+    fixture.advance(INTERVAL);
+    Proposal renewal = fixture.store.next();
     BatchReply reply = renewal.apply();
-    stage.standStill(LIFE.minus(INTERVAL));
+    fixture.pauseProcess(VALIDITY.minus(INTERVAL));
 
-    renewal.answer(reply);
-
-    assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.UNREACHABLE);
-  }
-
-  /** The very first look after a pause, before any timer has rung. */
-  @Test
-  void holdIsOverWhenTheProcessWakesAfterItsDeadline() {
-    Lease lease = stage.held();
-
-    stage.standStill(LIFE);
+    renewal.respond(reply);
 
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertNothingLost();
-    stage.advance(TTL);
-    stage.assertLost(LeaseLost.Reason.UNREACHABLE);
+    fixture.assertLost(LeaseLost.Reason.UNREACHABLE);
   }
 
-  /** cases.md, 10: reads may be served all the while. */
+  /** Checks the first call after a pause, before any timer has fired. */
   @Test
-  void storeThatRefusesWritesEndsTheHoldAtItsDeadline() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
+  void leaseIsInvalidImmediatelyAfterAPausePastItsDeadline() {
+    Lease lease = fixture.held();
+
+    fixture.pauseProcess(VALIDITY);
+
+    assertThat(lease.checkAlive()).isFalse();
+    fixture.assertNothingLost();
+    fixture.advance(TTL);
+    fixture.assertLost(LeaseLost.Reason.UNREACHABLE);
+  }
+
+  /** cases.md, 10: the store may still serve reads during this time. */
+  @Test
+  void leaseIsLostAtItsDeadlineIfTheStoreRejectsWrites() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
 
     for (int i = 0; i < 240; i++) {
-      stage.advance(Duration.ofMillis(10));
-      stage.store.arrived().forEach(proposal -> stage.store.next().reject());
+      fixture.advance(Duration.ofMillis(10));
+      fixture.store.arrived().forEach(proposal -> fixture.store.next().reject());
     }
 
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.UNREACHABLE);
+    fixture.assertLost(LeaseLost.Reason.UNREACHABLE);
   }
 
   @Test
   void rejectedRenewalIsRetriedBeforeTheNextInterval() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
-    stage.advance(Stage.INTERVAL);
-    stage.store.next().reject();
-    stage.store.goOn();
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
+    fixture.advance(ClientFixture.INTERVAL);
+    fixture.store.next().reject();
+    fixture.store.resumeProposals();
 
-    stage.advance(Duration.ofMillis(50));
+    fixture.advance(Duration.ofMillis(50));
 
-    assertThat(lease.remaining()).isGreaterThan(LIFE.minusMillis(50));
+    assertThat(lease.remaining()).isGreaterThan(VALIDITY.minusMillis(50));
   }
 
   /** cases.md, 43. */
   @Test
-  void holdAfterALossIsRenewedLikeAnyOther() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
-    stage.advance(LIFE);
-    stage.store.goOn();
-    assertThat(stage.result(lease.acquire())).isTrue();
+  void leaseReacquiredAfterALossIsRenewed() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
+    fixture.advance(VALIDITY);
+    fixture.store.resumeProposals();
+    assertThat(fixture.result(lease.acquire())).isTrue();
 
     for (int i = 0; i < 50; i++) {
-      stage.advance(TTL.dividedBy(10));
-      stage.store.expireDue();
+      fixture.advance(TTL.dividedBy(10));
+      fixture.store.expireDue();
     }
 
     assertThat(lease.checkAlive()).isTrue();
-    stage.assertLost(LeaseLost.Reason.UNREACHABLE);
+    fixture.assertLost(LeaseLost.Reason.UNREACHABLE);
   }
 
-  /** A batch that every member has refused before the log may be regrouped, and counts anew. */
+  /** A batch that never reached the log may be regrouped, and gets a new send time. */
   @Test
-  void batchThatIsCertainlyRejectedIsSentAnewWithItsOwnDeadline() {
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+  void rejectedBatchIsResentWithANewSequenceNumberAndDeadline() {
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire();
-    Proposal first = stage.store.next();
-    stage.advance(Duration.ofMillis(100));
+    Proposal first = fixture.store.next();
+    fixture.advance(Duration.ofMillis(100));
     first.reject();
-    stage.advance(Duration.ofMillis(100));
-    Proposal second = stage.store.next();
-    second.applyAndAnswer();
+    fixture.advance(Duration.ofMillis(100));
+    Proposal second = fixture.store.next();
+    second.applyAndRespond();
 
     assertThat(second.sequence()).isGreaterThan(first.sequence());
-    assertThat(stage.result(acquired)).isTrue();
+    assertThat(fixture.result(acquired)).isTrue();
     assertThat(lease.remaining())
-        .isEqualTo(LIFE.minusNanos(stage.time.nanos() - second.handedNanos()));
+        .isEqualTo(VALIDITY.minusNanos(fixture.time.nanos() - second.sentNanos()));
   }
 
-  /** What may be in the log already must not get there again under another number. */
+  /** A batch that may be in the log must not be applied again under another sequence number. */
   @Test
-  void batchThatMayBeAppliedKeepsItsNumber() {
-    Lease lease = stage.lease("a");
-    stage.store.holdBack();
+  void indeterminateBatchKeepsItsSequenceNumber() {
+    Lease lease = fixture.lease("a");
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquired = lease.acquire();
-    Proposal first = stage.store.next();
+    Proposal first = fixture.store.next();
     first.fail();
-    stage.advance(Duration.ofMillis(100));
-    Proposal second = stage.store.next();
+    fixture.advance(Duration.ofMillis(100));
+    Proposal second = fixture.store.next();
     second.reject();
-    stage.advance(Duration.ofMillis(100));
-    Proposal third = stage.store.next();
+    fixture.advance(Duration.ofMillis(100));
+    Proposal third = fixture.store.next();
 
     assertThat(second.sequence()).isEqualTo(first.sequence());
     assertThat(third.sequence()).isEqualTo(first.sequence());
-    third.applyAndAnswer();
-    assertThat(stage.result(acquired)).isTrue();
+    third.applyAndRespond();
+    assertThat(fixture.result(acquired)).isTrue();
     assertThat(lease.remaining())
-        .isEqualTo(LIFE.minusNanos(stage.time.nanos() - first.handedNanos()));
+        .isEqualTo(VALIDITY.minusNanos(fixture.time.nanos() - first.sentNanos()));
   }
 
   @Test
-  void callsThatKeepComingDoNotPutOffTheNextAttempt() {
-    stage.store.holdBack();
-    Lease lease = stage.lease("a");
+  void continuousCallsDoNotPostponeTheRetry() {
+    fixture.store.holdProposals();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire();
-    stage.store.next().reject();
+    fixture.store.next().reject();
 
     for (int i = 0; i < 300; i++) {
       CompletionStage<Boolean> unused =
-          stage.holder.lease(Stage.settings("a").withName("x" + i)).acquire();
-      stage.advance(Duration.ofMillis(1));
+          fixture.holder.lease(ClientFixture.settings("a").withName("x" + i)).acquire();
+      fixture.advance(Duration.ofMillis(1));
     }
 
-    assertThat(stage.store.arrived()).isNotEmpty();
-    stage.store.goOn();
-    assertThat(stage.result(acquired)).isTrue();
+    assertThat(fixture.store.arrived()).isNotEmpty();
+    fixture.store.resumeProposals();
+    assertThat(fixture.result(acquired)).isTrue();
   }
 
-  /** correctness.md, P8: an acknowledgement extends only what it vouches for. */
+  /** correctness.md, P8: an acknowledgement extends only the grants that it confirms. */
   @Test
-  void renewalDoesNotExtendWhatTheStoreDoesNotHave() {
-    Lease lease = stage.held();
-    stage.store.tellLater();
-    stage.advance(Duration.ofMillis(500));
-    stage.otherRevokes();
-    stage.store.holdBack();
-    stage.advance(Duration.ofMillis(500));
-    List<Long> renewedWhenTold = new ArrayList<>();
-    stage.whenCallbackIsDue(() -> renewedWhenTold.add(stage.holder.renewedNanos()));
+  void renewalDoesNotExtendARevokedGrant() {
+    Lease lease = fixture.held();
+    fixture.store.holdEvents();
+    fixture.advance(Duration.ofMillis(500));
+    fixture.otherRevokes();
+    fixture.store.holdProposals();
+    fixture.advance(Duration.ofMillis(500));
+    List<Long> renewedAtLoss = new ArrayList<>();
+    fixture.onCallbackSubmitted(() -> renewedAtLoss.add(fixture.holder.renewedNanos()));
 
-    stage.store.next().applyAndAnswer();
+    fixture.store.next().applyAndRespond();
 
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.REVOKED);
-    assertThat(renewedWhenTold).as("the deadline is moved after the loss").containsExactly(0L);
-    assertThat(stage.holder.renewedNanos()).isEqualTo(INTERVAL.toNanos());
+    fixture.assertLost(LeaseLost.Reason.REVOKED);
+    assertThat(renewedAtLoss).as("the deadline is moved after the loss").containsExactly(0L);
+    assertThat(fixture.holder.renewedNanos()).isEqualTo(INTERVAL.toNanos());
   }
 }

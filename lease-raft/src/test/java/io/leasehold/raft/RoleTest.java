@@ -98,7 +98,7 @@ final class RoleTest {
         "id=shop-0 connect=b:2 | both a member list and seeds are set: leasehold.members",
         "id=shop-0 tls.key=k tls.trusted=t tls.client-key=c | missing required settings: leasehold.role"
       })
-  void mistakeIsNamed(String settings, String message) {
+  void invalidConfigurationFailsWithItsCause(String settings, String message) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Leasehold.start(shared(settings)))
         .withMessageContaining(message);

@@ -1,15 +1,15 @@
 package io.leasehold.raft;
 
-import static io.leasehold.raft.Stage.INTERVAL;
-import static io.leasehold.raft.Stage.LIFE;
-import static io.leasehold.raft.Stage.PRINTER;
-import static io.leasehold.raft.Stage.TTL;
+import static io.leasehold.raft.ClientFixture.INTERVAL;
+import static io.leasehold.raft.ClientFixture.PRINTER;
+import static io.leasehold.raft.ClientFixture.TTL;
+import static io.leasehold.raft.ClientFixture.VALIDITY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseLost;
 import io.leasehold.raft.ManualStore.Proposal;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
@@ -21,217 +21,217 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** The node's session, and what both sides believe about it. */
+/** The lifecycle of a node's session, and its reconciliation with the store. */
 final class SessionTest {
 
-  private final Stage stage = new Stage();
+  private final ClientFixture fixture = new ClientFixture();
 
   @Test
-  void idleSessionIsRenewedBeforeItRunsOut() {
-    SessionId session = stage.session();
+  void idleSessionIsRenewedBeforeItExpires() {
+    SessionId session = fixture.session();
 
     for (int i = 0; i < 60; i++) {
-      stage.advance(Duration.ofSeconds(5));
-      stage.store.expireDue();
+      fixture.advance(Duration.ofSeconds(5));
+      fixture.store.expireDue();
     }
 
-    assertThat(stage.session()).isEqualTo(session);
-    assertThat(stage.store.table().session(session)).isPresent();
+    assertThat(fixture.session()).isEqualTo(session);
+    assertThat(fixture.store.table().session(session)).isPresent();
   }
 
   @Test
-  void sessionThatTheStoreDoesNotKnowEndsAllHoldsAndIsFollowedByANewOne() {
-    Lease lease = stage.held();
-    SessionId first = stage.session();
-    stage.store.tellLater();
-    closeBehindItsBack(first);
+  void sessionUnknownToTheStoreLosesItsLeasesAndIsReplaced() {
+    Lease lease = fixture.held();
+    SessionId first = fixture.session();
+    fixture.store.holdEvents();
+    closeInStore(first);
 
-    stage.advance(INTERVAL);
+    fixture.advance(INTERVAL);
 
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.SESSION_LOST);
-    assertThat(stage.session()).isNotEqualTo(first);
-    assertThat(stage.result(lease.acquire())).isTrue();
-    stage.store.tell();
-    assertThat(lease.checkAlive()).as("news of the old session").isTrue();
+    fixture.assertLost(LeaseLost.Reason.SESSION_LOST);
+    assertThat(fixture.session()).isNotEqualTo(first);
+    assertThat(fixture.result(lease.acquire())).isTrue();
+    fixture.store.deliverEvents();
+    assertThat(lease.checkAlive()).as("after the old session's events").isTrue();
   }
 
-  private void closeBehindItsBack(SessionId session) {
-    stage.store.apply(Batch.of(session, 1_000_000, List.of(new Command.CloseSession())));
+  private void closeInStore(SessionId session) {
+    fixture.store.apply(Batch.of(session, 1_000_000, List.of(new Command.CloseSession())));
   }
 
   @Test
-  void endOfTheSessionThatTheReplicaTellsEndsAllHoldsAtOnce() {
-    Lease lease = stage.held();
+  void sessionEndEventEndsAllHoldsImmediately() {
+    Lease lease = fixture.held();
 
-    closeBehindItsBack(stage.session());
+    closeInStore(fixture.session());
 
     assertThat(lease.checkAlive()).isFalse();
-    stage.settle();
-    assertThat(stage.losses).hasSize(1);
-    assertThat(stage.result(lease.acquire())).isTrue();
+    fixture.settle();
+    assertThat(fixture.losses).hasSize(1);
+    assertThat(fixture.result(lease.acquire())).isTrue();
   }
 
   @Test
-  void acquireThatFindsTheSessionGoneIsMadeInTheNextOne() {
-    Lease lease = stage.lease("a");
-    stage.store.tellLater();
-    closeBehindItsBack(stage.session());
+  void acquireInAnEndedSessionIsRetriedInANewSession() {
+    Lease lease = fixture.lease("a");
+    fixture.store.holdEvents();
+    closeInStore(fixture.session());
 
-    assertThat(stage.result(lease.acquire())).isTrue();
+    assertThat(fixture.result(lease.acquire())).isTrue();
 
     assertThat(lease.checkAlive()).isTrue();
-    assertThat(stage.holderInStore()).hasValue("a");
+    assertThat(fixture.holderInStore()).hasValue("a");
   }
 
   @Test
   void callsMadeBeforeTheSessionIsOpenWaitForIt() {
-    ManualStore store = new ManualStore(stage.time);
-    store.holdBack();
-    HolderSide holder =
-        new HolderSide(
+    ManualStore store = new ManualStore(fixture.time);
+    store.holdProposals();
+    ClientDriver holder =
+        new ClientDriver(
             store,
-            stage.time,
-            stage.time,
-            callback -> stage.time.schedule(Duration.ZERO, callback),
+            fixture.time,
+            fixture.time,
+            callback -> fixture.time.schedule(Duration.ZERO, callback),
             () -> new SessionId(5, 5),
-            HolderSide.Patience.USUAL);
-    CompletionStage<Boolean> acquired = holder.lease(Stage.settings("a")).acquire();
+            ClientDriver.Options.DEFAULT);
+    CompletionStage<Boolean> acquired = holder.lease(ClientFixture.settings("a")).acquire();
 
-    store.next().applyAndAnswer();
-    assertThat(stage.isDone(acquired)).isFalse();
-    store.next().applyAndAnswer();
+    store.next().applyAndRespond();
+    assertThat(fixture.isDone(acquired)).isFalse();
+    store.next().applyAndRespond();
 
-    assertThat(stage.result(acquired)).isTrue();
+    assertThat(fixture.result(acquired)).isTrue();
   }
 
-  /** The second line of defence: what the store holds and nobody here believes in. */
+  /** Reconciliation, the second line of defence, finds a grant that the client does not know. */
   @Test
-  void holdThatOnlyTheStoreKnowsIsFoundAndGivenBack() {
-    Lease lease = stage.held();
-    stage.store.apply(
+  void grantUnknownToTheClientIsReleased() {
+    Lease lease = fixture.held();
+    fixture.store.apply(
         Batch.of(
-            stage.session(),
+            fixture.session(),
             1_000_000,
             List.of(new Command.Acquire("stray", "a", TTL.toNanos(), 1_000_000, false, false))));
-    resume(stage.session());
+    resetSequence(fixture.session());
 
-    stage.advance(INTERVAL.multipliedBy(3));
+    fixture.advance(INTERVAL.multipliedBy(3));
 
-    assertThat(stage.store.table().lease("stray")).isEmpty();
+    assertThat(fixture.store.table().lease("stray")).isEmpty();
     assertThat(lease.checkAlive()).isTrue();
-    stage.assertNothingLost();
+    fixture.assertNothingLost();
   }
 
-  /** Lets the store forget that it has seen a batch with a number so high. */
-  private void resume(SessionId id) {
-    long sent = stage.store.seen().get(stage.store.seen().size() - 1).sequence();
-    stage.store.rewind(id, sent);
+  /** Resets the store's sequence number to that of the client's last batch. */
+  private void resetSequence(SessionId id) {
+    long sent = fixture.store.seen().get(fixture.store.seen().size() - 1).sequence();
+    fixture.store.rewind(id, sent);
   }
 
-  /** The second line of defence: what this node believes in and the store does not have. */
+  /** Reconciliation, the second line of defence, finds a grant that the store does not have. */
   @Test
-  void holdThatOnlyThisNodeKnowsIsLostBeforeAnythingIsExtended() {
-    Lease lease = stage.held();
-    long token = stage.tokenInStore();
-    stage.store.tellLater();
-    stage.store.apply(
-        Batch.of(stage.session(), 1_000_000, List.of(new Command.Release(PRINTER, token))));
-    resume(stage.session());
-    List<Long> renewedWhenTold = new ArrayList<>();
-    stage.whenCallbackIsDue(() -> renewedWhenTold.add(stage.holder.renewedNanos()));
+  void grantUnknownToTheStoreIsLostBeforeDeadlinesAreExtended() {
+    Lease lease = fixture.held();
+    long token = fixture.tokenInStore();
+    fixture.store.holdEvents();
+    fixture.store.apply(
+        Batch.of(fixture.session(), 1_000_000, List.of(new Command.Release(PRINTER, token))));
+    resetSequence(fixture.session());
+    List<Long> renewedAtLoss = new ArrayList<>();
+    fixture.onCallbackSubmitted(() -> renewedAtLoss.add(fixture.holder.renewedNanos()));
 
-    stage.advance(INTERVAL.multipliedBy(2));
+    fixture.advance(INTERVAL.multipliedBy(2));
 
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.EXPIRED);
-    assertThat(renewedWhenTold).as("the deadline when it was lost").containsExactly(0L);
+    fixture.assertLost(LeaseLost.Reason.EXPIRED);
+    assertThat(renewedAtLoss).as("the deadline when it was lost").containsExactly(0L);
   }
 
   /**
-   * An error in the middle of a reply, such as no thread left for a callback, leaves the rest of it
-   * undone. What has ended must not be extended by the next one.
+   * An error while processing a response, such as failing to start a callback thread, skips the
+   * remaining events. The next response must not extend the grants that those events ended.
    */
   @Test
-  void holdWhoseEndWasNotTakenInIsNotRenewed() {
-    Lease printer = stage.held();
-    Lease scanner = stage.holder.lease(Stage.settings("a").withName("scanner"));
-    assertThat(stage.result(scanner.acquire())).isTrue();
-    stage.store.tellLater();
+  void grantWithAnUnprocessedRevocationIsNotRenewed() {
+    Lease printer = fixture.held();
+    Lease scanner = fixture.holder.lease(ClientFixture.settings("a").withName("scanner"));
+    assertThat(fixture.result(scanner.acquire())).isTrue();
+    fixture.store.holdEvents();
     long second = scanner.fencingToken().orElseThrow();
-    stage.otherRevokes();
-    stage.otherDoes(new Command.Revoke("scanner", second, "maintenance", false));
-    stage.whenCallbackIsDue(
+    fixture.otherRevokes();
+    fixture.otherDoes(new Command.Revoke("scanner", second, "maintenance", false));
+    fixture.onCallbackSubmitted(
         () -> {
-          stage.whenCallbackIsDue(() -> {});
+          fixture.onCallbackSubmitted(() -> {});
           throw new OutOfMemoryError("no thread left");
         });
 
-    Lease plotter = stage.holder.lease(Stage.settings("a").withName("plotter"));
+    Lease plotter = fixture.holder.lease(ClientFixture.settings("a").withName("plotter"));
     for (int i = 0; i < 2; i++) {
-      stage.advance(INTERVAL);
-      assertThat(stage.result(plotter.acquire())).as("the node goes on").isTrue();
-      stage.otherRenews();
+      fixture.advance(INTERVAL);
+      assertThat(fixture.result(plotter.acquire())).as("the node still serves").isTrue();
+      fixture.otherRenews();
     }
-    stage.store.holdBack();
-    stage.advance(INTERVAL);
-    stage.store.expireDue();
+    fixture.store.holdProposals();
+    fixture.advance(INTERVAL);
+    fixture.store.expireDue();
 
     assertThat(printer.checkAlive()).isFalse();
     assertThat(
-            stage.otherDoes(
+            fixture.otherDoes(
                 new Command.Acquire("scanner", "other", TTL.toNanos(), 1_000, false, false)))
         .isInstanceOf(Reply.Granted.class);
-    assertThat(scanner.checkAlive()).as("while another has it").isFalse();
+    assertThat(scanner.checkAlive()).as("alive while another owner holds it").isFalse();
   }
 
-  /** A batch that nobody here sent is in the log: nothing is known any more. */
+  /** The log contains a batch that this client did not send, so the session's state is unknown. */
   @Test
-  void batchThatIsOlderThanTheStoresLastEndsTheSession() {
-    Lease lease = stage.held();
-    stage.store.tellLater();
-    stage.store.apply(Batch.of(stage.session(), 1_000_000, List.of()));
+  void staleSequenceNumberEndsTheSession() {
+    Lease lease = fixture.held();
+    fixture.store.holdEvents();
+    fixture.store.apply(Batch.of(fixture.session(), 1_000_000, List.of()));
 
-    stage.advance(INTERVAL);
+    fixture.advance(INTERVAL);
 
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.SESSION_LOST);
-    stage.advance(LIFE);
-    stage.store.expireDue();
-    assertThat(stage.result(lease.acquire())).isTrue();
+    fixture.assertLost(LeaseLost.Reason.SESSION_LOST);
+    fixture.advance(VALIDITY);
+    fixture.store.expireDue();
+    assertThat(fixture.result(lease.acquire())).isTrue();
   }
 
-  /** A snapshot brings what has happened without telling it. */
+  /** Installing a snapshot changes the table without publishing events. */
   @Test
-  void snapshotOnTheReplicaMakesTheNodeCompare() {
-    stage.otherAcquires();
-    Lease lease = stage.lease("a");
+  void snapshotInstallationTriggersReconciliation() {
+    fixture.otherAcquires();
+    Lease lease = fixture.lease("a");
     CompletionStage<Boolean> acquired = lease.acquire(Duration.ofHours(1));
-    stage.settle();
-    stage.store.tellLater();
-    stage.otherReleases();
-    assertThat(stage.isDone(acquired)).isFalse();
+    fixture.settle();
+    fixture.store.holdEvents();
+    fixture.otherReleases();
+    assertThat(fixture.isDone(acquired)).isFalse();
 
-    stage.store.replace();
+    fixture.store.replace();
 
-    assertThat(stage.result(acquired)).isTrue();
+    assertThat(fixture.result(acquired)).isTrue();
     assertThat(lease.checkAlive()).isTrue();
   }
 
   @Test
-  void answerOfAnEarlierBatchIsIgnored() {
-    Lease lease = stage.held();
-    stage.store.holdBack();
-    stage.advance(INTERVAL);
-    stage.advance(INTERVAL.dividedBy(2));
-    List<Proposal> copies = stage.store.arrived();
-    copies.get(1).applyAndAnswer();
-    stage.advance(INTERVAL);
+  void responseToAnEarlierBatchIsIgnored() {
+    Lease lease = fixture.held();
+    fixture.store.holdProposals();
+    fixture.advance(INTERVAL);
+    fixture.advance(INTERVAL.dividedBy(2));
+    List<Proposal> copies = fixture.store.arrived();
+    copies.get(1).applyAndRespond();
+    fixture.advance(INTERVAL);
     BatchReply stale = copies.get(0).apply();
 
-    copies.get(0).answer(stale);
+    copies.get(0).respond(stale);
 
     assertThat(lease.checkAlive()).isTrue();
-    stage.assertNothingLost();
+    fixture.assertNothingLost();
   }
 }

@@ -46,7 +46,7 @@ final class StandbyTest {
   }
 
   @Test
-  void aShortHoldAndReadsOpenNone() {
+  void shortHoldAndReadsOpenNoStandby() {
     holdFor(Duration.ofSeconds(1));
     members.result(lease.release());
     members.result(client.inspector().list());
@@ -69,7 +69,7 @@ final class StandbyTest {
   }
 
   @Test
-  void aWaiterHasOne() {
+  void waiterOpensAStandby() {
     holdFor(TTL);
     var unused = members.connect("n1:1").lease(LeaseSettings.of("invoices", "b", TTL)).acquire(TTL);
     time.advance(Duration.ofSeconds(4));
@@ -78,7 +78,7 @@ final class StandbyTest {
   }
 
   @Test
-  void itIsKeptWhileALeaseIsHeldAndClosedLater() {
+  void standbyIsKeptWhileALeaseIsHeldAndClosedLater() {
     holdFor(Duration.ofMinutes(5));
     assertThat(standbys()).hasSize(1).doesNotContain("n2");
 
@@ -113,7 +113,7 @@ final class StandbyTest {
 
   @ParameterizedTest
   @EnumSource(names = {"DOWN", "SILENT", "LEADERLESS"})
-  void oneOnAFailedMemberIsReplaced(Fault fault) {
+  void standbyOnAFailedMemberIsReplaced(Fault fault) {
     holdFor(TTL);
     String failed = standbys().get(0);
 
@@ -124,7 +124,7 @@ final class StandbyTest {
   }
 
   @Test
-  void oneThatHasFailedUnnoticedCostsNoLease() {
+  void leaseSurvivesAnUndetectedStandbyFailure() {
     holdFor(TTL);
 
     members.set(standbys().get(0), Fault.SILENT);
@@ -135,7 +135,7 @@ final class StandbyTest {
   }
 
   @Test
-  void aWatchSeesWhatHappenedBeforeAndAfterTheMove() {
+  void watchReportsChangesFromBeforeAndAfterAFailover() {
     List<LeaseEvent> seen = new ArrayList<>();
     var unused = client.inspector().watch("other", seen::add);
     holdFor(TTL);
@@ -152,7 +152,7 @@ final class StandbyTest {
   }
 
   @Test
-  void noneIsKeptOnAnOlderMemberAndTheAttemptsSlowDown() {
+  void noStandbyIsKeptOnAnOlderMemberAndAttemptsBackOff() {
     holdFor(Duration.ZERO);
     members.standbys = false;
     time.advance(Duration.ofMinutes(20));
@@ -166,7 +166,7 @@ final class StandbyTest {
   }
 
   @Test
-  void noneIsKeptInAnotherCluster() {
+  void noStandbyIsKeptInAnotherCluster() {
     members.foreign.addAll(List.of("n1", "n3"));
     holdFor(TTL);
 

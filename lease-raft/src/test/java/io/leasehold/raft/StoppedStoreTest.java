@@ -10,121 +10,122 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** This node's replica stops for good while calls are under way: its disk has failed. */
+/** The node's replica stops permanently after a disk failure, while calls are in progress. */
 final class StoppedStoreTest {
 
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final String WHY = "the disk of n1 is full, make room on it";
+  private static final String CAUSE = "the disk of n1 is full, make room on it";
 
-  private final Stage stage = new Stage();
+  private final ClientFixture fixture = new ClientFixture();
 
   @Test
-  void callThatWaitsToBeSentFailsAtOnceAndSaysWhy() {
-    stage.store.holdBack();
-    CompletionStage<Boolean> sent = stage.lease("a").acquire();
-    CompletionStage<Boolean> waiting = stage.lease("b").acquire();
+  void pendingCallsFailImmediatelyWithTheCause() {
+    fixture.store.holdProposals();
+    CompletionStage<Boolean> sent = fixture.lease("a").acquire();
+    CompletionStage<Boolean> waiting = fixture.lease("b").acquire();
 
-    stage.store.stop(WHY);
+    fixture.store.stop(CAUSE);
 
-    assertThat(stage.failure(waiting))
+    assertThat(fixture.failure(waiting))
         .isInstanceOf(LeaseUnavailableException.class)
-        .hasMessageContaining(WHY);
-    assertThat(stage.failure(sent))
-        .as("it may be in the log")
+        .hasMessageContaining(CAUSE);
+    assertThat(fixture.failure(sent))
+        .as("the sent acquire may be in the log")
         .isInstanceOf(LeaseIndeterminateException.class)
-        .hasMessageContaining(WHY);
+        .hasMessageContaining(CAUSE);
   }
 
   @Test
-  void callThatComesLaterFailsAtOnceAndSaysWhy() {
-    Lease lease = stage.lease("a");
-    stage.store.stop(WHY);
+  void laterCallsFailImmediatelyWithTheCause() {
+    Lease lease = fixture.lease("a");
+    fixture.store.stop(CAUSE);
 
-    assertThat(stage.failure(lease.acquire(HOUR)))
+    assertThat(fixture.failure(lease.acquire(HOUR)))
         .isInstanceOf(LeaseUnavailableException.class)
-        .hasMessageContaining(WHY);
-    assertThat(stage.failure(stage.holder.inspector().list()))
+        .hasMessageContaining(CAUSE);
+    assertThat(fixture.failure(fixture.holder.inspector().list()))
         .isInstanceOf(LeaseUnavailableException.class)
-        .hasMessageContaining(WHY);
+        .hasMessageContaining(CAUSE);
   }
 
   @Test
-  void callBetweenTwoTriesFailsAtOnce() {
-    stage.otherAcquires();
+  void acquireBetweenRetriesFailsImmediately() {
+    fixture.otherAcquires();
     Lease lease =
-        stage.holder.lease(Stage.settings("a").withAcquireRetries(2).withAcquireRetryDelay(HOUR));
+        fixture.holder.lease(
+            ClientFixture.settings("a").withAcquireRetries(2).withAcquireRetryDelay(HOUR));
     CompletionStage<Boolean> acquired = lease.acquire();
-    stage.settle();
+    fixture.settle();
 
-    stage.store.stop(WHY);
+    fixture.store.stop(CAUSE);
 
-    assertThat(stage.failure(acquired))
+    assertThat(fixture.failure(acquired))
         .isInstanceOf(LeaseUnavailableException.class)
-        .hasMessageContaining(WHY);
+        .hasMessageContaining(CAUSE);
   }
 
-  /** Its place may be granted before its session has run out, and nobody will hear of it. */
+  /** The waiter may still be granted the lease before its session expires, without notification. */
   @Test
-  void waiterFailsAtOnceAndMayHaveBeenGranted() {
-    stage.otherAcquires();
-    CompletionStage<Boolean> acquired = stage.lease("a").acquire(HOUR);
-    stage.settle();
+  void waiterFailsImmediatelyAsIndeterminate() {
+    fixture.otherAcquires();
+    CompletionStage<Boolean> acquired = fixture.lease("a").acquire(HOUR);
+    fixture.settle();
 
-    stage.store.stop(WHY);
+    fixture.store.stop(CAUSE);
 
-    assertThat(stage.failure(acquired))
+    assertThat(fixture.failure(acquired))
         .isInstanceOf(LeaseIndeterminateException.class)
-        .hasMessageContaining(WHY);
-  }
-
-  @Test
-  void waiterThatIsLeavingFailsAtOnce() {
-    stage.otherAcquires();
-    CompletionStage<Boolean> acquired = stage.lease("a").acquire(Duration.ofSeconds(1));
-    stage.settle();
-    stage.store.holdBack();
-    stage.advance(Duration.ofSeconds(1));
-
-    stage.store.stop(WHY);
-
-    assertThat(stage.failure(acquired))
-        .isInstanceOf(LeaseIndeterminateException.class)
-        .hasMessageContaining(WHY);
+        .hasMessageContaining(CAUSE);
   }
 
   @Test
-  void releaseFailsAtOnceAndIsNotConfirmed() {
-    Lease lease = stage.held();
-    stage.store.stop(WHY);
+  void waiterLeavingTheQueueFailsImmediately() {
+    fixture.otherAcquires();
+    CompletionStage<Boolean> acquired = fixture.lease("a").acquire(Duration.ofSeconds(1));
+    fixture.settle();
+    fixture.store.holdProposals();
+    fixture.advance(Duration.ofSeconds(1));
 
-    assertThat(stage.failure(lease.release()))
+    fixture.store.stop(CAUSE);
+
+    assertThat(fixture.failure(acquired))
         .isInstanceOf(LeaseIndeterminateException.class)
-        .hasMessageContaining(WHY);
+        .hasMessageContaining(CAUSE);
+  }
+
+  @Test
+  void releaseFailsImmediatelyAsIndeterminate() {
+    Lease lease = fixture.held();
+    fixture.store.stop(CAUSE);
+
+    assertThat(fixture.failure(lease.release()))
+        .isInstanceOf(LeaseIndeterminateException.class)
+        .hasMessageContaining(CAUSE);
     assertThat(lease.checkAlive()).isFalse();
   }
 
-  /** Nobody else can be granted it before. */
+  /** This is safe because no other owner can be granted the lease before the deadline. */
   @Test
   void holdLastsUntilItsDeadline() {
-    Lease lease = stage.held();
-    stage.store.stop(WHY);
+    Lease lease = fixture.held();
+    fixture.store.stop(CAUSE);
 
-    stage.advance(Stage.LIFE.minusNanos(1));
+    fixture.advance(ClientFixture.VALIDITY.minusNanos(1));
     assertThat(lease.checkAlive()).isTrue();
-    stage.advance(Duration.ofNanos(1));
+    fixture.advance(Duration.ofNanos(1));
 
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.UNREACHABLE);
+    fixture.assertLost(LeaseLost.Reason.UNREACHABLE);
   }
 
   @Test
-  void providerIsClosedAtOnceAndItsHoldsAreLost() {
-    Lease lease = stage.held();
-    stage.store.stop(WHY);
+  void closeCompletesImmediatelyAndReportsLeasesAsLost() {
+    Lease lease = fixture.held();
+    fixture.store.stop(CAUSE);
 
-    assertThat(stage.result(stage.holder.close())).isFalse();
+    assertThat(fixture.result(fixture.holder.close())).isFalse();
 
     assertThat(lease.checkAlive()).isFalse();
-    stage.assertLost(LeaseLost.Reason.CLOSED);
+    fixture.assertLost(LeaseLost.Reason.CLOSED);
   }
 }

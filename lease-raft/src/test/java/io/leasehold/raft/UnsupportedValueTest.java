@@ -18,15 +18,15 @@ import org.junit.jupiter.api.Test;
  */
 final class UnsupportedValueTest {
 
-  private final Stage stage = new Stage();
+  private final ClientFixture fixture = new ClientFixture();
   private final Lease valued =
-      stage.holder.lease(Stage.settings("a").withName("leader").withValue("host:1"));
+      fixture.holder.lease(ClientFixture.settings("a").withName("leader").withValue("host:1"));
 
   private void runMixedCluster(int millis) {
     for (int elapsed = 0; elapsed < millis; elapsed += 10) {
-      stage.advance(Duration.ofMillis(10));
-      while (!stage.store.arrived().isEmpty()) {
-        ManualStore.Proposal next = stage.store.next();
+      fixture.advance(Duration.ofMillis(10));
+      while (!fixture.store.arrived().isEmpty()) {
+        ManualStore.Proposal next = fixture.store.next();
         List<Command> commands =
             next.commands().stream()
                 .map(
@@ -35,20 +35,20 @@ final class UnsupportedValueTest {
                             ? new Command.Confirm("unsupported", 0)
                             : each)
                 .toList();
-        next.answer(stage.store.apply(new Batch(next.batch().origin(), commands)));
+        next.respond(fixture.store.apply(new Batch(next.batch().origin(), commands)));
       }
     }
   }
 
   @Test
   void acquireFailsAfterASecondAndOtherLeasesStayRenewed() {
-    Lease other = stage.held();
-    stage.store.holdBack();
+    Lease other = fixture.held();
+    fixture.store.holdProposals();
 
     CompletionStage<Boolean> acquire = valued.acquire(Duration.ofHours(1));
     runMixedCluster(1_200);
 
-    assertThat(stage.failure(acquire))
+    assertThat(fixture.failure(acquire))
         .isInstanceOf(LeaseUnavailableException.class)
         .hasMessageContainingAll("'leader'", "a value needs log format 2", "upgrade");
     runMixedCluster(5_000);
@@ -57,14 +57,14 @@ final class UnsupportedValueTest {
 
   @Test
   void acquireSucceedsIfTheLeaderLearnsTheVersionsMeanwhile() {
-    stage.store.holdBack();
+    fixture.store.holdProposals();
     CompletionStage<Boolean> acquire = valued.acquire();
     runMixedCluster(300);
 
-    stage.store.goOn();
-    stage.advance(Duration.ofMillis(300));
+    fixture.store.resumeProposals();
+    fixture.advance(Duration.ofMillis(300));
 
-    assertThat(stage.result(acquire)).isTrue();
-    assertThat(stage.store.table().lease("leader").map(HeldLease::value)).contains("host:1");
+    assertThat(fixture.result(acquire)).isTrue();
+    assertThat(fixture.store.table().lease("leader").map(HeldLease::value)).contains("host:1");
   }
 }

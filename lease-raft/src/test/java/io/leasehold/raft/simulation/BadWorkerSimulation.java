@@ -20,9 +20,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One seed of lasting faults, one after another, each of one instance of an application with
- * partitions and a singleton. While a fault lasts, all work must run on instances that can do it.
- * Afterwards the loads must be even again. Half of the seeds add elections.
+ * One seed of an application with partitions and a singleton, in which one instance at a time has a
+ * persistent fault. During a fault, all work must run on healthy instances. Afterwards the loads
+ * must be even again. Half of the seeds add elections.
  */
 final class BadWorkerSimulation implements SimulatedNode.NodeWatcher {
 
@@ -77,7 +77,7 @@ final class BadWorkerSimulation implements SimulatedNode.NodeWatcher {
 
   private BadWorkerSimulation(long seed) {
     deployment = Deployment.start(Plan.of(seed), EntryCodec.FORMAT, false, this);
-    deployment.faults().mendAll();
+    deployment.faults().healAll();
     world = deployment.world();
     count = world.random().nextInt(1, 17);
     List<SimulatedNode> all = deployment.nodes();
@@ -89,8 +89,8 @@ final class BadWorkerSimulation implements SimulatedNode.NodeWatcher {
   /** Runs the given fault and then a random one, or throws an error that names the seed. */
   static void run(long seed, Fault first) {
     BadWorkerSimulation simulation = new BadWorkerSimulation(seed);
-    try (Complaints complaints = Complaints.listen()) {
-      simulation.world.afterEachStep(complaints::check);
+    try (LoggedErrors loggedErrors = LoggedErrors.listen()) {
+      simulation.world.afterEachStep(loggedErrors::check);
       simulation.run(first);
     } catch (Violation violation) {
       throw new AssertionError(
@@ -106,8 +106,8 @@ final class BadWorkerSimulation implements SimulatedNode.NodeWatcher {
     if (world.chance(0.5)) {
       electLater();
     }
-    endure(first);
-    endure(world.anyOf(List.of(Fault.values())));
+    runWithFault(first);
+    runWithFault(world.anyOf(List.of(Fault.values())));
     awaitBalance();
   }
 
@@ -115,12 +115,12 @@ final class BadWorkerSimulation implements SimulatedNode.NodeWatcher {
     world.after(
         world.between(3 * TTL.toNanos(), 10 * TTL.toNanos()),
         () -> {
-          deployment.group().electSomebody();
+          deployment.group().electRandomMember();
           electLater();
         });
   }
 
-  private void endure(Fault next) {
+  private void runWithFault(Fault next) {
     victim = world.anyOf(nodes);
     fault = next;
     faults.add(next + " on " + victim.name());

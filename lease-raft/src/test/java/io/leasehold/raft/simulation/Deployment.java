@@ -12,7 +12,7 @@ record Deployment(
     Plan plan,
     World world,
     SimulatedGroup group,
-    Tenures tenures,
+    GrantHistory history,
     HolderInvariants holders,
     List<SimulatedNode> nodes,
     Faults faults) {
@@ -29,21 +29,21 @@ record Deployment(
       world.startTracing();
     }
     SimulatedNetwork network = new SimulatedNetwork(world);
-    network.setWeather(plan.weather());
+    network.setConditions(plan.networkConditions());
     List<String> names = IntStream.rangeClosed(1, plan.nodes()).mapToObj(i -> "n" + i).toList();
     SimulatedGroup group = new SimulatedGroup(world, network, names, plan.limits(), format);
     group.setBehaviour(plan.behaviour());
-    Tenures tenures = new Tenures(world);
+    GrantHistory history = new GrantHistory(world);
     List<SimulatedNode> nodes = new ArrayList<>();
-    HolderInvariants holders = new HolderInvariants(tenures, nodes);
-    group.observe(new LogInvariants(world, tenures));
-    group.observe(new MessageLimits(world, plan.patience().batchSize()));
+    HolderInvariants holders = new HolderInvariants(history, nodes);
+    group.observe(new LogInvariants(world, history));
+    group.observe(new MessageLimits(world, plan.clientOptions().batchSize()));
     names.forEach(name -> nodes.add(new SimulatedNode(world, group, plan, name, List.of(watcher))));
     for (int i = 1; i <= plan.remoteClients(); i++) {
       nodes.add(new SimulatedNode(world, group, plan, "c" + i, List.of(watcher)));
     }
     return new Deployment(
-        plan, world, group, tenures, holders, nodes, new Faults(world, group, nodes, plan));
+        plan, world, group, history, holders, nodes, new Faults(world, group, nodes, plan));
   }
 
   /** Throws if the store has a holder or a waiter. */

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * How long a dead holder's lease can last when leaders change, and what a dying crowd does to the
- * others. Lease time goes on under the next leader from the last entry of the one before, so each
- * change prolongs a lease by the time without a leader and the time since that entry, which whoever
- * waits writes at least once in each renewal interval.
+ * Bounds how long a dead holder's lease lasts across leader changes, and checks that a mass expiry
+ * does not affect other holders. A new leader resumes lease time from its predecessor's last entry,
+ * so each change prolongs a lease by the time since that entry, including the election. A waiter
+ * writes an entry at least once per renewal interval.
  */
 final class FailoverTest {
 
@@ -27,7 +27,7 @@ final class FailoverTest {
   private static final String CONTENDER = "n2";
   private static final String BYSTANDER = "n3";
   private static final Duration STEP = Duration.ofMillis(10);
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration MAX_WAIT = Duration.ofMinutes(5);
 
   private final SimulatedCluster cluster = new SimulatedCluster();
   private final Duration ttl = cluster.ttl();
@@ -37,19 +37,19 @@ final class FailoverTest {
     cluster.close();
   }
 
-  /** cases.md, 82: leaders that change faster than the ttl still expire the lease of the dead. */
+  /** cases.md, 82: a dead holder's lease expires even if leaders change more than once per TTL. */
   @Test
-  void leadersThatChangeTwiceInATtlProlongALeaseByABoundedTimeEach() {
+  void frequentLeaderChangesEachProlongALeaseByABoundedTime() {
     cluster.elect(BYSTANDER);
     Lease dead = held(HOLDER, "job");
-    CompletableFuture<Boolean> waiting = waits(CONTENDER, "job");
+    CompletableFuture<Boolean> waiting = enqueue(CONTENDER, "job");
     cluster.crash(HOLDER);
     long start = cluster.time().nanos();
     Duration untilTheChange = ttl.dividedBy(2);
     int changes = 0;
 
-    while (!waiting.isDone() && since(start).compareTo(PATIENCE) < 0) {
-      pass(untilTheChange, () -> !waiting.isDone());
+    while (!waiting.isDone() && since(start).compareTo(MAX_WAIT) < 0) {
+      advanceWhile(untilTheChange, () -> !waiting.isDone());
       if (!waiting.isDone()) {
         changes++;
         cluster.elect(changes % 2 == 0 ? BYSTANDER : CONTENDER);
@@ -64,30 +64,30 @@ final class FailoverTest {
         .isLessThanOrEqualTo(ttl.plus(interval.multipliedBy(changes)).plus(ttl.dividedBy(10)));
   }
 
-  /** cases.md, 118: time without a quorum prolongs a lease by that time and not by a ttl more. */
+  /** cases.md, 118: a quorum outage prolongs a lease by its duration, without an extra TTL. */
   @Test
-  void quorumLostForTwoTtlsProlongsTheLeaseOfTheDeadByThoseAtMost() {
+  void quorumOutageProlongsADeadHoldersLeaseByAtMostItsDuration() {
     cluster.elect(CONTENDER);
     Lease dead = held(HOLDER, "job");
     cluster.crash(HOLDER);
     cluster.disconnect(CONTENDER);
     long start = cluster.time().nanos();
-    pass(ttl.multipliedBy(2), () -> true);
+    advanceWhile(ttl.multipliedBy(2), () -> true);
 
     cluster.reconnect(CONTENDER);
-    CompletableFuture<Boolean> waiting = waits(CONTENDER, "job");
-    pass(ttl.multipliedBy(2), () -> !waiting.isDone());
+    CompletableFuture<Boolean> waiting = enqueue(CONTENDER, "job");
+    advanceWhile(ttl.multipliedBy(2), () -> !waiting.isDone());
 
     assertThat(waiting).isCompletedWithValue(true);
     assertThat(dead.checkAlive()).isFalse();
     assertThat(since(start)).isLessThanOrEqualTo(ttl.multipliedBy(3).plus(ttl.dividedBy(3)));
   }
 
-  /** cases.md, 83: what is left is told as a time between nothing and the ttl, whoever leads. */
+  /** cases.md, 83. */
   @Test
-  void whatIsLeftIsToldTheSameWayWhileLeadersChange() {
+  void remainingTimeStaysWithinTheTtlAcrossLeaderChanges() {
     held(HOLDER, "job");
-    List<Duration> told = Collections.synchronizedList(new ArrayList<>());
+    List<Duration> reported = Collections.synchronizedList(new ArrayList<>());
 
     for (int i = 0; i < 30; i++) {
       cluster.elect(i % 2 == 0 ? CONTENDER : BYSTANDER);
@@ -96,36 +96,36 @@ final class FailoverTest {
             .node(node)
             .inspector()
             .find("job")
-            .thenAccept(found -> told.add(found.map(LeaseStatus::remaining).orElseThrow()));
+            .thenAccept(found -> reported.add(found.map(LeaseStatus::remaining).orElseThrow()));
       }
       cluster.advance(ttl.dividedBy(10));
     }
     cluster.advance(ttl.multipliedBy(2));
 
-    assertThat(told)
+    assertThat(reported)
         .hasSizeGreaterThan(60)
         .allSatisfy(remaining -> assertThat(remaining).isBetween(Duration.ZERO, ttl));
   }
 
-  /** cases.md, 55, 110: a crowd of leases is kept by the same renewals, and dies in few entries. */
+  /** cases.md, 55, 110: a node's leases share its renewals, and expire in few log entries. */
   @Test
-  void nodeWithTenThousandLeasesDiesInFewEntriesAndHurtsNobody() {
-    int crowd = 10_000;
+  void tenThousandLeasesExpireInFewEntriesWithoutAffectingOtherHolders() {
+    int leaseCount = 10_000;
     List<Lease> leases = new ArrayList<>();
-    while (leases.size() < crowd) {
-      leases.addAll(acquireCrowd(leases.size(), 500));
+    while (leases.size() < leaseCount) {
+      leases.addAll(acquireMany(leases.size(), 500));
     }
     Lease other = held(BYSTANDER, "other");
     List<String> losses = Collections.synchronizedList(new ArrayList<>());
     other.onLost(lost -> losses.add(lost.toString()));
-    pass(ttl.multipliedBy(3), () -> true);
+    advanceWhile(ttl.multipliedBy(3), () -> true);
     assertThat(leases).allMatch(Lease::checkAlive);
 
     cluster.crash(HOLDER);
-    CompletableFuture<Boolean> last = waits(CONTENDER, "crowd-" + (crowd - 1));
+    CompletableFuture<Boolean> last = enqueue(CONTENDER, "crowd-" + (leaseCount - 1));
     long entriesBefore = cluster.logSize();
     long start = cluster.time().nanos();
-    pass(
+    advanceWhile(
         ttl.multipliedBy(2),
         () -> {
           assertThat(other.checkAlive()).isTrue();
@@ -138,24 +138,24 @@ final class FailoverTest {
     assertThat(losses).isEmpty();
   }
 
-  /** As many at once as a node lets wait. */
-  private List<Lease> acquireCrowd(int first, int count) {
+  /** Acquires leases concurrently. The count must not exceed the node's limit of pending calls. */
+  private List<Lease> acquireMany(int first, int count) {
     List<Lease> leases =
         IntStream.range(first, first + count)
             .mapToObj(i -> LeaseSettings.of("crowd-" + i, HOLDER, ttl))
             .map(settings -> cluster.node(HOLDER).lease(settings))
             .toList();
-    List<CompletableFuture<Boolean>> answers =
+    List<CompletableFuture<Boolean>> results =
         leases.stream().map(lease -> lease.acquire().toCompletableFuture()).toList();
-    pass(ttl, () -> !answers.stream().allMatch(CompletableFuture::isDone));
-    assertThat(answers).allMatch(CompletableFuture::join);
+    advanceWhile(ttl, () -> !results.stream().allMatch(CompletableFuture::isDone));
+    assertThat(results).allMatch(CompletableFuture::join);
     return leases;
   }
 
   private boolean anyIsListed(String prefix) {
     CompletableFuture<List<LeaseStatus>> list =
         cluster.node(BYSTANDER).inspector().list().toCompletableFuture();
-    pass(ttl, () -> !list.isDone());
+    advanceWhile(ttl, () -> !list.isDone());
     return list.join().stream()
         .filter(status -> status.owner().equals(HOLDER))
         .anyMatch(status -> status.name().startsWith(prefix));
@@ -163,22 +163,22 @@ final class FailoverTest {
 
   private Lease held(String node, String name) {
     Lease lease = cluster.node(node).lease(LeaseSettings.of(name, node, ttl));
-    CompletableFuture<Boolean> answer = lease.acquire().toCompletableFuture();
-    pass(ttl, () -> !answer.isDone());
-    assertThat(answer).isCompletedWithValue(true);
+    CompletableFuture<Boolean> result = lease.acquire().toCompletableFuture();
+    advanceWhile(ttl, () -> !result.isDone());
+    assertThat(result).isCompletedWithValue(true);
     return lease;
   }
 
-  private CompletableFuture<Boolean> waits(String node, String name) {
+  private CompletableFuture<Boolean> enqueue(String node, String name) {
     return cluster
         .node(node)
         .lease(LeaseSettings.of(name, node, ttl))
-        .acquire(PATIENCE)
+        .acquire(MAX_WAIT)
         .toCompletableFuture();
   }
 
-  /** Lets time pass while something is so. */
-  private void pass(Duration atMost, BooleanSupplier condition) {
+  /** Advances time while the condition holds, up to a limit. */
+  private void advanceWhile(Duration atMost, BooleanSupplier condition) {
     long start = cluster.time().nanos();
     while (since(start).compareTo(atMost) < 0 && condition.getAsBoolean()) {
       cluster.advance(STEP);

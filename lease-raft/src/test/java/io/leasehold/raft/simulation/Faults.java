@@ -2,7 +2,7 @@ package io.leasehold.raft.simulation;
 
 import java.util.List;
 
-/** Does harm until it is told to stop, and then mends it all. */
+/** Injects random faults until {@link #healAll} is called. */
 final class Faults {
 
   private static final long MILLI = 1_000_000L;
@@ -11,7 +11,7 @@ final class Faults {
   private final SimulatedGroup group;
   private final List<SimulatedNode> nodes;
   private final Plan plan;
-  private boolean over;
+  private boolean stopped;
 
   Faults(World world, SimulatedGroup group, List<SimulatedNode> nodes, Plan plan) {
     this.world = world;
@@ -39,16 +39,16 @@ final class Faults {
   }
 
   void begin() {
-    world.after(world.between(0, 2 * plan.faultPause().toNanos()), this::strike);
+    world.after(world.between(0, 2 * plan.faultPause().toNanos()), this::injectFault);
   }
 
-  private void strike() {
-    if (over) {
+  private void injectFault() {
+    if (stopped) {
       return;
     }
     Kind kind = world.chance(0.2) ? Kind.PAUSE_AT_NEXT : anyKind();
     SimulatedNode node = anyNode();
-    world.tell(() -> "fault: %s %s".formatted(kind, node.name()));
+    world.log(() -> "fault: %s %s".formatted(kind, node.name()));
     switch (kind) {
       case PAUSE -> pause(node);
       case PAUSE_AT_NEXT -> pauseAtNext(node);
@@ -72,7 +72,7 @@ final class Faults {
         cutOneWay(node.name(), other, duration());
         cutOneWay(other, node.name(), duration());
       }
-      case ELECT -> group.electSomebody();
+      case ELECT -> group.electRandomMember();
       case CLOCK_RATE -> node.changeRate();
       case WALL_CLOCK -> group.stepWallClock(node.name());
       case UNDUE_EXPIRY -> {
@@ -92,7 +92,7 @@ final class Faults {
     return nodes.get(world.random().nextInt(nodes.size()));
   }
 
-  /** Most are short, some outlast any ttl. */
+  /** Returns a random fault duration. Most are short, and some exceed every TTL. */
   private long duration() {
     return switch (world.random().nextInt(3)) {
       case 0 -> world.between(MILLI, 100 * MILLI);
@@ -116,7 +116,7 @@ final class Faults {
     world.after(nanos, paused::resume);
   }
 
-  /** At the instants that a deadline or a loss may hang on. */
+  /** Pauses the node at a point of a request where timing can affect a deadline or a loss. */
   private void pauseAtNext(SimulatedNode node) {
     SimulatedProcess.Moment[] moments = SimulatedProcess.Moment.values();
     SimulatedProcess.Moment moment = moments[world.random().nextInt(moments.length)];
@@ -125,10 +125,10 @@ final class Faults {
     paused.atNext(
         moment,
         () -> {
-          if (over) {
+          if (stopped) {
             return;
           }
-          world.tell(() -> "%s pauses at %s".formatted(node.name(), moment));
+          world.log(() -> "%s pauses at %s".formatted(node.name(), moment));
           world.count(
               switch (moment) {
                 case HANDED_OVER -> Occurrence.PAUSED_WHEN_HANDED_OVER;
@@ -164,15 +164,15 @@ final class Faults {
 
   private void cutOneWay(String from, String to, long nanos) {
     group.network().cut(from, to);
-    world.after(nanos, () -> group.network().mend(from, to));
+    world.after(nanos, () -> group.network().heal(from, to));
   }
 
-  /** No fault begins any more, and those that last end now. */
-  void mendAll() {
-    over = true;
-    world.tell(() -> "all faults end");
-    group.network().mendAll();
-    group.network().setWeather(SimulatedNetwork.Weather.QUIET);
+  /** Stops injecting faults and ends the active ones. */
+  void healAll() {
+    stopped = true;
+    world.log(() -> "all faults end");
+    group.network().healAll();
+    group.network().setConditions(SimulatedNetwork.Conditions.RELIABLE);
     group.setBehaviour(SimulatedGroup.Behaviour.PROMPT);
     for (SimulatedNode node : nodes) {
       node.process().resume();

@@ -27,9 +27,8 @@ import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This build once more, in memory, with a fault planted into its sources: loads all of the
- * project's classes anew, the changed ones from what it has compiled. What is on disk stays as it
- * is.
+ * A class loader for a copy of the project with a fault planted in its sources. Compiles the
+ * patched sources in memory and reloads all project classes. No file is modified.
  */
 final class FaultyBuild extends ClassLoader {
 
@@ -46,7 +45,7 @@ final class FaultyBuild extends ClassLoader {
     return new FaultyBuild(Map.of());
   }
 
-  /** Compiles; throws if a line to be written otherwise is not there any more. */
+  /** Compiles the patched sources. Throws if a patch does not match exactly once. */
   static FaultyBuild with(String fault, List<Patch> patches) {
     Map<Path, String> sources = new LinkedHashMap<>();
     for (Patch patch : patches) {
@@ -65,13 +64,13 @@ final class FaultyBuild extends ClassLoader {
   }
 
   private static String patched(String text, Patch patch, String fault) {
-    int at = text.indexOf(patch.is());
-    if (at < 0 || text.indexOf(patch.is(), at + 1) >= 0) {
+    int at = text.indexOf(patch.original());
+    if (at < 0 || text.indexOf(patch.original(), at + 1) >= 0) {
       throw new IllegalStateException(
-          "%s cannot be planted: %s does not have these lines, or has them twice; find where they went:%n%s"
-              .formatted(fault, patch.source(), patch.is()));
+          "%s cannot be planted: %s must contain these lines exactly once; update the patch:%n%s"
+              .formatted(fault, patch.source(), patch.original()));
     }
-    return text.replace(patch.is(), patch.becomes());
+    return text.replace(patch.original(), patch.replacement());
   }
 
   private static Map<String, byte[]> compile(Map<Path, String> sources) {
@@ -81,9 +80,9 @@ final class FaultyBuild extends ClassLoader {
     sources.forEach((path, text) -> texts.add(new SourceText(path, text)));
     List<String> options =
         List.of("-proc:none", "-nowarn", "-classpath", System.getProperty("java.class.path"));
-    StringWriter complaints = new StringWriter();
-    if (!compiler.getTask(complaints, outputs, null, options, null, texts).call()) {
-      throw new IllegalStateException(complaints.toString());
+    StringWriter diagnostics = new StringWriter();
+    if (!compiler.getTask(diagnostics, outputs, null, options, null, texts).call()) {
+      throw new IllegalStateException(diagnostics.toString());
     }
     Map<String, byte[]> classes = new HashMap<>();
     outputs.written.forEach((name, bytes) -> classes.put(name, bytes.toByteArray()));
@@ -123,17 +122,12 @@ final class FaultyBuild extends ClassLoader {
   /**
    * A run of the simulation.
    *
-   * @param steps how many things happened in it
-   * @param finding empty when nothing was found
+   * @param steps the number of executed steps
+   * @param finding empty if no rule was violated
    */
   record Run(long steps, Optional<Finding> finding) {}
 
-  /**
-   * What was found.
-   *
-   * @param rule which one was broken
-   * @param message what the violation says
-   */
+  /** The rule and message of a violation. */
   record Finding(Violation.Rule rule, String message) {}
 
   /** Runs a seed of the simulation. */
@@ -170,18 +164,18 @@ final class FaultyBuild extends ClassLoader {
   }
 
   private static Run simulate(Invocation simulation) {
-    // Its classes are that build's own, so nothing of them can be cast to what they are here.
+    // Uses reflection, because objects from this loader cannot be cast to the test's classes.
     try {
       Object result = simulation.invoke();
       return new Run((long) call(result, "steps"), Optional.empty());
     } catch (InvocationTargetException e) {
-      return broken(e.getCause());
+      return failedRun(e.getCause());
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
   }
 
-  private static Run broken(@Nullable Throwable thrown) {
+  private static Run failedRun(@Nullable Throwable thrown) {
     if (thrown == null || !thrown.getClass().getName().equals(Violation.class.getName())) {
       throw new IllegalStateException("the simulation itself failed", thrown);
     }

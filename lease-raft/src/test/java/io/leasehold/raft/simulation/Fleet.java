@@ -2,7 +2,7 @@ package io.leasehold.raft.simulation;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +60,7 @@ final class Fleet {
     this.scenario = scenario;
     world = new World(scenario.seed(), Long.MAX_VALUE);
     network = new SimulatedNetwork(world);
-    network.setWeather(new SimulatedNetwork.Weather(200_000, 2_000_000, 0, 0, 0, 0));
+    network.setConditions(new SimulatedNetwork.Conditions(200_000, 2_000_000, 0, 0, 0, 0));
     group = new SimulatedGroup(world, network, names("n", scenario.members()));
     group.setElectionTimeout(ELECTION_TIMEOUT);
     group.setBehaviour(new SimulatedGroup.Behaviour(1_000_000, 10_000_000, 0, 0, 0));
@@ -98,7 +98,7 @@ final class Fleet {
   private void startClient(String name) {
     SimulatedProcess process = new SimulatedProcess(world, name, 0, 1, 500_000);
     Lease lease =
-        SimulatedDialer.startClient(group, process, HolderSide.Patience.USUAL, routes)
+        SimulatedDialer.startClient(group, process, ClientDriver.Options.DEFAULT, routes)
             .lease(LeaseSettings.of(name, name, scenario.ttl()));
     leases.add(lease);
     acquire(lease);
@@ -196,7 +196,7 @@ final class Fleet {
     world.advance(duration);
   }
 
-  /** A lost lease is not acquired again. */
+  /** Counts the lost leases. Clients do not acquire them again. */
   long lost() {
     return leases.stream().filter(lease -> !lease.checkAlive()).count();
   }

@@ -28,7 +28,7 @@ final class FleetOverloadTest {
   }
 
   @Test
-  void withoutStandbysAndAHandshakeLimitACrashAlsoCostsTheClientsOfHealthyMembers() {
+  void withoutStandbysAndAHandshakeLimitACrashAlsoLosesLeasesOnHealthyMembers() {
     Fleet fleet = settled(1_000, Seed.DIRECT, Model.SHARED_LOOP);
     int mostOnOneMember = Collections.max(fleet.clientsByMember());
 

@@ -56,7 +56,7 @@ final class FleetSimulationTest {
 
   @Test
   void noMinorityFaultCostsALease() {
-    Complaints.listen().close(); // initializes logging before the parallel runs
+    LoggedErrors.listen().close(); // initializes logging before the parallel runs
     List<String> losses =
         LongStream.range(0, Long.getLong("seeds", COMBINATIONS))
             .parallel()

@@ -1,7 +1,7 @@
 package io.leasehold.raft.simulation;
 
 import io.leasehold.LeaseLost;
-import io.leasehold.raft.internal.lease.HolderSide.Believed;
+import io.leasehold.raft.internal.lease.ClientDriver.ValidGrant;
 import io.leasehold.raft.simulation.Violation.Rule;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,160 +11,160 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Judges, after every step, what nodes believe. */
+/** Checks, after every step, the grants that nodes consider valid. */
 final class HolderInvariants {
 
-  private final Tenures tenures;
+  private final GrantHistory history;
   private final List<SimulatedNode> nodes;
-  private final Map<Belief, Standing> beliefs = new HashMap<>();
-  private List<Standing> alive = new ArrayList<>();
-  private List<Standing> seen = new ArrayList<>();
+  private final Map<GrantKey, GrantState> states = new HashMap<>();
+  private List<GrantState> alive = new ArrayList<>();
+  private List<GrantState> seen = new ArrayList<>();
   private long step;
 
-  HolderInvariants(Tenures tenures, List<SimulatedNode> nodes) {
-    this.tenures = tenures;
+  HolderInvariants(GrantHistory history, List<SimulatedNode> nodes) {
+    this.history = history;
     this.nodes = nodes;
   }
 
-  /** A hold in one life of a node; tokens are unique in the whole store. */
-  private record Belief(String node, int life, long token) {}
+  /** Identifies a grant in one incarnation of a node. Tokens are unique across the store. */
+  private record GrantKey(String node, int incarnation, long token) {}
 
-  private static final class Standing {
-    boolean over;
+  private static final class GrantState {
+    boolean ended;
     boolean delivered;
-    boolean givenUp;
+    boolean released;
     boolean closed;
     int losses;
     long seenAtStep;
 
-    boolean isOwedItsLoss() {
-      return delivered && !givenUp && !closed && losses == 0;
+    boolean needsLossReport() {
+      return delivered && !released && !closed && losses == 0;
     }
   }
 
-  /** Looks at all that is believed at this instant. */
+  /** Checks every grant that a node currently considers valid. */
   void check() {
     step++;
     for (SimulatedNode node : nodes) {
       if (node.isUp()) {
-        for (Believed believed : node.holder().believed()) {
-          Standing standing = standing(node, believed.token());
+        for (ValidGrant valid : node.holder().validGrants()) {
+          GrantState state = state(node, valid.token());
           if (!node.isAsleep()) {
-            check(node, believed, standing);
+            check(node, valid, state);
           }
-          standing.seenAtStep = step;
-          seen.add(standing);
+          state.seenAtStep = step;
+          seen.add(state);
         }
       }
     }
-    for (Standing standing : alive) {
-      standing.over |= standing.seenAtStep != step;
+    for (GrantState state : alive) {
+      state.ended |= state.seenAtStep != step;
     }
-    List<Standing> former = alive;
+    List<GrantState> former = alive;
     alive = seen;
     seen = former;
     seen.clear();
   }
 
-  private void check(SimulatedNode node, Believed believed, Standing standing) {
+  private void check(SimulatedNode node, ValidGrant valid, GrantState state) {
     boolean isHolder =
-        tenures
-            .current(believed.name())
-            .filter(tenure -> tenure.token == believed.token())
-            .isPresent();
+        history.current(valid.name()).filter(period -> period.token == valid.token()).isPresent();
     if (!isHolder) {
       throw new Violation(
           Rule.EXCLUSION,
-          "%s believes that '%s' has %s with token %d, and the log has %s"
+          "%s considers '%s' the holder of %s with token %d, but the log has %s"
               .formatted(
                   node.name(),
-                  believed.owner(),
-                  believed.name(),
-                  believed.token(),
-                  tenures
-                      .current(believed.name())
-                      .map(tenure -> "'" + tenure.holder.owner() + "' with " + tenure.token)
-                      .orElse("it free")));
+                  valid.owner(),
+                  valid.name(),
+                  valid.token(),
+                  history
+                      .current(valid.name())
+                      .map(period -> "'" + period.holder.owner() + "' with " + period.token)
+                      .orElse("no holder")));
     }
-    if (standing.over) {
+    if (state.ended) {
       throw new Violation(
-          Rule.LATCH, "%s believes in token %d again".formatted(node.name(), believed.token()));
+          Rule.LATCH, "%s considers token %d valid again".formatted(node.name(), valid.token()));
     }
-    if (standing.givenUp) {
+    if (state.released) {
       throw new Violation(
           Rule.RELEASED,
-          "%s believes in token %d after its release".formatted(node.name(), believed.token()));
+          "%s considers token %d valid after its release".formatted(node.name(), valid.token()));
     }
   }
 
-  private Standing standing(SimulatedNode node, long token) {
-    return beliefs.computeIfAbsent(
-        new Belief(node.name(), node.lives(), token), belief -> new Standing());
+  private GrantState state(SimulatedNode node, long token) {
+    return states.computeIfAbsent(
+        new GrantKey(node.name(), node.incarnation(), token), key -> new GrantState());
   }
 
-  private Optional<Standing> known(SimulatedNode node, long token) {
-    return Optional.ofNullable(beliefs.get(new Belief(node.name(), node.lives(), token)));
+  private Optional<GrantState> known(SimulatedNode node, long token) {
+    return Optional.ofNullable(states.get(new GrantKey(node.name(), node.incarnation(), token)));
   }
 
-  /** A call of acquire has answered true, with this token. */
+  /** Records that an acquire returned true with this token. */
   void delivered(SimulatedNode node, long token) {
-    standing(node, token).delivered = true;
+    state(node, token).delivered = true;
   }
 
-  /** Its user has given up a hold that it believed in. */
-  void givenUp(SimulatedNode node, long token) {
-    standing(node, token).givenUp = true;
+  /** Records that the user released a grant that it considered valid. */
+  void released(SimulatedNode node, long token) {
+    state(node, token).released = true;
   }
 
-  /** All holds of the node are given up. */
+  /** Records that the node is closing, which releases all of its grants. */
   void closing(SimulatedNode node) {
-    beliefs.forEach((belief, standing) -> standing.closed |= belief.node().equals(node.name()));
+    states.forEach((key, state) -> state.closed |= key.node().equals(node.name()));
   }
 
-  /** A handler was told. */
+  /** Records and checks a call of a loss handler. */
   void lost(SimulatedNode node, LeaseLost lost) {
-    Optional<Standing> known = known(node, lost.fencingToken());
+    Optional<GrantState> known = known(node, lost.fencingToken());
     if (known.isEmpty() && lost.reason() == LeaseLost.Reason.UNREACHABLE) {
       throw new Violation(
-          Rule.HONEST_GRANT, "never alive on %s, and lost: %s".formatted(node.name(), lost));
+          Rule.HONEST_GRANT,
+          "loss reported on %s for a grant that was never valid: %s".formatted(node.name(), lost));
     }
-    // What the store says to be over can have begun a moment ago, within the same step.
-    Standing standing = standing(node, lost.fencingToken());
-    if (standing.givenUp) {
+    // The grant may be unknown here, because the store can end it in the step in which it began.
+    GrantState state = state(node, lost.fencingToken());
+    if (state.released) {
       throw new Violation(
-          Rule.LOSS_ONCE, "told on %s after its release: %s".formatted(node.name(), lost));
+          Rule.LOSS_ONCE, "loss reported on %s after the release: %s".formatted(node.name(), lost));
     }
-    standing.losses++;
-    if (standing.losses > 1) {
-      throw new Violation(Rule.LOSS_ONCE, "told twice on %s: %s".formatted(node.name(), lost));
+    state.losses++;
+    if (state.losses > 1) {
+      throw new Violation(
+          Rule.LOSS_ONCE, "loss reported twice on %s: %s".formatted(node.name(), lost));
     }
   }
 
-  /** A life of a node is over: nobody can be told anything there any more. */
+  /** Discards the grants of a terminated process, which can no longer report losses. */
   void ended(SimulatedNode node) {
-    beliefs
+    states
         .keySet()
-        .removeIf(belief -> belief.node().equals(node.name()) && belief.life() == node.lives());
+        .removeIf(key -> key.node().equals(node.name()) && key.incarnation() == node.incarnation());
   }
 
-  /** Nothing happens any more: what was to be told has been told. */
-  void checkAtRest() {
-    Set<Long> believed = new HashSet<>();
-    nodes.forEach(node -> node.holder().believed().forEach(hold -> believed.add(hold.token())));
-    beliefs.forEach(
-        (belief, standing) -> {
-          boolean lives = believed.contains(belief.token());
-          if (standing.isOwedItsLoss() && !lives) {
+  /**
+   * Checks, once the run has settled, that every lost grant and no live grant was reported lost.
+   */
+  void checkSettled() {
+    Set<Long> valid = new HashSet<>();
+    nodes.forEach(node -> node.holder().validGrants().forEach(hold -> valid.add(hold.token())));
+    states.forEach(
+        (key, state) -> {
+          boolean isValid = valid.contains(key.token());
+          if (state.needsLossReport() && !isValid) {
             throw new Violation(
                 Rule.LOSS_ONCE,
-                "the loss of token %d on %s was never told"
-                    .formatted(belief.token(), belief.node()));
+                "the loss of token %d on %s was never reported".formatted(key.token(), key.node()));
           }
-          if (lives && standing.losses > 0) {
+          if (isValid && state.losses > 0) {
             throw new Violation(
                 Rule.LOSS_ONCE,
-                "the loss of token %d on %s was told, and it is alive"
-                    .formatted(belief.token(), belief.node()));
+                "the loss of token %d on %s was reported, but the grant is still valid"
+                    .formatted(key.token(), key.node()));
           }
         });
   }

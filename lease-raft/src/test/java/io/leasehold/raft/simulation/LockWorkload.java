@@ -26,7 +26,7 @@ final class LockWorkload<R> implements Workload {
   private final World world;
   private final SimulatedLock<R> lock;
   private final List<Call> calls = new ArrayList<>();
-  private boolean atRest;
+  private boolean quiesced;
 
   LockWorkload(Deployment deployment, SimulatedLock<R> lock) {
     this.deployment = deployment;
@@ -46,14 +46,14 @@ final class LockWorkload<R> implements Workload {
       this.node = node;
       this.process = node.process();
       this.request = request;
-      world.tell(() -> this + " waits for up to " + maxWait);
+      world.log(() -> this + " waits for up to " + maxWait);
       calls.add(this);
       this.response = lock.acquire(node, request, maxWait).toCompletableFuture();
       var unused = response.whenComplete(this::responded);
     }
 
     private void responded(@Nullable HeldLease lease, @Nullable Throwable failure) {
-      world.tell(() -> this + (lease == null ? " fails: " + failure : " succeeds"));
+      world.log(() -> this + (lease == null ? " fails: " + failure : " succeeds"));
       if (lease == null) {
         calls.remove(this);
         failed(Futures.unwrap(failure));
@@ -98,7 +98,7 @@ final class LockWorkload<R> implements Workload {
     void release() {
       calls.remove(this);
       if (hold != null) {
-        world.tell(() -> this + " releases");
+        world.log(() -> this + " releases");
         var unused = hold.lease().release();
       }
     }
@@ -120,16 +120,16 @@ final class LockWorkload<R> implements Workload {
   @Override
   public void start(SimulatedNode node) {
     for (int i = 0; i < CALLERS_PER_NODE; i++) {
-      think(node);
+      scheduleNextAction(node);
     }
   }
 
-  private void think(SimulatedNode node) {
+  private void scheduleNextAction(SimulatedNode node) {
     within(node.process(), deployment.plan().thinkPause().toMillis(), () -> act(node));
   }
 
   private void act(SimulatedNode node) {
-    if (atRest || node.isClosing()) {
+    if (quiesced || node.isClosing()) {
       return;
     }
     Duration limited = Duration.ofNanos(world.between(MILLI, 3_000 * MILLI));
@@ -138,7 +138,8 @@ final class LockWorkload<R> implements Workload {
     if (world.chance(0.2)) {
       within(call.process, 300, () -> call.response.cancel(false));
     }
-    var unused = call.useWithin(world.chance(0.1) ? 2_000 : 200).thenRun(() -> think(node));
+    var unused =
+        call.useWithin(world.chance(0.1) ? 2_000 : 200).thenRun(() -> scheduleNextAction(node));
   }
 
   @Override
@@ -155,7 +156,7 @@ final class LockWorkload<R> implements Workload {
 
   @Override
   public void finish() {
-    atRest = true;
+    quiesced = true;
     world.advance(SETTLING);
     awaitIdle();
     checkEveryNodeIsServed();
@@ -192,7 +193,8 @@ final class LockWorkload<R> implements Workload {
   }
 
   private void awaitIdle() {
-    world.eventually(() -> require(calls.isEmpty(), Rule.LIVENESS, "no end to " + calls));
+    world.eventually(
+        () -> require(calls.isEmpty(), Rule.LIVENESS, "calls still pending: " + calls));
     world.eventually(deployment::checkNothingIsHeld);
   }
 

@@ -19,29 +19,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Judges what is committed, entry by entry, and that all replicas make the same of it. */
+/** Checks each committed entry, and that all replicas compute the same outcome for it. */
 final class LogInvariants implements SimulatedGroup.Observer {
 
-  /** Rounding of readings of clocks. */
+  /** The tolerance for rounding in clock readings. */
   private static final long SLACK_NANOS = 1_000;
 
   private final World world;
-  private final Tenures tenures;
+  private final GrantHistory history;
   private final List<EntryOutcome> outcomes = new ArrayList<>();
-  private final Map<Place, Long> arrivals = new HashMap<>();
+  private final Map<QueueEntry, Long> arrivals = new HashMap<>();
   private final Map<Batch.Origin, BatchReply> replies = new HashMap<>();
   private long lastArrival;
   private long lastToken;
   private long leaseTimeNanos;
   private long stampedNanos;
 
-  LogInvariants(World world, Tenures tenures) {
+  LogInvariants(World world, GrantHistory history) {
     this.world = world;
-    this.tenures = tenures;
+    this.history = history;
   }
 
-  /** One wait in one queue. */
-  private record Place(String name, SessionId session, long acquisitionId) {}
+  /** Identifies one acquire in a lease's queue. */
+  private record QueueEntry(String name, SessionId session, long acquisitionId) {}
 
   @Override
   public void applied(SimulatedReplica replica, SimulatedLog.LogEntry entry, EntryOutcome outcome) {
@@ -50,7 +50,7 @@ final class LogInvariants implements SimulatedGroup.Observer {
       if (!outcome.equals(outcomes.get(position))) {
         throw new Violation(
             Rule.SAME_REPLICAS,
-            "%s makes %s of entry %d, another one made %s of it"
+            "%s computed %s for entry %d, but another replica computed %s"
                 .formatted(replica.node(), outcome, position + 1, outcomes.get(position)));
       }
       return;
@@ -83,11 +83,12 @@ final class LogInvariants implements SimulatedGroup.Observer {
           Rule.EXACTLY_ONCE, "duplicates %s caused %s".formatted(batches, outcome.events()));
     }
     for (Event event : outcome.events()) {
-      world.tell(() -> "entry %d: %s".formatted(entry.entry().index(), event));
+      world.log(() -> "entry %d: %s".formatted(entry.entry().index(), event));
       world.mark(event instanceof Event.Granted granted ? granted.token() : 1);
-      tenures.happened(event);
+      history.onEvent(event);
       if (event instanceof Event.SessionEnded ended) {
-        // Nothing is remembered of it: a late copy of its beginning makes another of that name.
+        // The store forgets the session, so a late duplicate of its first batch opens a new session
+        // with the same id.
         replies.keySet().removeIf(each -> each.session().equals(ended.holder().session()));
       }
       if (event instanceof Event.Granted granted) {
@@ -106,9 +107,11 @@ final class LogInvariants implements SimulatedGroup.Observer {
    */
   private void noteDeparture(Event event) {
     if (event instanceof Event.Granted granted) {
-      arrivals.remove(new Place(event.name(), event.holder().session(), granted.acquisitionId()));
+      arrivals.remove(
+          new QueueEntry(event.name(), event.holder().session(), granted.acquisitionId()));
     } else if (event instanceof Event.Skipped skipped) {
-      arrivals.remove(new Place(event.name(), event.holder().session(), skipped.acquisitionId()));
+      arrivals.remove(
+          new QueueEntry(event.name(), event.holder().session(), skipped.acquisitionId()));
     }
   }
 
@@ -146,10 +149,11 @@ final class LogInvariants implements SimulatedGroup.Observer {
                 session ->
                     table.state().leaseTimeNanos() - session.renewedNanos() < granted.ttlNanos())
             .isPresent();
-    boolean over = table.lease(granted.name()).filter(l -> l.token() == granted.token()).isEmpty();
-    if (!living && !over) {
+    boolean ended = table.lease(granted.name()).filter(l -> l.token() == granted.token()).isEmpty();
+    if (!living && !ended) {
       throw new Violation(
-          Rule.LIVING_HOLDER, "%s, and its session has been silent since".formatted(granted));
+          Rule.LIVING_HOLDER,
+          "%s went to a session that has not renewed within the TTL".formatted(granted));
     }
   }
 
@@ -229,12 +233,12 @@ final class LogInvariants implements SimulatedGroup.Observer {
           && replies.get(i) instanceof Reply.Queued) {
         SessionId session = batch.origin().orElseThrow().session();
         arrivals.putIfAbsent(
-            new Place(acquire.name(), session, acquire.acquisitionId()), ++lastArrival);
+            new QueueEntry(acquire.name(), session, acquire.acquisitionId()), ++lastArrival);
       }
     }
   }
 
-  /** Those who wait do so in the order in which they came, behind all who were granted. */
+  /** Checks that waiters are queued in arrival order, and arrived after the new holder. */
   private void checkQueue(Change change, List<Event> events) {
     if (!(change instanceof Change.PutLease put)) {
       return;
@@ -244,12 +248,10 @@ final class LogInvariants implements SimulatedGroup.Observer {
     for (Waiter waiter : lease.queue()) {
       long arrival =
           arrivals.getOrDefault(
-              new Place(lease.name(), waiter.holder().session(), waiter.acquisitionId()), 0L);
+              new QueueEntry(lease.name(), waiter.holder().session(), waiter.acquisitionId()), 0L);
       if (arrival <= last) {
         throw new Violation(
-            Rule.FIRST_COME,
-            "%s waits behind one who came later or was granted before it: %s"
-                .formatted(waiter, lease));
+            Rule.FIRST_COME, "%s was overtaken by a later waiter: %s".formatted(waiter, lease));
       }
       last = arrival;
     }
@@ -261,7 +263,7 @@ final class LogInvariants implements SimulatedGroup.Observer {
       if (event instanceof Event.Granted granted && granted.name().equals(name)) {
         last =
             arrivals.getOrDefault(
-                new Place(name, granted.holder().session(), granted.acquisitionId()), 0L);
+                new QueueEntry(name, granted.holder().session(), granted.acquisitionId()), 0L);
       }
     }
     return last;

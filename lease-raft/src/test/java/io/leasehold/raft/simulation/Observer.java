@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Watches all leases from one node in one of its lives. */
+/** Watches all leases from one incarnation of a node. */
 final class Observer {
 
   private final World world;
@@ -16,11 +16,11 @@ final class Observer {
   Observer(World world, SimulatedNode node) {
     this.world = world;
     this.node = node;
-    var unused = node.holder().inspector().watchAll(this::saw);
+    var unused = node.holder().inspector().watchAll(this::onEvent);
   }
 
-  private void saw(LeaseEvent event) {
-    world.tell(() -> "observer on %s sees %s".formatted(node.name(), event));
+  private void onEvent(LeaseEvent event) {
+    world.log(() -> "observer on %s sees %s".formatted(node.name(), event));
     switch (event.kind()) {
       case CURRENT -> held.put(event.name(), event.fencingToken());
       case GRANTED -> granted(event);
@@ -39,14 +39,14 @@ final class Observer {
     }
   }
 
-  /** Nothing happens any more: it has seen the last state. */
-  void checkAtRest(Tenures tenures) {
-    for (String name : tenures.leases()) {
-      Long now = tenures.current(name).map(tenure -> tenure.token).orElse(null);
+  /** Checks, once the run has settled, that the observer has seen the final state. */
+  void checkSettled(GrantHistory history) {
+    for (String name : history.leases()) {
+      Long now = history.current(name).map(period -> period.token).orElse(null);
       if (!Objects.equals(now, held.get(name))) {
         throw new Violation(
             Rule.INSPECTION,
-            "the observer on %s believes that %s has token %s, and it is %s"
+            "the observer on %s last saw %s with token %s, but the log has %s"
                 .formatted(node.name(), name, held.get(name), now));
       }
     }

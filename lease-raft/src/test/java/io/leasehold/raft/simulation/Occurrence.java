@@ -1,22 +1,22 @@
 package io.leasehold.raft.simulation;
 
-/** What has to come to pass now and then, or a run proves nothing. */
+/** Coverage events. The seeds must reach each of them, or passing runs would prove little. */
 public enum Occurrence {
   // The log
 
-  /** Somebody leads a further term. */
+  /** A leader is elected for a term after the first. */
   LEADER_CHANGED,
-  /** An election drops what was appended and not committed. */
+  /** An election discards uncommitted entries. */
   UNCOMMITTED_DROPPED,
-  /** A leader that has been deposed without knowing it appends. */
+  /** A stale leader tries to append an entry. */
   APPENDED_TO_NO_AVAIL,
-  /** An entry has a stamp of an earlier term. */
+  /** An entry has a timestamp from an earlier term. */
   STAMP_VOID,
   /** A batch is committed again. */
   BATCH_TWICE_IN_LOG,
-  /** What a leader proposed to expire is proposed again, later. */
+  /** A leader's expiry proposal is delivered again later. */
   EXPIRY_LATE,
-  /** It is proposed to expire what is not due. */
+  /** Expiry is proposed for leases and sessions that are not due. */
   EXPIRY_UNDUE,
   /** A replica gets a snapshot instead of the log. */
   SNAPSHOT_INSTALLED,
@@ -72,7 +72,7 @@ public enum Occurrence {
   /** A client connects to a member that is behind the previous one. */
   REMOTE_MEMBER_BEHIND,
 
-  // What users hear
+  // Results and notifications that users receive
 
   ACQUIRE_TRUE,
   ACQUIRE_FALSE,
@@ -92,9 +92,9 @@ public enum Occurrence {
   /** A task ends by itself. */
   TASK_ENDED,
   TASK_FAILED,
-  /** A task is told to end because its lease is lost. */
+  /** A task is cancelled because its lease is lost. */
   TASK_CANCELLED,
-  /** A task is told to end so that its lease can be given up. */
+  /** A task is cancelled so that its lease can be released. */
   TASK_STOPPED,
   /** A task may take several TTLs to stop, while its lease is held. */
   TASK_SLOW_TO_STOP,

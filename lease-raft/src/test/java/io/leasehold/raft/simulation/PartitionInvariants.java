@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Checks the tasks of a group of workers: safety at every step, and the assignment at rest. */
+/**
+ * Checks the tasks of a group of workers: safety at every step, and the assignment once the run has
+ * settled.
+ */
 final class PartitionInvariants {
 
   private record Run(SimulatedWorker worker, int partition, SimulatedTask task) {}
@@ -51,8 +54,8 @@ final class PartitionInvariants {
   void check() {
     running.removeIf(run -> !run.task.isRunning());
     for (Run run : running) {
-      run.task.compareWith(deployment.tenures());
-      if (run.task.mayAct() && !run.task.isGrantedIn(deployment.tenures())) {
+      run.task.compareWith(deployment.history());
+      if (run.task.mayAct() && !run.task.isGrantedIn(deployment.history())) {
         throw new Violation(Rule.ONE_TASK, run.task + " may act after its grant has ended");
       }
     }
@@ -71,7 +74,7 @@ final class PartitionInvariants {
   }
 
   /** Checks that the group has converged on these workers. */
-  void checkAtRest(List<SimulatedWorker> workers) {
+  void checkSettled(List<SimulatedWorker> workers) {
     for (Run run : running) {
       if (!workers.contains(run.worker) || run.task.isCancelled() || !run.task.mayAct()) {
         throw new Violation(Rule.LIVENESS, run.task + " should have stopped");
@@ -100,7 +103,7 @@ final class PartitionInvariants {
   }
 
   private void checkStore(int workers) {
-    List<String> held = deployment.tenures().held();
+    List<String> held = deployment.history().held();
     if (held.size() != workers + running.size()) {
       throw new Violation(
           Rule.NO_ORPHAN,

@@ -25,7 +25,7 @@ final class PartitionWorkload implements Workload {
   private final boolean uniform;
   private final PartitionInvariants invariants;
   private final List<SimulatedWorker> workers = new ArrayList<>();
-  private boolean atRest;
+  private boolean quiesced;
 
   PartitionWorkload(Deployment deployment) {
     this.deployment = deployment;
@@ -38,16 +38,16 @@ final class PartitionWorkload implements Workload {
   @Override
   public void start(SimulatedNode node) {
     join(node);
-    think(node);
+    scheduleNextAction(node);
   }
 
-  private void think(SimulatedNode node) {
+  private void scheduleNextAction(SimulatedNode node) {
     SimulatedProcess process = node.process();
     world.after(world.between(0, THINK_NANOS_MAX), () -> process.run(() -> act(node)));
   }
 
   private void act(SimulatedNode node) {
-    if (atRest || node.isClosing()) {
+    if (quiesced || node.isClosing()) {
       return;
     }
     Optional<SimulatedWorker> member = memberOn(node);
@@ -58,13 +58,13 @@ final class PartitionWorkload implements Workload {
       world.count(Occurrence.RECIPE_WORKER_LEFT);
       leave(member.get());
     }
-    think(node);
+    scheduleNextAction(node);
   }
 
   private SimulatedWorker join(SimulatedNode node) {
     SimulatedWorker worker =
         new SimulatedWorker(deployment, node, options(), it -> context -> run(it, context));
-    world.tell(() -> worker + " joins");
+    world.log(() -> worker + " joins");
     workers.add(worker);
     return worker;
   }
@@ -73,7 +73,7 @@ final class PartitionWorkload implements Workload {
     if (uniform) {
       return new Options(count, count, 0);
     }
-    boolean misconfigured = !atRest && world.chance(0.1);
+    boolean misconfigured = !quiesced && world.chance(0.1);
     if (misconfigured) {
       world.count(Occurrence.RECIPE_COUNT_DIFFERED);
     }
@@ -84,7 +84,7 @@ final class PartitionWorkload implements Workload {
   }
 
   private void leave(SimulatedWorker worker) {
-    world.tell(() -> worker + " leaves");
+    world.log(() -> worker + " leaves");
     worker.leave();
   }
 
@@ -93,7 +93,7 @@ final class PartitionWorkload implements Workload {
         new SimulatedTask(
             world, worker.node, SimulatedWorker.leaseOf(context.partition()), context);
     invariants.started(worker, context.partition(), task);
-    return task.start(atRest);
+    return task.start(quiesced);
   }
 
   private List<SimulatedWorker> members() {
@@ -111,7 +111,7 @@ final class PartitionWorkload implements Workload {
 
   @Override
   public void finish() {
-    atRest = true;
+    quiesced = true;
     members().stream().filter(worker -> worker.options.count() != count).forEach(this::leave);
     for (SimulatedNode node : deployment.nodes()) {
       if (memberOn(node).isEmpty() && !node.isClosing()) {
@@ -148,7 +148,7 @@ final class PartitionWorkload implements Workload {
       throw new Violation(
           Rule.MINIMAL_MOVES, "%s: %d moves instead of %d".formatted(cause, moves, minimum));
     }
-    invariants.checkAtRest(members());
+    invariants.checkSettled(members());
   }
 
   private void awaitConvergence() {
@@ -159,7 +159,7 @@ final class PartitionWorkload implements Workload {
               throw new Violation(Rule.LIVENESS, worker + " does not finish its shutdown");
             }
           }
-          invariants.checkAtRest(members());
+          invariants.checkSettled(members());
         });
   }
 }

@@ -1,32 +1,32 @@
 package io.leasehold.raft.simulation;
 
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.store.codec.EntryCodec;
 import io.leasehold.store.core.Limits;
 import java.time.Duration;
 import java.util.SplittableRandom;
 
 /**
- * What a run is made of; all of it follows from the seed.
+ * The parameters of a run, all derived from the seed.
  *
- * @param weather how the network behaves until the last fault
- * @param behaviour how members behave until the last fault
- * @param nodes how many nodes, each with a replica and a holder's side
- * @param leases how many leases are contended for
- * @param usersPerNode how many users of each node contend for them
+ * @param networkConditions how the network behaves during the fault phase
+ * @param behaviour how members behave during the fault phase
+ * @param nodes the number of members, each with a replica and a lease client
+ * @param leases the number of contended leases
+ * @param usersPerNode the number of contending users on each node
  * @param sharedOwners whether users of different nodes have the same owner names
- * @param ttlMin the shortest time to live
- * @param ttlMax the longest time to live
- * @param clockSpread how far rates of clocks are off, at most {@link #DRIFT_MAX}
- * @param extremeClocks whether clocks go as fast or as slowly as they may, and not between
- * @param bootClock whether nodes go by a clock that counts suspends, and not by a watch for them
+ * @param ttlMin the shortest TTL
+ * @param ttlMax the longest TTL
+ * @param clockSpread the largest clock drift, at most {@link #DRIFT_MAX}
+ * @param extremeClocks whether every clock runs at the fastest or the slowest permitted rate
+ * @param bootClock whether nodes use a clock that counts suspends, instead of a suspend detector
  * @param faultPause the mean time between two faults
  * @param thinkPause the longest time between two calls of a user
- * @param storm how long there are faults
+ * @param faultPhase how long faults are injected
  */
 record Plan(
     long seed,
-    SimulatedNetwork.Weather weather,
+    SimulatedNetwork.Conditions networkConditions,
     SimulatedGroup.Behaviour behaviour,
     int nodes,
     int leases,
@@ -39,18 +39,15 @@ record Plan(
     boolean bootClock,
     Duration faultPause,
     Duration thinkPause,
-    Duration storm) {
+    Duration faultPhase) {
 
-  /**
-   * How far a clock's rate may be off: a margin of a fifth covers this much (correctness.md,
-   * theorem 1).
-   */
+  /** The largest clock drift that a margin of 0.2 covers (correctness.md, theorem 1). */
   static final double DRIFT_MAX = 0.111;
 
-  /** Short timeouts, so that they are met often. */
-  static final HolderSide.Patience PATIENCE =
-      new HolderSide.Patience(
-          HolderSide.MARGIN, Duration.ofSeconds(2), Duration.ofSeconds(6), Duration.ofSeconds(1));
+  /** Short timeouts, so that they expire often. */
+  static final ClientDriver.Options CLIENT_OPTIONS =
+      new ClientDriver.Options(
+          ClientDriver.MARGIN, Duration.ofSeconds(2), Duration.ofSeconds(6), Duration.ofSeconds(1));
 
   /** Seeds from this one on have small message limits, and sessions that exceed them. */
   static final long FIRST_LARGE_SEED = 1_000_000_001;
@@ -66,7 +63,7 @@ record Plan(
     Duration ttlMin = millis(random, 500, 1_500);
     return new Plan(
         seed,
-        weather(random),
+        networkConditions(random),
         behaviour(random),
         random.nextInt(5) == 0 && !large ? 5 : 3,
         large ? random.nextInt(8, 40) : random.nextInt(1, 4),
@@ -105,12 +102,12 @@ record Plan(
     return hasLargeSessions() ? new Limits(2_000, 1_000, 1_000, 1_000, 1) : Limits.DEFAULT;
   }
 
-  HolderSide.Patience patience() {
-    return hasLargeSessions() ? PATIENCE.withBatchSize(SMALL_BATCH) : PATIENCE;
+  ClientDriver.Options clientOptions() {
+    return hasLargeSessions() ? CLIENT_OPTIONS.withBatchSize(SMALL_BATCH) : CLIENT_OPTIONS;
   }
 
-  private static SimulatedNetwork.Weather weather(SplittableRandom random) {
-    return new SimulatedNetwork.Weather(
+  private static SimulatedNetwork.Conditions networkConditions(SplittableRandom random) {
+    return new SimulatedNetwork.Conditions(
         random.nextLong(100_000, 1_000_000),
         random.nextLong(1_000_000, 50_000_000),
         oneOf(random, 0, 0, 0.01, 0.1),

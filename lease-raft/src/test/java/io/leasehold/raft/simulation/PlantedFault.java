@@ -7,11 +7,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Mistakes that this design could have been built with, each as one or two lines of the real code
- * written otherwise. Most were made by others before (cases.md), some are those that the model
- * checker was shown.
+ * Plausible bugs, each a small patch to the real code. Most have occurred in other systems
+ * (cases.md), and some are also planted in the model checker's model.
  */
-@SuppressWarnings("ImmutableEnumChecker") // both collections are copies that nobody can change
+@SuppressWarnings("ImmutableEnumChecker") // both collections are unmodifiable copies
 enum PlantedFault {
   MARGIN_REMOVED(
       EnumSet.of(Rule.EXCLUSION),
@@ -239,54 +238,57 @@ enum PlantedFault {
           "() -> table.state().leaseTimeNanos(),",
           "() -> group.wallSeconds(node) * 1_000_000_000L,"));
 
-  private final Set<Rule> breaks;
+  private final Set<Rule> expectedRules;
   private final List<Patch> patches;
 
-  PlantedFault(Set<Rule> breaks, Patch... patches) {
-    this.breaks = Set.copyOf(breaks);
+  PlantedFault(Set<Rule> expectedRules, Patch... patches) {
+    this.expectedRules = Set.copyOf(expectedRules);
     this.patches = List.of(patches);
   }
 
   /**
-   * Some code written otherwise.
+   * A text replacement in a source file.
    *
-   * @param source the file it is in
-   * @param is what is there, exactly once
-   * @param becomes what takes its place
+   * @param original must occur exactly once in the file
    */
-  record Patch(Path source, String is, String becomes) {}
+  record Patch(Path source, String original, String replacement) {}
 
-  /** Which rules it breaks. */
-  Set<Rule> breaks() {
-    return breaks;
+  /** Returns the rules that may detect this fault. */
+  Set<Rule> expectedRules() {
+    return expectedRules;
   }
 
   List<Patch> patches() {
     return patches;
   }
 
-  private static Patch client(String type, String is, String becomes) {
-    return patch("src/main/java/io/leasehold/raft/internal", type, is, becomes);
+  private static Patch client(String type, String original, String replacement) {
+    return patch("src/main/java/io/leasehold/raft/internal", type, original, replacement);
   }
 
-  private static Patch core(String type, String is, String becomes) {
-    return patch("../raft-store/src/main/java/io/leasehold/store/core", type, is, becomes);
-  }
-
-  private static Patch leader(String type, String is, String becomes) {
-    return patch("../raft-store/src/main/java/io/leasehold/store/ratis", type, is, becomes);
-  }
-
-  private static Patch table(String is, String becomes) {
+  private static Patch core(String type, String original, String replacement) {
     return patch(
-        "../raft-store/src/test/java/io/leasehold/store/core", "MapLeaseTable", is, becomes);
+        "../raft-store/src/main/java/io/leasehold/store/core", type, original, replacement);
   }
 
-  private static Patch world(String type, String is, String becomes) {
-    return patch("src/test/java/io/leasehold/raft/simulation", type, is, becomes);
+  private static Patch leader(String type, String original, String replacement) {
+    return patch(
+        "../raft-store/src/main/java/io/leasehold/store/ratis", type, original, replacement);
   }
 
-  private static Patch patch(String folder, String type, String is, String becomes) {
-    return new Patch(Path.of(folder, type + ".java"), is, becomes);
+  private static Patch table(String original, String replacement) {
+    return patch(
+        "../raft-store/src/test/java/io/leasehold/store/core",
+        "MapLeaseTable",
+        original,
+        replacement);
+  }
+
+  private static Patch world(String type, String original, String replacement) {
+    return patch("src/test/java/io/leasehold/raft/simulation", type, original, replacement);
+  }
+
+  private static Patch patch(String directory, String type, String original, String replacement) {
+    return new Patch(Path.of(directory, type + ".java"), original, replacement);
   }
 }

@@ -16,13 +16,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The simulation sees every fault that is planted into the real code, and sees it by the rule that
- * it breaks. What was seen, and after how long, is in {@code target/planted-faults.txt}.
+ * The simulation detects every planted fault, through a rule that the fault is expected to violate.
+ * {@code target/planted-faults.txt} lists each violation and the number of steps needed to find it.
  *
- * <p>Not here, as they do no harm: a second grant to the same holder with the token it had (the
- * model's SAMETOKEN), for a session has one batch under way and they are numbered, so the release
- * of the first has come before; and a digest of holds that nobody compares, which is a second line
- * of defence behind the news.
+ * <p>Two faults are omitted because they are harmless here. One is reusing a token for a second
+ * grant to the same holder (the model's SAME_TOKEN): a session numbers its batches and has only one
+ * in flight, so the first grant's release is applied earlier. The other is not comparing the digest
+ * of held leases, which is only a second line of defence behind session events.
  */
 final class PlantedFaultsTest {
 
@@ -49,28 +49,28 @@ final class PlantedFaultsTest {
 
   private static final Path TABLE = Path.of("target", "planted-faults.txt");
 
-  private static final Map<PlantedFault, Sighting> SIGHTINGS = new EnumMap<>(PlantedFault.class);
+  private static final Map<PlantedFault, Detection> DETECTIONS = new EnumMap<>(PlantedFault.class);
 
-  /** How a fault came to be seen. */
-  private record Sighting(long seed, long steps, Finding finding) {}
+  /** The seed that detected a fault, and the total number of steps until then. */
+  private record Detection(long seed, long steps, Finding finding) {}
 
   @BeforeAll
-  static void lookForAllOfThem() {
-    Complaints.listen().close(); // or the threads below would meet a logger in the making
+  static void searchForAllFaults() {
+    LoggedErrors.listen().close(); // initializes logging before the parallel runs
     Arrays.stream(PlantedFault.values())
         .parallel()
         .forEach(
             fault ->
-                lookFor(fault)
+                search(fault)
                     .ifPresent(
-                        sighting -> {
-                          synchronized (SIGHTINGS) {
-                            SIGHTINGS.put(fault, sighting);
+                        detection -> {
+                          synchronized (DETECTIONS) {
+                            DETECTIONS.put(fault, detection);
                           }
                         }));
   }
 
-  private static Optional<Sighting> lookFor(PlantedFault fault) {
+  private static Optional<Detection> search(PlantedFault fault) {
     FaultyBuild build = FaultyBuild.with(fault.name(), fault.patches());
     long steps = 0;
     long first =
@@ -81,7 +81,7 @@ final class PlantedFaultsTest {
       FaultyBuild.Run run = build.run(seed);
       steps += run.steps();
       if (run.finding().isPresent()) {
-        return Optional.of(new Sighting(seed, steps, run.finding().get()));
+        return Optional.of(new Detection(seed, steps, run.finding().get()));
       }
     }
     return Optional.empty();
@@ -89,12 +89,12 @@ final class PlantedFaultsTest {
 
   @ParameterizedTest
   @EnumSource
-  void faultIsSeenByTheRuleThatItBreaks(PlantedFault fault) {
-    Optional<Violation.Rule> seenBy =
-        Optional.ofNullable(SIGHTINGS.get(fault)).map(sighting -> sighting.finding().rule());
+  void plantedFaultViolatesAnExpectedRule(PlantedFault fault) {
+    Optional<Violation.Rule> detectedBy =
+        Optional.ofNullable(DETECTIONS.get(fault)).map(detection -> detection.finding().rule());
 
-    assertThat(seenBy).as("seen within %d seeds by", SEEDS_MAX).isPresent();
-    assertThat(seenBy.orElseThrow()).isIn(fault.breaks());
+    assertThat(detectedBy).as("rule violated within %d seeds", SEEDS_MAX).isPresent();
+    assertThat(detectedBy.orElseThrow()).isIn(fault.expectedRules());
   }
 
   @AfterAll
@@ -103,16 +103,16 @@ final class PlantedFaultsTest {
         new StringBuilder(
             "%-40s %-14s %5s %10s  %s%n"
                 .formatted("planted fault", "rule", "seed", "steps", "what was seen"));
-    SIGHTINGS.forEach(
-        (fault, sighting) ->
+    DETECTIONS.forEach(
+        (fault, detection) ->
             table.append(
                 "%-40s %-14s %5d %10d  %s%n"
                     .formatted(
                         fault,
-                        sighting.finding().rule(),
-                        sighting.seed(),
-                        sighting.steps(),
-                        sighting.finding().message().lines().findFirst().orElse(""))));
+                        detection.finding().rule(),
+                        detection.seed(),
+                        detection.steps(),
+                        detection.finding().message().lines().findFirst().orElse(""))));
     Files.writeString(TABLE, table);
     System.out.print(table);
   }

@@ -1,6 +1,6 @@
 package io.leasehold.raft.simulation;
 
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.raft.simulation.LockTraffic.Sample;
 import io.leasehold.raft.simulation.Violation.Rule;
 import io.leasehold.store.core.SessionId;
@@ -53,7 +53,7 @@ final class ProgressSimulation implements AutoCloseable {
   private final LockTraffic traffic;
   private final boolean instancePerCall;
   private final Map<String, SimulatedProcess> processes = new HashMap<>();
-  private final Complaints complaints = Complaints.listen();
+  private final LoggedErrors loggedErrors = LoggedErrors.listen();
   private final int callsPerSecond;
   private final Duration hold;
   private long orphansExpireNanos;
@@ -66,9 +66,9 @@ final class ProgressSimulation implements AutoCloseable {
     this.hold = hold;
     instancePerCall = seed % 2 == 0;
     world = new World(seed, 50_000_000);
-    world.afterEachStep(complaints::check);
+    world.afterEachStep(loggedErrors::check);
     SimulatedNetwork network = new SimulatedNetwork(world);
-    network.setWeather(new SimulatedNetwork.Weather(2_000_000, 3_000_000, 0, 0, 0, 0));
+    network.setConditions(new SimulatedNetwork.Conditions(2_000_000, 3_000_000, 0, 0, 0, 0));
     group = new SimulatedGroup(world, network, MEMBERS);
     group.setElectionTimeout(Duration.ofMillis(500));
     traffic = new LockTraffic(world);
@@ -167,7 +167,7 @@ final class ProgressSimulation implements AutoCloseable {
         world.advance(time);
       }
       case ELECTION -> {
-        group.electSomebody();
+        group.electRandomMember();
         world.advance(upToSeconds(1));
       }
       case MEMBER_PARTITION -> partition(anyMember());
@@ -177,7 +177,7 @@ final class ProgressSimulation implements AutoCloseable {
     }
   }
 
-  /** Prefers the leader. */
+  /** Returns a random member, with a bias towards the leader. */
   private String anyMember() {
     return group.leader().filter(leader -> world.chance(0.5)).orElse(world.anyOf(MEMBERS));
   }
@@ -188,7 +188,7 @@ final class ProgressSimulation implements AutoCloseable {
       group.network().cut(other, node);
     }
     world.advance(upToSeconds(12));
-    group.network().mendAll();
+    group.network().healAll();
   }
 
   private void crash(String node) {
@@ -213,14 +213,14 @@ final class ProgressSimulation implements AutoCloseable {
     SimulatedLeases leases =
         new SimulatedLeases(
             MEMBERS.contains(node)
-                ? new HolderSide(
+                ? new ClientDriver(
                     new SimulatedStore(group, group.start(process)),
                     process,
                     process,
                     process,
                     () -> new SessionId(world.random().nextLong(), world.random().nextLong()),
-                    HolderSide.Patience.USUAL)
-                : SimulatedDialer.startClient(group, process, HolderSide.Patience.USUAL));
+                    ClientDriver.Options.DEFAULT)
+                : SimulatedDialer.startClient(group, process, ClientDriver.Options.DEFAULT));
     traffic.add(
         process,
         instancePerCall
@@ -230,6 +230,6 @@ final class ProgressSimulation implements AutoCloseable {
 
   @Override
   public void close() {
-    complaints.close();
+    loggedErrors.close();
   }
 }

@@ -170,8 +170,8 @@ enum RecipeFault {
     return new BySimulation(recipe, firstSeed, Set.of(rules));
   }
 
-  private static Patch patch(String type, String is, String becomes) {
+  private static Patch patch(String type, String original, String replacement) {
     return new Patch(
-        Path.of("../lease-api/src/main/java/io/leasehold", type + ".java"), is, becomes);
+        Path.of("../lease-api/src/main/java/io/leasehold", type + ".java"), original, replacement);
   }
 }

@@ -24,7 +24,7 @@ final class RecipeFaultSimulationTest {
 
   @BeforeAll
   static void initializeLogging() {
-    Complaints.listen().close(); // before the concurrent runs
+    LoggedErrors.listen().close(); // before the concurrent runs
   }
 
   @ParameterizedTest

@@ -25,10 +25,10 @@ public record RecipeRules(Scene scene) implements PartitionRules, LockRecipeRule
 
   /** Runs a rule on a simulated cluster. Its failure is the cause of the exception. */
   public static void run(int number) throws ReflectiveOperationException {
-    try (Complaints complaints = Complaints.listen();
+    try (LoggedErrors loggedErrors = LoggedErrors.listen();
         SimulatedCluster cluster = new SimulatedCluster()) {
       byNumber().get(number).invoke(new RecipeRules(new Scene(cluster)));
-      complaints.check();
+      loggedErrors.check();
     }
   }
 }

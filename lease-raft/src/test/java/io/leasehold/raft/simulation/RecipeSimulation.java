@@ -54,22 +54,22 @@ public final class RecipeSimulation implements SimulatedNode.NodeWatcher {
     try {
       simulation.run();
     } catch (Violation violation) {
-      simulation.world.tell(violation::toString);
+      simulation.world.log(violation::toString);
     }
     return simulation.world.trace();
   }
 
   private Simulation.Result run() {
-    try (Complaints complaints = Complaints.listen()) {
+    try (LoggedErrors loggedErrors = LoggedErrors.listen()) {
       world.afterEachStep(deployment.holders()::check);
       world.afterEachStep(workload::check);
-      world.afterEachStep(complaints::check);
+      world.afterEachStep(loggedErrors::check);
       deployment.nodes().forEach(workload::start);
       deployment.faults().begin();
       revokeLater();
-      world.advance(deployment.plan().storm());
+      world.advance(deployment.plan().faultPhase());
       faultsEnded = true;
-      deployment.faults().mendAll();
+      deployment.faults().healAll();
       workload.finish();
       world.eventually(deployment::checkNothingIsHeld);
     } catch (Violation violation) {
@@ -80,7 +80,7 @@ public final class RecipeSimulation implements SimulatedNode.NodeWatcher {
           .in(deployment.plan(), recipe);
     }
     return new Simulation.Result(
-        world.steps(), deployment.tenures().count(), world.fingerprint(), world.occurrences());
+        world.steps(), deployment.history().count(), world.fingerprint(), world.occurrences());
   }
 
   private void revokeLater() {
@@ -95,12 +95,12 @@ public final class RecipeSimulation implements SimulatedNode.NodeWatcher {
   }
 
   private void revokeAnyLease() {
-    Tenures tenures = deployment.tenures();
-    List<String> held = tenures.held();
+    GrantHistory history = deployment.history();
+    List<String> held = history.held();
     SimulatedNode node = world.anyOf(deployment.nodes());
     if (!held.isEmpty() && node.process().isRunning()) {
       String lease = world.anyOf(held);
-      long token = tenures.current(lease).orElseThrow().token;
+      long token = history.current(lease).orElseThrow().token;
       var unused = node.holder().inspector().revoke(lease, token, "simulated");
     }
   }

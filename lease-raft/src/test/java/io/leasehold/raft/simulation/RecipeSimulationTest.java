@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * No recipe breaks a rule, on members or on remote clients, and each meets the faults that matter
- * to it. {@link SimulationMain} runs more seeds.
+ * No recipe violates a rule, on members or on remote clients, and the seeds cover the faults that
+ * are relevant to each. {@link SimulationMain} runs more seeds.
  */
 final class RecipeSimulationTest {
 
@@ -22,7 +22,7 @@ final class RecipeSimulationTest {
 
   @BeforeAll
   static void initializeLogging() {
-    Complaints.listen().close(); // before the parallel runs
+    LoggedErrors.listen().close(); // before the parallel runs
   }
 
   @ParameterizedTest

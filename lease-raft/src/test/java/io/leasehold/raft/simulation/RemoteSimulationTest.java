@@ -16,7 +16,7 @@ final class RemoteSimulationTest {
 
   @Test
   void noSeedBreaksARuleAndEveryPathIsTaken() {
-    Complaints.listen().close(); // initializes logging before the parallel runs
+    LoggedErrors.listen().close(); // initializes logging before the parallel runs
     Set<Occurrence> seen =
         LongStream.range(0, Long.getLong("seeds", 30))
             .parallel()

@@ -2,7 +2,7 @@ package io.leasehold.raft.simulation;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.store.codec.BatchCodec;
 import io.leasehold.store.codec.CombinedCodec;
 import io.leasehold.store.codec.EntryCodec;
@@ -41,14 +41,14 @@ final class SessionScale {
   private SessionScale(int members) {
     List<String> names = IntStream.rangeClosed(1, members).mapToObj(i -> "n" + i).toList();
     group = new SimulatedGroup(world, new SimulatedNetwork(world), names);
-    group.observe(new LogInvariants(world, new Tenures(world)));
+    group.observe(new LogInvariants(world, new GrantHistory(world)));
     names.forEach(name -> group.start(process(name)));
   }
 
   static Result run(int clients, int members) {
-    try (Complaints complaints = Complaints.listen()) {
+    try (LoggedErrors loggedErrors = LoggedErrors.listen()) {
       Result result = new SessionScale(members).measure(clients);
-      complaints.check();
+      loggedErrors.check();
       return result;
     }
   }
@@ -70,8 +70,8 @@ final class SessionScale {
   }
 
   private void startClient(String name) {
-    HolderSide client =
-        SimulatedDialer.startClient(group, process(name), HolderSide.Patience.USUAL);
+    ClientDriver client =
+        SimulatedDialer.startClient(group, process(name), ClientDriver.Options.DEFAULT);
     for (int i = 0; i < LEASES_PER_CLIENT; i++) {
       Lease lease = client.lease(LeaseSettings.of(name + "/" + i, name, TTL));
       var unusedHandler = lease.onLost(lost -> losses++);

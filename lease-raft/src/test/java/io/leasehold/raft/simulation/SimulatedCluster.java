@@ -7,7 +7,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.concurrent.BeforeClose;
 import io.leasehold.contract.ContractCluster;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Three nodes in a quiet world, as the subject of the contract. */
+/** Three simulated nodes without random faults, for the contract tests. */
 public final class SimulatedCluster implements ContractCluster {
 
   private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -40,7 +40,7 @@ public final class SimulatedCluster implements ContractCluster {
   }
 
   private Provider start(String name) {
-    // Far apart, so that nothing may compare what two nodes' clocks show.
+    // The offsets are far apart, to expose code that compares the clocks of two nodes.
     long offsetNanos = NODES.indexOf(name) * 1_000_000_000_000L - 500_000_000_000L;
     SimulatedProcess process = new SimulatedProcess(world, name, offsetNanos, 1, 0);
     Provider provider = new Provider(process, group.start(process));
@@ -48,12 +48,11 @@ public final class SimulatedCluster implements ContractCluster {
     return provider;
   }
 
-  /** Makes a node the leader; it, too, begins with what is committed. */
+  /** Makes a node the leader. Its log keeps all committed entries. */
   void elect(String node) {
     group.elect(node);
   }
 
-  /** How many entries the log has. */
   long logSize() {
     return group.log().size();
   }
@@ -115,7 +114,7 @@ public final class SimulatedCluster implements ContractCluster {
 
   @Override
   public void reconnect(String node) {
-    network.mendAll();
+    network.healAll();
   }
 
   @Override
@@ -142,26 +141,26 @@ public final class SimulatedCluster implements ContractCluster {
     NODES.forEach(node -> process(node).kill());
   }
 
-  /** A node's provider; closing it ends the process, as far as the others can see. */
+  /** A node's provider. Closing it also terminates the simulated process. */
   private final class Provider implements LeaseProvider {
     private final SimulatedProcess process;
-    private final HolderSide holder;
+    private final ClientDriver holder;
     private final BeforeClose beforeClose = new BeforeClose();
     private @Nullable CompletableFuture<Boolean> closed;
 
     Provider(SimulatedProcess process, SimulatedReplica replica) {
       this.process = process;
       this.holder =
-          new HolderSide(
+          new ClientDriver(
               new SimulatedStore(group, replica),
               process,
               process,
               this::callback,
               () -> new SessionId(world.random().nextLong(), world.random().nextLong()),
-              HolderSide.Patience.USUAL);
+              ClientDriver.Options.DEFAULT);
     }
 
-    /** Once the provider is closed there is no executor of its own any more. */
+    /** Runs the callback inline after the close, when the provider no longer has an executor. */
     private void callback(Runnable callback) {
       if (closed != null && closed.isDone()) {
         callback.run();

@@ -1,6 +1,6 @@
 package io.leasehold.raft.simulation;
 
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.raft.internal.remote.Address;
 import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.raft.internal.remote.RemoteSettings;
@@ -37,13 +37,17 @@ final class SimulatedDialer implements Network {
   }
 
   /** Starts the production remote client in a process, with all members as seeds. */
-  static HolderSide startClient(
-      SimulatedGroup group, SimulatedProcess process, HolderSide.Patience patience) {
-    return startClient(group, process, patience, new Routes(group, Routes.Seed.DIRECT, true, 0));
+  static ClientDriver startClient(
+      SimulatedGroup group, SimulatedProcess process, ClientDriver.Options clientOptions) {
+    return startClient(
+        group, process, clientOptions, new Routes(group, Routes.Seed.DIRECT, true, 0));
   }
 
-  static HolderSide startClient(
-      SimulatedGroup group, SimulatedProcess process, HolderSide.Patience patience, Routes routes) {
+  static ClientDriver startClient(
+      SimulatedGroup group,
+      SimulatedProcess process,
+      ClientDriver.Options clientOptions,
+      Routes routes) {
     ClientRuntime runtime =
         new ClientRuntime(
             process,
@@ -63,10 +67,14 @@ final class SimulatedDialer implements Network {
                 process.node(),
                 routes.seeds(),
                 routes.discovery,
-                patience.requestTimeout()),
+                clientOptions.requestTimeout()),
             group.world().random().split());
-    return new HolderSide(
-        transport, runtime, transport::newSessionId, patience, new WatchRestarts(group.world()));
+    return new ClientDriver(
+        transport,
+        runtime,
+        transport::newSessionId,
+        clientOptions,
+        new WatchRestarts(group.world()));
   }
 
   static Address address(String member) {

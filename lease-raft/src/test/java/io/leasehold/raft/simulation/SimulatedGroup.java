@@ -21,13 +21,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The members, their disks and who leads them. It sees everything, so that elections are simple: a
- * leader that cannot reach a majority is followed by some member that can. Confined to the world's
- * thread.
+ * The members, their disks and leader election. Elections use global knowledge for simplicity: a
+ * leader that cannot reach a quorum is replaced by a random member that can. Confined to the
+ * simulation's thread.
  */
 public final class SimulatedGroup {
 
-  private static final long LOOK_NANOS = 50_000_000L;
+  private static final long LEADER_CHECK_NANOS = 50_000_000L;
   private static final long FORWARD_NANOS_MAX = 4_000_000_000L;
   private static final long ELECTION_NANOS_MIN = 150_000_000L;
 
@@ -47,11 +47,9 @@ public final class SimulatedGroup {
   private Behaviour behaviour = Behaviour.PROMPT;
   private long leaderlessSinceNanos = Long.MIN_VALUE;
   private long electionNanosMin = ELECTION_NANOS_MIN;
-  private long patienceNanos = ELECTION_NANOS_MIN;
+  private long electionTimeoutNanos = ELECTION_NANOS_MIN;
 
-  /**
-   * @param members the names of the nodes
-   */
+  /** Creates a group of the named members, with the default limits and the newest entry format. */
   public SimulatedGroup(World world, SimulatedNetwork network, List<String> members) {
     this(world, network, members, Limits.DEFAULT, EntryCodec.FORMAT);
   }
@@ -69,10 +67,10 @@ public final class SimulatedGroup {
     this.network = network;
     this.members = List.copyOf(members);
     this.addresses = members.stream().map(member -> Member.at(member, member + ":1")).toList();
-    world.after(0, this::look);
+    world.after(0, this::checkLeader);
   }
 
-  /** Is told of each entry each time a replica applies it. */
+  /** Is notified whenever a replica applies an entry. */
   interface Observer {
     void applied(SimulatedReplica replica, SimulatedLog.LogEntry entry, EntryOutcome outcome);
   }
@@ -82,10 +80,9 @@ public final class SimulatedGroup {
    *
    * @param roundTripNanosMin shortest time from append to commit
    * @param roundTripNanosMax longest time from append to commit
-   * @param appendNanosMax longest time from stamp to append
-   * @param snapshotChance how often a member that is behind gets a snapshot instead of the log
-   * @param forwardChance how often what a member proposes to expire reaches the leader's log later,
-   *     too
+   * @param appendNanosMax longest time from timestamp to append
+   * @param snapshotChance the probability that a lagging member gets a snapshot instead of the log
+   * @param forwardChance the probability that an expiry proposal is sent to the leader again later
    */
   record Behaviour(
       long roundTripNanosMin,
@@ -152,7 +149,7 @@ public final class SimulatedGroup {
         node, unused -> new SimulatedPort(new SimulatedStore(this, replica(node)), replica(node)));
   }
 
-  /** Starts a member, with what its disk has kept. */
+  /** Starts a member from its persisted state. */
   SimulatedReplica start(SimulatedProcess process) {
     MapLeaseTable durable = disks.computeIfAbsent(process.node(), node -> new MapLeaseTable());
     SimulatedReplica replica = new SimulatedReplica(this, process, durable.copy());
@@ -161,29 +158,28 @@ public final class SimulatedGroup {
     if (replica.applied() > 0) {
       world.count(Occurrence.STARTED_FROM_SNAPSHOT);
     }
-    log.abdicate(process.node());
+    log.clearLeader(process.node());
     return replica;
   }
 
-  /** Sets a member's wall clock to some other day of the last years. */
+  /** Sets a member's wall clock to a random time within a range of three years. */
   void stepWallClock(String node) {
     world.count(Occurrence.WALL_CLOCK_STEPPED);
     wallSeconds.put(node, world.random().nextLong(1_600_000_000L, 1_700_000_000L));
   }
 
-  /** Returns what a member's wall clock shows. */
   long wallSeconds(String node) {
     return wallSeconds.getOrDefault(node, 1_650_000_000L);
   }
 
-  /** What a member has applied so far gets onto its disk. */
+  /** Persists a member's applied state. */
   void save(String node) {
     if (members.contains(node)) {
       disks.put(node, replica(node).table().copy());
     }
   }
 
-  /** Sends something to every other member. */
+  /** Sends a message to every other member. */
   void toOthers(String node, Consumer<SimulatedReplica> message) {
     for (String other : members) {
       if (!other.equals(node)) {
@@ -192,7 +188,7 @@ public final class SimulatedGroup {
     }
   }
 
-  /** Has a member do something in its process as it is now. */
+  /** Runs work in a member's current process. */
   void inProcess(String node, Consumer<SimulatedReplica> work) {
     SimulatedReplica replica = replicas.get(node);
     if (replica != null) {
@@ -200,7 +196,7 @@ public final class SimulatedGroup {
     }
   }
 
-  /** Whether a node's messages reach a majority, and theirs it. */
+  /** Returns whether a node is running and can exchange messages with a quorum. */
   boolean hasMajority(String node) {
     long reached =
         members.stream()
@@ -226,7 +222,7 @@ public final class SimulatedGroup {
     return world.chance(behaviour.snapshotChance());
   }
 
-  /** What a member proposes to expire may get to the next leader, late. */
+  /** Randomly delivers an expiry proposal again later, possibly to the next leader. */
   void mayForward(String from, Batch expiry) {
     if (world.chance(behaviour.forwardChance())) {
       world.after(world.between(0, FORWARD_NANOS_MAX), () -> forward(from, expiry));
@@ -246,7 +242,7 @@ public final class SimulatedGroup {
                             to, leader -> leader.receive(List.of(expiry), (reply, e) -> {}))));
   }
 
-  /** Somebody proposes to expire everything, as if nobody had renewed anything. */
+  /** Proposes the expiry of every lease, waiter and session, regardless of renewals. */
   void proposeUndueExpiry() {
     log.leader().ifPresent(node -> inProcess(node, SimulatedGroup::expireEverything));
   }
@@ -265,35 +261,36 @@ public final class SimulatedGroup {
     leader.receive(List.of(Batch.ofStore(all)), (reply, failure) -> {});
   }
 
-  void tellApplied(SimulatedReplica replica, SimulatedLog.LogEntry entry, EntryOutcome outcome) {
+  void notifyApplied(SimulatedReplica replica, SimulatedLog.LogEntry entry, EntryOutcome outcome) {
     observers.forEach(observer -> observer.applied(replica, entry, outcome));
   }
 
-  /** Elects somebody when nobody can lead for a while. */
-  private void look() {
-    world.after(LOOK_NANOS, this::look);
+  /** Starts an election if no leader has had a quorum for an election timeout. */
+  private void checkLeader() {
+    world.after(LEADER_CHECK_NANOS, this::checkLeader);
     if (log.leader().filter(this::hasMajority).isPresent()) {
       leaderlessSinceNanos = Long.MIN_VALUE;
       return;
     }
     if (leaderlessSinceNanos == Long.MIN_VALUE) {
       leaderlessSinceNanos = world.nanos();
-      patienceNanos = log.term() == 0 ? 0 : world.between(electionNanosMin, 2 * electionNanosMin);
+      electionTimeoutNanos =
+          log.term() == 0 ? 0 : world.between(electionNanosMin, 2 * electionNanosMin);
     }
-    if (world.nanos() - leaderlessSinceNanos >= patienceNanos) {
-      electSomebody();
+    if (world.nanos() - leaderlessSinceNanos >= electionTimeoutNanos) {
+      electRandomMember();
     }
   }
 
-  /** Has some member that can lead become the leader, perhaps the same one in another term. */
-  void electSomebody() {
+  /** Elects a random member that reaches a quorum, possibly the current leader in a new term. */
+  void electRandomMember() {
     List<String> candidates = members.stream().filter(this::hasMajority).toList();
     if (!candidates.isEmpty()) {
       elect(candidates.get(world.random().nextInt(candidates.size())));
     }
   }
 
-  /** Has a member become the leader. */
+  /** Makes a member the leader. */
   void elect(String node) {
     long keep = world.random().nextLong(log.committed(), log.size() + 1);
     if (log.size() > keep) {
@@ -304,18 +301,17 @@ public final class SimulatedGroup {
       world.count(Occurrence.LEADER_CHANGED);
     }
     long first = log.size();
-    world.tell(() -> "%s leads in term %d from %d on".formatted(node, term, first));
+    world.log(() -> "%s leads in term %d from %d on".formatted(node, term, first));
     world.mark(term);
     leaderlessSinceNanos = Long.MIN_VALUE;
     inProcess(node, replica -> replica.lead(term, first));
   }
 
-  /** Returns the table of the leader. */
   MapLeaseTable leaderTable() {
     return replica(log.leader().orElseThrow()).table();
   }
 
-  /** Returns who leads; empty when nobody does. */
+  /** Returns the leader, or empty if no leader has a quorum. */
   Optional<String> leader() {
     return log.leader().filter(this::hasMajority);
   }

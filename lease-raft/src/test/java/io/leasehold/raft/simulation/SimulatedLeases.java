@@ -6,19 +6,22 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.concurrent.BeforeClose;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.time.Timer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** The holder's side of one life of a node as a provider, but for its end, which takes time. */
+/**
+ * Adapts the client of one node incarnation to {@link LeaseProvider}. Closing takes time, so
+ * callers use {@link #shutDown} instead.
+ */
 final class SimulatedLeases implements LeaseProvider {
 
-  private final HolderSide holder;
+  private final ClientDriver holder;
   private final BeforeClose beforeClose = new BeforeClose();
 
-  SimulatedLeases(HolderSide holder) {
+  SimulatedLeases(ClientDriver holder) {
     this.holder = holder;
   }
 
@@ -38,7 +41,7 @@ final class SimulatedLeases implements LeaseProvider {
     return beforeClose.add(stop);
   }
 
-  /** Does what {@link #close} has to, without a thread that waits. */
+  /** Closes the provider without blocking. */
   CompletableFuture<Boolean> shutDown(Timer timer) {
     CompletableFuture<Void> stopped = beforeClose.begin();
     if (!stopped.isDone()) {
@@ -49,6 +52,6 @@ final class SimulatedLeases implements LeaseProvider {
 
   @Override
   public void close() {
-    throw new UnsupportedOperationException("nothing may wait in a simulated process");
+    throw new UnsupportedOperationException("a simulated process cannot block; use shutDown");
   }
 }

@@ -9,10 +9,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What Raft promises, without Raft: one sequence of entries that grows at its end, of which a
- * prefix is committed and stays. The leader of the latest term appends; an election keeps any
- * prefix that has everything committed in it, and what a leader of an earlier term appends
- * afterwards goes nowhere. Confined to the world's thread.
+ * Models Raft's guarantees without its protocol: one sequence of entries whose committed prefix
+ * never changes. Only the leader of the latest term can append. An election may truncate the log to
+ * any prefix that includes all committed entries. Confined to the simulation's thread.
  */
 final class SimulatedLog {
 
@@ -22,11 +21,11 @@ final class SimulatedLog {
   private Optional<String> leader = Optional.empty();
 
   /**
-   * One entry.
+   * A log entry.
    *
-   * @param entry its place and its stamp
-   * @param batches empty for the entry that a leader begins its term with
-   * @param stampedAtNanos real time of its stamp
+   * @param entry the index, term and timestamp
+   * @param batches empty for the first entry of a term
+   * @param stampedAtNanos the global time at which the timestamp was taken
    */
   record LogEntry(Entry entry, List<Batch> batches, long stampedAtNanos) {}
 
@@ -54,7 +53,7 @@ final class SimulatedLog {
     return inTerm == term && leader.filter(node::equals).isPresent();
   }
 
-  /** Returns the index, or nothing when the node does not lead in that term any more. */
+  /** Returns the new entry's index, or empty if the node is no longer the leader in that term. */
   OptionalLong append(
       String node,
       long inTerm,
@@ -70,23 +69,23 @@ final class SimulatedLog {
     return OptionalLong.of(size());
   }
 
-  /** A majority has everything up to an index, in the term of the leader that says so. */
+  /** Commits all entries up to an index, unless the given term is stale. */
   void commit(long index, long inTerm) {
     if (inTerm == term && index <= size()) {
       committed = Math.max(committed, index);
     }
   }
 
-  /** A process that led has ended. */
-  void abdicate(String node) {
+  /** Clears the leader if it is this node, whose process has terminated. */
+  void clearLeader(String node) {
     leader = leader.filter(leading -> !leading.equals(node));
   }
 
   /**
    * Begins a term.
    *
-   * @param keep how much of the log the new leader has, at least everything committed
-   * @return the term
+   * @param keep the length of the new leader's log; committed entries are always kept
+   * @return the new term
    */
   long elect(String node, long keep) {
     entries.subList(Math.toIntExact(Math.max(keep, committed)), entries.size()).clear();

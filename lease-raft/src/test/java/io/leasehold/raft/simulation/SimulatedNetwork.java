@@ -6,16 +6,16 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * Carries messages between nodes, as badly as it is told to: late, in another order, twice, or not
- * at all. A link can be cut in one direction. Confined to the world's thread.
+ * Delivers messages between nodes, with configurable delay, reordering, duplication and loss. Links
+ * can be partitioned in one direction. Confined to the simulation's thread.
  */
 public final class SimulatedNetwork {
 
   private final World world;
   private final Set<Link> cut = new HashSet<>();
   private final Set<Link> held = new HashSet<>();
-  private final Queue<Runnable> heldBack = new ArrayDeque<>();
-  private Weather weather = Weather.QUIET;
+  private final Queue<Runnable> buffered = new ArrayDeque<>();
+  private Conditions conditions = Conditions.RELIABLE;
 
   SimulatedNetwork(World world) {
     this.world = world;
@@ -24,96 +24,95 @@ public final class SimulatedNetwork {
   /**
    * How the network behaves.
    *
-   * @param delayNanosMin shortest time a message takes
-   * @param delayNanosMax longest time a message usually takes
-   * @param lossChance how often one never arrives
-   * @param twiceChance how often one arrives twice
-   * @param lateChance how often one takes longer than usual
-   * @param lateNanosMax how long that is at most
+   * @param delayNanosMin the shortest latency
+   * @param delayNanosMax the longest normal latency
+   * @param lossChance the probability that a message is lost
+   * @param duplicateChance the probability that a message is duplicated
+   * @param lateChance the probability that a message exceeds the normal latency
+   * @param lateNanosMax the longest latency of a late message
    */
-  public record Weather(
+  public record Conditions(
       long delayNanosMin,
       long delayNanosMax,
       double lossChance,
-      double twiceChance,
+      double duplicateChance,
       double lateChance,
       long lateNanosMax) {
 
     /** Each message takes half a millisecond. */
-    public static final Weather QUIET = new Weather(500_000, 500_000, 0, 0, 0, 0);
+    public static final Conditions RELIABLE = new Conditions(500_000, 500_000, 0, 0, 0, 0);
   }
 
-  /** Makes the network behave otherwise from now on. */
-  public void setWeather(Weather newWeather) {
-    weather = newWeather;
+  public void setConditions(Conditions newConditions) {
+    conditions = newConditions;
   }
 
-  /** Lets nothing pass from one node to another. */
+  /** Drops all messages from one node to another. */
   public void cut(String from, String to) {
     cut.add(new Link(from, to));
   }
 
-  /** Holds back what passes from one node to another, until all links are mended. */
+  /** Buffers messages from one node to another until {@link #healAll}. */
   public void hold(String from, String to) {
     held.add(new Link(from, to));
   }
 
-  /** Lets messages pass again. */
-  public void mend(String from, String to) {
+  /** Ends the partition from one node to another. */
+  public void heal(String from, String to) {
     cut.remove(new Link(from, to));
   }
 
-  /** Mends all links. */
-  public void mendAll() {
+  /** Ends all partitions and delivers the buffered messages. */
+  public void healAll() {
     cut.clear();
     held.clear();
-    for (Runnable delivery = heldBack.poll(); delivery != null; delivery = heldBack.poll()) {
+    for (Runnable delivery = buffered.poll(); delivery != null; delivery = buffered.poll()) {
       delivery.run();
     }
   }
 
-  /** Whether a message could pass now. */
+  /** Returns whether the link from one node to another is up. */
   public boolean passes(String from, String to) {
     return from.equals(to) || !cut.contains(new Link(from, to));
   }
 
-  /** Whether two nodes hear each other now. */
+  /** Returns whether the link between two nodes is up in both directions. */
   public boolean connects(String one, String other) {
     return passes(one, other) && passes(other, one);
   }
 
   /**
-   * Sends a message; a node's messages to itself always arrive.
+   * Sends a message. A node's messages to itself always arrive.
    *
-   * @param delivery what happens when it arrives
+   * @param delivery runs when the message arrives
    */
   public void send(String from, String to, Runnable delivery) {
     if (from.equals(to)) {
-      world.after(world.between(0, weather.delayNanosMin), delivery);
+      world.after(world.between(0, conditions.delayNanosMin), delivery);
       return;
     }
-    if (!passes(from, to) || world.chance(weather.lossChance)) {
+    if (!passes(from, to) || world.chance(conditions.lossChance)) {
       world.count(Occurrence.MESSAGE_LOST);
       return;
     }
-    carry(from, to, delivery);
-    if (world.chance(weather.twiceChance)) {
+    scheduleDelivery(from, to, delivery);
+    if (world.chance(conditions.duplicateChance)) {
       world.count(Occurrence.MESSAGE_TWICE);
-      carry(from, to, delivery);
+      scheduleDelivery(from, to, delivery);
     }
   }
 
-  private void carry(String from, String to, Runnable delivery) {
-    long delayNanos = world.between(weather.delayNanosMin, weather.delayNanosMax);
-    if (world.chance(weather.lateChance)) {
+  private void scheduleDelivery(String from, String to, Runnable delivery) {
+    long delayNanos = world.between(conditions.delayNanosMin, conditions.delayNanosMax);
+    if (world.chance(conditions.lateChance)) {
       world.count(Occurrence.MESSAGE_LATE);
-      delayNanos = world.between(weather.delayNanosMax, weather.lateNanosMax);
+      delayNanos = world.between(conditions.delayNanosMax, conditions.lateNanosMax);
     }
     world.after(
         delayNanos,
         () -> {
           if (held.contains(new Link(from, to))) {
-            heldBack.add(delivery);
+            buffered.add(delivery);
           } else if (passes(from, to)) {
             delivery.run();
           }

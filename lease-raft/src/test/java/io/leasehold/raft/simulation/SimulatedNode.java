@@ -1,6 +1,6 @@
 package io.leasehold.raft.simulation;
 
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.store.core.SessionId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,9 +16,9 @@ final class SimulatedNode {
   private final String name;
   private final List<NodeWatcher> watchers;
   private SimulatedProcess process;
-  private HolderSide holder;
+  private ClientDriver holder;
   private SimulatedLeases leases;
-  private int lives;
+  private int incarnation;
   private boolean closing;
   private boolean restartWanted;
 
@@ -34,21 +34,21 @@ final class SimulatedNode {
     this.leases = new SimulatedLeases(holder);
   }
 
-  /** Is told of each life of a node. */
+  /** Is notified of a node's lifecycle events. */
   interface NodeWatcher {
 
-    /** It has been started. */
+    /** Called after the node has started. */
     void started(SimulatedNode node);
 
-    /** It begins to shut down. */
+    /** Called when the node begins to shut down. */
     void closing(SimulatedNode node);
 
-    /** It is gone, with all that it believed in. */
+    /** Called after the node's process has terminated and lost its in-memory state. */
     void ended(SimulatedNode node);
   }
 
   private SimulatedProcess newProcess() {
-    // Clocks of different nodes, and of different lives, show nothing that could be compared.
+    // A random offset makes the clocks of different nodes and incarnations incomparable.
     long offsetNanos = world.random().nextLong(-OFFSET_NANOS_MAX, OFFSET_NANOS_MAX);
     return new SimulatedProcess(world, name, offsetNanos, newRate(), 500_000);
   }
@@ -65,21 +65,21 @@ final class SimulatedNode {
     return 1 - spread + 2 * spread * world.random().nextDouble();
   }
 
-  private HolderSide newHolder() {
-    lives++;
-    HolderSide started =
+  private ClientDriver newHolder() {
+    incarnation++;
+    ClientDriver started =
         group.members().contains(name)
-            ? new HolderSide(
+            ? new ClientDriver(
                 new SimulatedStore(group, group.start(process)),
                 process,
                 process,
                 process,
                 () -> new SessionId(world.random().nextLong(), world.random().nextLong()),
-                plan.patience(),
+                plan.clientOptions(),
                 new WatchRestarts(world))
-            : SimulatedDialer.startClient(group, process, plan.patience());
+            : SimulatedDialer.startClient(group, process, plan.clientOptions());
     if (!plan.bootClock()) {
-      process.goBy(SimulatedProcess.Clock.MONOTONIC);
+      process.useClock(SimulatedProcess.Clock.MONOTONIC);
       process.onWaking(started::distrustClock);
     }
     return started;
@@ -93,21 +93,24 @@ final class SimulatedNode {
     return process;
   }
 
-  HolderSide holder() {
+  ClientDriver holder() {
     return holder;
   }
 
-  /** Returns what its application is given. */
+  /** Returns the provider for the node's application. */
   SimulatedLeases leases() {
     return leases;
   }
 
-  /** Returns how often it has been started. */
-  int lives() {
-    return lives;
+  /** Returns how many times the node has been started. */
+  int incarnation() {
+    return incarnation;
   }
 
-  /** Whether its holds can only be looked at once it has woken, by a clock that stands still. */
+  /**
+   * Returns whether the node is suspended with its clock stopped. Its grants cannot be checked
+   * until it resumes.
+   */
   boolean isAsleep() {
     return !plan.bootClock() && process.isSuspended();
   }
@@ -126,7 +129,7 @@ final class SimulatedNode {
 
   void crash() {
     if (isUp()) {
-      world.tell(() -> name + " crashes");
+      world.log(() -> name + " crashes");
       process.kill();
       watchers.forEach(watcher -> watcher.ended(this));
     }
@@ -142,16 +145,16 @@ final class SimulatedNode {
     process = newProcess();
     holder = newHolder();
     leases = new SimulatedLeases(holder);
-    world.tell(() -> name + " starts again");
+    world.log(() -> name + " starts again");
     watchers.forEach(watcher -> watcher.started(this));
   }
 
-  /** Shuts down in order, then ends. */
+  /** Shuts down gracefully, then terminates the process. */
   void close() {
     if (!isUp() || closing) {
       return;
     }
-    world.tell(() -> name + " closes");
+    world.log(() -> name + " closes");
     closing = true;
     SimulatedProcess closed = process;
     closed.run(

@@ -9,9 +9,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a node's process: its monotonic clock, its timer, its threads, which can be stopped
- * and go on. All that happens in the process goes through {@link #run}. Confined to the world's
- * thread.
+ * One run of a node's process, with a monotonic clock, a timer, and threads that can be paused and
+ * resumed. All of its work goes through {@link #run}. Confined to the simulation's thread.
  */
 public final class SimulatedProcess implements Ticker, Timer, Executor {
 
@@ -24,7 +23,7 @@ public final class SimulatedProcess implements Ticker, Timer, Executor {
   private long readAtNanos;
   private long suspendedNanos;
   private long suspendedAtNanos;
-  private Clock clock = Clock.OF_BOOT;
+  private Clock clock = Clock.BOOT_TIME;
   private Runnable onWaking = () -> {};
   private @Nullable Moment awaited;
   private Runnable atMoment = () -> {};
@@ -33,9 +32,11 @@ public final class SimulatedProcess implements Ticker, Timer, Executor {
   private boolean dead;
 
   /**
-   * @param offsetNanos what its clock shows now
-   * @param rate how fast its clock goes against real time
-   * @param jitterNanosMax how late its threads may get to something
+   * Creates a running process.
+   *
+   * @param offsetNanos the initial reading of its clock
+   * @param rate the rate of its clock relative to global time
+   * @param jitterNanosMax the longest scheduling delay of its threads
    */
   public SimulatedProcess(
       World world, String node, long offsetNanos, double rate, long jitterNanosMax) {
@@ -47,31 +48,31 @@ public final class SimulatedProcess implements Ticker, Timer, Executor {
     this.readAtNanos = world.nanos();
   }
 
-  /** Which of the two clocks of its machine it goes by. */
+  /** The system clock that the process uses. */
   enum Clock {
-    /** Counts a suspend. */
-    OF_BOOT,
-    /** Stands still in a suspend. */
+    /** Keeps running during a suspend. */
+    BOOT_TIME,
+    /** Stops during a suspend. */
     MONOTONIC
   }
 
-  /** An instant in the life of what a process asks of the store. */
+  /** A point in the processing of a request to the store. */
   enum Moment {
-    /** The transport has it. */
+    /** The request has been passed to the transport. */
     HANDED_OVER,
-    /** It has left the process. */
+    /** The request has left the process. */
     SENT,
-    /** The answer is there, and nobody has looked at it. */
+    /** The response has arrived but has not been processed. */
     ANSWERED
   }
 
-  /** Has something done the next time that it gets to a moment. */
+  /** Runs an action the next time that a request reaches the given point. */
   void atNext(Moment moment, Runnable action) {
     awaited = moment;
     atMoment = action;
   }
 
-  /** It has got to a moment. */
+  /** Signals that a request has reached the given point. */
   void reached(Moment moment) {
     if (moment == awaited && isRunning()) {
       awaited = null;
@@ -79,12 +80,11 @@ public final class SimulatedProcess implements Ticker, Timer, Executor {
     }
   }
 
-  /** Has it go by another clock from now on. */
-  void goBy(Clock other) {
+  void useClock(Clock other) {
     clock = other;
   }
 
-  /** Has something done on waking from a suspend, before anything else. */
+  /** Sets the action that runs first when the process resumes from a suspend. */
   void onWaking(Runnable action) {
     onWaking = action;
   }
@@ -96,19 +96,19 @@ public final class SimulatedProcess implements Ticker, Timer, Executor {
 
   @Override
   public long nanos() {
-    return clock == Clock.OF_BOOT ? bootNanos() : monotonicNanos();
+    return clock == Clock.BOOT_TIME ? bootNanos() : monotonicNanos();
   }
 
   private long bootNanos() {
     return readingNanos + (long) ((world.nanos() - readAtNanos) * rate);
   }
 
-  /** Returns what the clock shows that does not count suspends. */
+  /** Reads the clock that stops during a suspend. */
   long monotonicNanos() {
     return (suspended ? suspendedAtNanos : bootNanos()) - suspendedNanos;
   }
 
-  /** Lets its clock go at another rate from now on. */
+  /** Changes the clock's rate without changing its current reading. */
   public void setRate(double newRate) {
     readingNanos = bootNanos();
     readAtNanos = world.nanos();
@@ -132,7 +132,7 @@ public final class SimulatedProcess implements Ticker, Timer, Executor {
     return world.between(0, jitterNanosMax);
   }
 
-  /** Runs something in this process: now, or once it is not paused any more, or never. */
+  /** Runs work immediately, defers it if the process is paused, or drops it if it is dead. */
   public void run(Runnable work) {
     if (dead) {
       return;
@@ -144,27 +144,24 @@ public final class SimulatedProcess implements Ticker, Timer, Executor {
     }
   }
 
-  /** Whether its threads run. */
   public boolean isRunning() {
     return !dead && !paused;
   }
 
-  /** Whether its machine is suspended. */
   boolean isSuspended() {
     return suspended;
   }
 
-  /** Whether it has ended. */
   public boolean isDead() {
     return dead;
   }
 
-  /** Stops its threads; its clock goes on. */
+  /** Pauses the threads. The clocks keep running. */
   public void pause() {
     paused = true;
   }
 
-  /** Stops its threads and one of its clocks, as a suspend of the machine does. */
+  /** Pauses the threads and the monotonic clock, like a suspend of the machine. */
   public void suspend() {
     if (!suspended) {
       suspended = true;
@@ -173,7 +170,7 @@ public final class SimulatedProcess implements Ticker, Timer, Executor {
     pause();
   }
 
-  /** Lets its threads go on, beginning with what they have missed. */
+  /** Resumes the threads and schedules the deferred work. */
   public void resume() {
     boolean wakes = suspended;
     if (suspended) {
@@ -193,7 +190,7 @@ public final class SimulatedProcess implements Ticker, Timer, Executor {
     }
   }
 
-  /** Ends it: nothing of it runs any more. */
+  /** Terminates the process and drops its pending work. */
   public void kill() {
     dead = true;
     backlog.clear();
@@ -204,12 +201,12 @@ public final class SimulatedProcess implements Ticker, Timer, Executor {
     return node + (dead ? " (dead)" : paused ? " (paused)" : "");
   }
 
-  /** A task that waits for its time on this process' clock. */
+  /** A task that is scheduled on this process's clock. */
   private final class Alarm implements Cancellable {
     final long dueNanos;
     final Runnable task;
     Cancellable next = () -> {};
-    boolean over;
+    boolean done;
 
     Alarm(long dueNanos, Runnable task) {
       this.dueNanos = dueNanos;
@@ -219,24 +216,24 @@ public final class SimulatedProcess implements Ticker, Timer, Executor {
     void set() {
       long localNanos = Math.max(0, dueNanos - nanos());
       long realNanos = (long) Math.ceil(localNanos / rate);
-      next = world.after(realNanos + jitter(), () -> run(this::ring));
+      next = world.after(realNanos + jitter(), () -> run(this::fire));
     }
 
-    void ring() {
-      if (over) {
+    void fire() {
+      if (done) {
         return;
       }
       if (nanos() - dueNanos < 0) {
         set(); // the clock has become slower meanwhile
         return;
       }
-      over = true;
+      done = true;
       task.run();
     }
 
     @Override
     public void cancel() {
-      over = true;
+      done = true;
       next.cancel();
     }
   }

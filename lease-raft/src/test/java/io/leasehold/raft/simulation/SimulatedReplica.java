@@ -20,14 +20,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of the group in one run of its process: the real rules on a table of its own. As a
- * leader, or as long as it believes to be one, it stamps, appends and proposes to expire; as every
- * member it applies what is committed. Confined to the world's thread; all but reads are called in
- * its process.
+ * One incarnation of a member, which runs the real state machine on its own table. Every member
+ * applies committed entries. While it considers itself the leader, it also timestamps and appends
+ * entries and proposes expiries. Confined to the simulation's thread; all methods except reads must
+ * be called in the member's process.
  */
 final class SimulatedReplica {
 
-  private static final Duration BEAT = Duration.ofMillis(100);
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(100);
   private static final long CATCH_UP_BY_SNAPSHOT = 20;
 
   private final SimulatedGroup group;
@@ -45,7 +45,7 @@ final class SimulatedReplica {
   private Optional<String> knownLeader = Optional.empty();
   private long leadsInTerm;
   private long readyFrom;
-  private boolean duty;
+  private boolean dutiesStarted;
 
   SimulatedReplica(SimulatedGroup group, SimulatedProcess process, MapLeaseTable durable) {
     this.group = group;
@@ -64,7 +64,7 @@ final class SimulatedReplica {
             this::proposeToItself);
   }
 
-  // Any time
+  // In any role
 
   SimulatedProcess process() {
     return process;
@@ -90,7 +90,7 @@ final class SimulatedReplica {
     return knownTerm;
   }
 
-  boolean believesToLead() {
+  boolean considersItselfLeader() {
     return leadsInTerm != 0;
   }
 
@@ -114,36 +114,36 @@ final class SimulatedReplica {
 
   // As leader
 
-  /** It has won an election; it is ready once it has applied everything it began with. */
+  /** Becomes the leader, which is ready once it has applied the first entry of its term. */
   void lead(long term, long firstOfTerm) {
     if (term < knownTerm) {
       return;
     }
-    depose();
+    stepDown();
     knownTerm = term;
     knownLeader = Optional.of(node);
     leadsInTerm = term;
     readyFrom = firstOfTerm;
-    tellLeader();
-    beat(term);
+    notifyLeaderChanged();
+    heartbeat(term);
   }
 
-  /** A proposal has arrived. What answers it may never be called. */
+  /** Handles a proposal. The response callback is not guaranteed to be called. */
   void receive(
       List<Batch> batches,
-      BiConsumer<@Nullable List<BatchReply>, @Nullable ProposeException> answer) {
+      BiConsumer<@Nullable List<BatchReply>, @Nullable ProposeException> callback) {
     if (!isReady()) {
-      answer.accept(null, new ProposeException("this member does not lead", true, null));
+      callback.accept(null, new ProposeException("this member is not the leader", true, null));
       return;
     }
     Optional<LeaderDuties.Reading> stamp = duties.read();
     if (stamp.isEmpty()) {
-      answer.accept(null, new ProposeException("this member does not lead", true, null));
+      callback.accept(null, new ProposeException("this member is not the leader", true, null));
       return;
     }
     if (!group.allMembersRead(batches)) {
       group.world().count(Occurrence.LARGE_SESSION_FORMAT_REJECTED);
-      answer.accept(null, new ProposeException("a member cannot read this batch", true, null));
+      callback.accept(null, new ProposeException("a member cannot read this batch", true, null));
       return;
     }
     long stampedAt = group.world().nanos();
@@ -152,7 +152,7 @@ final class SimulatedReplica {
         .world()
         .after(
             group.appendDelayNanos(),
-            () -> process.run(() -> append(batches, stamp.get(), stampedAt, answer)));
+            () -> process.run(() -> append(batches, stamp.get(), stampedAt, callback)));
   }
 
   private CompletableFuture<BatchReply> proposeToItself(Batch batch) {
@@ -174,23 +174,24 @@ final class SimulatedReplica {
       List<Batch> batches,
       LeaderDuties.Reading stamp,
       long stampedAt,
-      BiConsumer<@Nullable List<BatchReply>, @Nullable ProposeException> answer) {
+      BiConsumer<@Nullable List<BatchReply>, @Nullable ProposeException> callback) {
     if (!isReady()) {
-      answer.accept(null, new ProposeException("this member leads no more", true, null));
+      callback.accept(
+          null, new ProposeException("this member is no longer the leader", true, null));
       return;
     }
     long floor = table.state().lastToken() == 0 ? group.wallSeconds(node) << 20 : 0;
     OptionalLong index = group.log().append(node, leadsInTerm, stamp, floor, batches, stampedAt);
     if (index.isEmpty()) {
-      // Deposed without knowing: what it appends goes nowhere, and its client hears of that late.
-      stranded.add(answer);
+      // A stale leader's entry is discarded. Its client is notified only when it steps down.
+      stranded.add(callback);
       group.world().count(Occurrence.APPENDED_TO_NO_AVAIL);
       return;
     }
     if (stamp.term() != leadsInTerm) {
       group.world().count(Occurrence.STAMP_VOID);
     }
-    pending.put(index.getAsLong(), new Pending(leadsInTerm, answer));
+    pending.put(index.getAsLong(), new Pending(leadsInTerm, callback));
     commitSoon();
   }
 
@@ -207,40 +208,40 @@ final class SimulatedReplica {
     if (index > group.log().committed()) {
       group.log().commit(index, term);
       applyUpTo(index);
-      sendBeats();
+      sendHeartbeats();
     }
   }
 
-  private void beat(long term) {
+  private void heartbeat(long term) {
     if (leadsInTerm == term) {
-      process.schedule(BEAT, () -> beat(term));
+      process.schedule(HEARTBEAT_INTERVAL, () -> heartbeat(term));
       if (group.log().committed() < group.log().size()) {
         commitSoon();
       }
-      sendBeats();
+      sendHeartbeats();
       duties.tick();
     }
   }
 
-  /** Tells the others who leads and what is committed. */
-  private void sendBeats() {
+  /** Sends the term and the commit index to the other members. */
+  private void sendHeartbeats() {
     long term = leadsInTerm;
     long committed = group.log().isLedBy(node, term) ? group.log().committed() : 0;
-    group.toOthers(node, other -> other.heard(node, term, committed));
+    group.toOthers(node, other -> other.onHeartbeat(node, term, committed));
   }
 
   // As follower
 
-  /** A leader has been heard of. */
-  void heard(String leader, long term, long committed) {
+  /** Handles a leader's heartbeat. */
+  void onHeartbeat(String leader, long term, long committed) {
     if (term < knownTerm) {
       return;
     }
     if (term > knownTerm || knownLeader.isEmpty()) {
-      depose();
+      stepDown();
       knownTerm = term;
       knownLeader = Optional.of(leader);
-      tellLeader();
+      notifyLeaderChanged();
     }
     if (committed - applied > CATCH_UP_BY_SNAPSHOT && group.sendsSnapshots()) {
       install(leader);
@@ -248,11 +249,11 @@ final class SimulatedReplica {
     applyUpTo(committed);
   }
 
-  /** Its election timeout has passed without contact. */
+  /** Handles an election timeout without contact with a leader. */
   void forgetLeader() {
-    depose();
+    stepDown();
     knownLeader = Optional.empty();
-    tellLeader();
+    notifyLeaderChanged();
   }
 
   private void install(String leader) {
@@ -261,37 +262,37 @@ final class SimulatedReplica {
       table = snapshot.copy();
       applied = table.appliedIndex();
       group.world().count(Occurrence.SNAPSHOT_INSTALLED);
-      group.world().tell(() -> "%s gets a snapshot at %d".formatted(node, applied));
+      group.world().log(() -> "%s gets a snapshot at %d".formatted(node, applied));
       List.copyOf(watchers).forEach(watcher -> watcher.replaced(applied));
       releaseReaders();
     }
   }
 
-  private void depose() {
+  private void stepDown() {
     leadsInTerm = 0;
-    duty = false;
+    dutiesStarted = false;
     duties.follow();
     List<BiConsumer<@Nullable List<BatchReply>, @Nullable ProposeException>> failed =
         new ArrayList<>(stranded);
-    pending.values().forEach(each -> failed.add(each.answer()));
+    pending.values().forEach(each -> failed.add(each.callback()));
     stranded.clear();
     pending.clear();
     ProposeException deposed =
-        new ProposeException("this member was deposed; ask another one", false, null);
-    failed.forEach(answer -> answer.accept(null, deposed));
+        new ProposeException("this member stepped down; retry on another member", false, null);
+    failed.forEach(callback -> callback.accept(null, deposed));
   }
 
-  private void tellLeader() {
+  private void notifyLeaderChanged() {
     List.copyOf(watchers).forEach(watcher -> watcher.leaderChanged(knownLeader));
   }
 
-  // As every member
+  // Applying entries
 
   private void applyUpTo(long index) {
     while (applied < Math.min(index, group.log().committed())) {
       apply(group.log().at(applied + 1));
-      if (isReady() && !duty) {
-        duty = true;
+      if (isReady() && !dutiesStarted) {
+        dutiesStarted = true;
         duties.lead(table);
       }
     }
@@ -305,11 +306,11 @@ final class SimulatedReplica {
     }
     EntryOutcome outcome = group.machine().applyAll(table, entry.batches(), entry.entry());
     table.write(outcome.changes(), entry.entry().term(), applied);
-    group.tellApplied(this, entry, outcome);
+    group.notifyApplied(this, entry, outcome);
     duties.applied(outcome.changes());
     Pending own = pending.remove(applied);
     if (own != null && own.term() == entry.entry().term()) {
-      own.answer().accept(outcome.replies(), null);
+      own.callback().accept(outcome.replies(), null);
     }
     if (!outcome.events().isEmpty()) {
       List.copyOf(watchers).forEach(watcher -> watcher.applied(applied, outcome.events()));
@@ -323,5 +324,5 @@ final class SimulatedReplica {
   }
 
   private record Pending(
-      long term, BiConsumer<@Nullable List<BatchReply>, @Nullable ProposeException> answer) {}
+      long term, BiConsumer<@Nullable List<BatchReply>, @Nullable ProposeException> callback) {}
 }

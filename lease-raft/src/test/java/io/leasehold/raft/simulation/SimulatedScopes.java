@@ -13,12 +13,12 @@ final class SimulatedScopes implements SimulatedLock<List<String>> {
   private static final List<String> NAMES = List.of("a", "b", "c", "d");
 
   private final World world;
-  private final Tenures tenures;
+  private final GrantHistory history;
   private final Duration ttl;
 
   SimulatedScopes(Deployment deployment) {
     this.world = deployment.world();
-    this.tenures = deployment.tenures();
+    this.history = deployment.history();
     this.ttl = deployment.plan().ttlMax();
   }
 
@@ -40,7 +40,7 @@ final class SimulatedScopes implements SimulatedLock<List<String>> {
     for (Hold<List<String>> hold : alive) {
       for (String name : hold.request()) {
         long token = ((LeaseScope) hold.lease()).fencingToken(name);
-        if (tenures.current(name).filter(tenure -> tenure.token == token).isEmpty()) {
+        if (history.current(name).filter(period -> period.token == token).isEmpty()) {
           throw new Violation(Rule.ADMISSION, hold + " is alive without " + name);
         }
       }

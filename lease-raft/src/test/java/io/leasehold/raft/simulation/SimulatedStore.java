@@ -75,7 +75,7 @@ final class SimulatedStore implements LeaseStore, Combiner.Log {
   private CompletionStage<List<BatchReply>> submit(List<Batch> batches, int attempt) {
     CompletableFuture<List<BatchReply>> result = new CompletableFuture<>();
     String to = target(attempt);
-    // The transport has a thread of its own, and the process may pause before it gets to this.
+    // The transport has its own thread, so the process may pause before the batch is sent.
     replica.process().execute(() -> send(batches, to, result));
     replica.process().reached(SimulatedProcess.Moment.HANDED_OVER);
     return result;
@@ -96,18 +96,18 @@ final class SimulatedStore implements LeaseStore, Combiner.Log {
                             (reply, failure) ->
                                 group
                                     .network()
-                                    .send(to, node(), () -> answer(result, reply, failure)))));
+                                    .send(to, node(), () -> respond(result, reply, failure)))));
     replica.process().reached(SimulatedProcess.Moment.SENT);
   }
 
-  /** The leader as this node knows it first, then one after the other. */
+  /** Chooses the known leader for the first attempt, and the members in turn for retries. */
   private String target(int attempt) {
     List<String> members = group.members();
     String first = replica.knownLeader().orElse(node());
     return members.get((members.indexOf(first) + attempt) % members.size());
   }
 
-  private void answer(
+  private void respond(
       CompletableFuture<List<BatchReply>> result,
       @Nullable List<BatchReply> reply,
       @Nullable ProposeException failure) {
@@ -152,7 +152,7 @@ final class SimulatedStore implements LeaseStore, Combiner.Log {
   public StoreStatus status() {
     return new StoreStatus(
         node(),
-        replica.believesToLead() ? StoreStatus.Role.LEADER : StoreStatus.Role.FOLLOWER,
+        replica.considersItselfLeader() ? StoreStatus.Role.LEADER : StoreStatus.Role.FOLLOWER,
         replica.knownLeader(),
         replica.knownTerm(),
         replica.applied(),
@@ -173,35 +173,35 @@ final class SimulatedStore implements LeaseStore, Combiner.Log {
 
   @Override
   public CompletionStage<Void> addMember(Member member) {
-    throw new UnsupportedOperationException("there are no operators here");
+    throw new UnsupportedOperationException("this test store does not support administration");
   }
 
   @Override
   public CompletionStage<Void> removeMember(String id) {
-    throw new UnsupportedOperationException("there are no operators here");
+    throw new UnsupportedOperationException("this test store does not support administration");
   }
 
   @Override
   public CompletionStage<Boolean> transferLeadership(String to) {
-    throw new UnsupportedOperationException("there are no operators here");
+    throw new UnsupportedOperationException("this test store does not support administration");
   }
 
   @Override
   public CompletionStage<Long> snapshot() {
-    throw new UnsupportedOperationException("there are no operators here");
+    throw new UnsupportedOperationException("this test store does not support administration");
   }
 
   @Override
   public CompletionStage<Long> backup(Path file) {
-    throw new UnsupportedOperationException("there are no operators here");
+    throw new UnsupportedOperationException("this test store does not support administration");
   }
 
   @Override
   public CompletionStage<TableDigest> digestAt(long index) {
-    throw new UnsupportedOperationException("there are no operators here");
+    throw new UnsupportedOperationException("this test store does not support administration");
   }
 
-  /** Like the real one, each call reads the table as it is at that moment. */
+  /** Reads the current table on each call, like the production implementation. */
   private final class TableReading implements Reading {
 
     @Override

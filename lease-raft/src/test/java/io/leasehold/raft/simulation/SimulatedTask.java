@@ -28,7 +28,7 @@ final class SimulatedTask {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final Subscription losses;
   private boolean lost;
-  private boolean overInLog;
+  private boolean endedInLog;
 
   SimulatedTask(World world, SimulatedNode node, String lease, SingletonContext context) {
     this.world = world;
@@ -41,7 +41,7 @@ final class SimulatedTask {
 
   private Subscription subscribeToLoss() {
     String owner =
-        node.holder().believed().stream()
+        node.holder().validGrants().stream()
             .filter(hold -> hold.token() == token() && hold.name().equals(lease))
             .findFirst()
             .map(hold -> hold.owner())
@@ -57,13 +57,13 @@ final class SimulatedTask {
 
   /** Returns the task's stage. A reliable task ends only when it is cancelled. */
   CompletionStage<?> start(boolean reliable) {
-    world.tell(() -> this + " starts");
+    world.log(() -> this + " starts");
     world.count(Occurrence.TASK_STARTED);
     context.onCancel(this::cancelled);
     if (!reliable && world.chance(0.3)) {
-      boolean well = world.random().nextBoolean();
-      world.count(well ? Occurrence.TASK_ENDED : Occurrence.TASK_FAILED);
-      endWithin(2_000, well);
+      boolean succeeds = world.random().nextBoolean();
+      world.count(succeeds ? Occurrence.TASK_ENDED : Occurrence.TASK_FAILED);
+      endWithin(2_000, succeeds);
     }
     return ended;
   }
@@ -78,22 +78,22 @@ final class SimulatedTask {
     endWithin(held && !slow ? 300 : 5_000, true);
   }
 
-  private void endWithin(long millis, boolean well) {
+  private void endWithin(long millis, boolean succeeds) {
     var unused =
-        process.schedule(Duration.ofNanos(world.between(0, millis * MILLI)), () -> end(well));
+        process.schedule(Duration.ofNanos(world.between(0, millis * MILLI)), () -> end(succeeds));
   }
 
-  private void end(boolean well) {
+  private void end(boolean succeeds) {
     if (ended.isDone()) {
       return;
     }
-    if (overInLog) {
+    if (endedInLog) {
       awaitLoss(LOSS_CHECKS);
     } else {
       losses.close();
     }
-    world.tell(() -> this + " ends");
-    if (well) {
+    world.log(() -> this + " ends");
+    if (succeeds) {
       ended.complete(null);
     } else {
       ended.completeExceptionally(new IllegalStateException("the task failed"));
@@ -111,12 +111,12 @@ final class SimulatedTask {
   }
 
   /** Notes whether the grant has ended in the log, which for a running task must be a loss. */
-  void compareWith(Tenures tenures) {
-    overInLog |= !isGrantedIn(tenures);
+  void compareWith(GrantHistory history) {
+    endedInLog |= !isGrantedIn(history);
   }
 
-  boolean isGrantedIn(Tenures tenures) {
-    return tenures.current(lease).filter(tenure -> tenure.token == token()).isPresent();
+  boolean isGrantedIn(GrantHistory history) {
+    return history.current(lease).filter(period -> period.token == token()).isPresent();
   }
 
   long token() {

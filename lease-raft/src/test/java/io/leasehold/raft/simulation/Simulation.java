@@ -11,24 +11,25 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One run: a storm of faults under a workload, then rest, then everybody once more. All of it
- * follows from the seed; every rule is checked after every step that may break it.
+ * One run in three phases: a workload under random faults, a settling period, and a last round in
+ * which every user must acquire its lease. The seed determines the whole run. Each rule is checked
+ * after every step that could violate it.
  */
 public final class Simulation implements SimulatedNode.NodeWatcher {
 
-  /** By then all that was under way when the faults ended has ended too, but for late messages. */
+  /** The time for operations in progress to finish after the last fault, except late messages. */
   private static final Duration SETTLING_MIN = Duration.ofSeconds(4);
 
   private static final Duration SETTLING_MAX = Duration.ofSeconds(14);
 
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
   private static final Duration LAST_ROUND = Duration.ofSeconds(20);
 
   private final Plan plan;
   private final World world;
   private final SimulatedGroup group;
-  private final Tenures tenures;
+  private final GrantHistory history;
   private final HolderInvariants holders;
   private final List<SimulatedNode> nodes;
   private final List<User> users = new ArrayList<>();
@@ -40,24 +41,24 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
     Deployment deployment = Deployment.start(plan, plan.sharedFormat(), tracing, this);
     world = deployment.world();
     group = deployment.group();
-    tenures = deployment.tenures();
+    history = deployment.history();
     holders = deployment.holders();
     nodes = deployment.nodes();
     faults = deployment.faults();
   }
 
   /**
-   * What a run came to.
+   * The result of a run.
    *
-   * @param steps how many things happened
-   * @param grants how many leases were granted
-   * @param fingerprint a number that only the same run has
-   * @param occurrences how often what has to come to pass did
+   * @param steps the number of executed steps
+   * @param grants the number of grants
+   * @param fingerprint a hash of the run's history
+   * @param occurrences the count of each coverage event
    */
   public record Result(
       long steps, long grants, long fingerprint, Map<Occurrence, Long> occurrences) {}
 
-  /** Runs a seed; throws a {@link Violation} that says how to repeat it. */
+  /** Runs a seed, or throws a {@link Violation} that says how to reproduce it. */
   public static Result run(long seed) {
     try {
       return new Simulation(seed, false).run();
@@ -66,25 +67,25 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
     }
   }
 
-  /** Runs a seed and returns what happened in it, up to the violation if there is one. */
+  /** Runs a seed and returns its events, up to the violation if there is one. */
   public static List<String> trace(long seed) {
     Simulation simulation = new Simulation(seed, true);
     try {
       simulation.run();
     } catch (Violation violation) {
-      simulation.world.tell(violation::toString);
+      simulation.world.log(violation::toString);
     }
     return simulation.world.trace();
   }
 
   private Result run() {
-    try (Complaints complaints = Complaints.listen()) {
+    try (LoggedErrors loggedErrors = LoggedErrors.listen()) {
       world.afterEachStep(holders::check);
-      world.afterEachStep(complaints::check);
+      world.afterEachStep(loggedErrors::check);
       begin();
-      world.advance(plan.storm());
-      faults.mendAll();
-      users.forEach(User::rest);
+      world.advance(plan.faultPhase());
+      faults.healAll();
+      users.forEach(User::quiesce);
       settle();
       lastRound();
     } catch (Violation violation) {
@@ -92,7 +93,7 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
     } catch (RuntimeException e) {
       throw new Violation(Rule.NO_ERROR, "a task failed: " + e, e).after(world.steps());
     }
-    return new Result(world.steps(), tenures.count(), world.fingerprint(), world.occurrences());
+    return new Result(world.steps(), history.count(), world.fingerprint(), world.occurrences());
   }
 
   private void begin() {
@@ -100,7 +101,7 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
       for (int i = 0; i < plan.usersPerNode(); i++) {
         users.add(
             new User(
-                world, node, tenures, holders, settings(node, i), plan.thinkPause().toNanos()));
+                world, node, history, holders, settings(node, i), plan.thinkPause().toNanos()));
       }
       started(node);
     }
@@ -117,7 +118,8 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
         .withRenewalInterval(ttl.dividedBy(world.random().nextInt(2, 6)))
         .withAcquireRetries(world.random().nextInt(1, 4))
         .withAcquireRetryDelay(Duration.ofMillis(world.random().nextInt(10, 300)))
-        // Safe where the owner's former process is dead, as it is when each node has its own.
+        // Reclaiming is safe only if the owner's previous process is dead, which holds when nodes
+        // do not share owner names.
         .withReclaim(mayReclaim && !plan.sharedOwners() && world.chance(0.3));
   }
 
@@ -137,59 +139,60 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
     holders.ended(node);
   }
 
-  /** Lets time pass until all is as it has to be at rest, or the last violation stands. */
+  /** Advances time until the final checks pass, or throws their last violation on timeout. */
   private void settle() {
     world.advance(SETTLING_MIN);
     long endNanos = world.nanos() + SETTLING_MAX.minus(SETTLING_MIN).toNanos();
-    while (!isAtRest(world.nanos() >= endNanos)) {
-      world.advance(LOOK);
+    while (!isSettled(world.nanos() >= endNanos)) {
+      world.advance(CHECK_INTERVAL);
     }
   }
 
-  private boolean isAtRest(boolean mustBe) {
+  private boolean isSettled(boolean throwOnViolation) {
     try {
-      checkAtRest();
+      checkSettled();
       return true;
     } catch (Violation violation) {
-      if (mustBe) {
+      if (throwOnViolation) {
         throw violation;
       }
       return false;
     }
   }
 
-  private void checkAtRest() {
+  private void checkSettled() {
     for (User user : users) {
-      if (!user.isAnswered()) {
-        throw new Violation(Rule.LIVENESS, user + " was never answered");
+      if (!user.allCallsCompleted()) {
+        throw new Violation(Rule.LIVENESS, user + " has a call that never completed");
       }
     }
-    holders.checkAtRest();
-    for (String name : tenures.leases()) {
-      tenures.current(name).ifPresent(tenure -> checkBelieved(name, tenure));
+    holders.checkSettled();
+    for (String name : history.leases()) {
+      history.current(name).ifPresent(period -> checkNotOrphaned(name, period));
       group
           .leaderTable()
           .lease(name)
           .filter(lease -> !lease.queue().isEmpty())
           .ifPresent(
               lease -> {
-                throw new Violation(Rule.NO_ORPHAN, "nobody waits, and the queue is " + lease);
+                throw new Violation(
+                    Rule.NO_ORPHAN, "no user is waiting, but the queue is not empty: " + lease);
               });
     }
-    observers.values().forEach(observer -> observer.checkAtRest(tenures));
+    observers.values().forEach(observer -> observer.checkSettled(history));
     checkReplicas();
   }
 
-  private void checkBelieved(String name, Tenures.Tenure tenure) {
-    boolean believed =
+  private void checkNotOrphaned(String name, GrantHistory.GrantPeriod period) {
+    boolean valid =
         nodes.stream()
-            .flatMap(node -> node.holder().believed().stream())
-            .anyMatch(hold -> hold.token() == tenure.token);
-    if (!believed) {
+            .flatMap(node -> node.holder().validGrants().stream())
+            .anyMatch(hold -> hold.token() == period.token);
+    if (!valid) {
       throw new Violation(
           Rule.NO_ORPHAN,
-          "nobody believes in token %d of %s, which %s has"
-              .formatted(tenure.token, name, tenure.holder));
+          "no node considers token %d of %s valid, but the log has holder %s"
+              .formatted(period.token, name, period.holder));
     }
   }
 
@@ -205,7 +208,7 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
     }
   }
 
-  /** Everybody gets the lease once more and gives it back. */
+  /** Checks that every user can acquire and release its lease once more. */
   private void lastRound() {
     List<CompletableFuture<Void>> rounds = new ArrayList<>();
     for (User user : users) {
@@ -221,14 +224,15 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
     }
     long endNanos = world.nanos() + LAST_ROUND.dividedBy(2).toNanos();
     while (world.nanos() < endNanos && !rounds.stream().allMatch(CompletableFuture::isDone)) {
-      world.advance(LOOK);
+      world.advance(CHECK_INTERVAL);
     }
     for (int i = 0; i < users.size(); i++) {
       CompletableFuture<Void> round = rounds.get(i);
       if (!round.isDone() || round.isCompletedExceptionally()) {
         throw new Violation(
             Rule.LIVENESS,
-            "%s does not get the lease when all is well: %s".formatted(users.get(i), round));
+            "%s cannot acquire and release the lease after the faults ended: %s"
+                .formatted(users.get(i), round));
       }
     }
     checkNothingIsLeft();
@@ -237,12 +241,13 @@ public final class Simulation implements SimulatedNode.NodeWatcher {
   private void checkNothingIsLeft() {
     MapLeaseTable.Contents table = group.leaderTable().contents();
     if (!table.leases().isEmpty() || !table.claims().isEmpty() || !table.revoked().isEmpty()) {
-      throw new Violation(Rule.NO_ORPHAN, "everything was released, and there is " + table);
+      throw new Violation(
+          Rule.NO_ORPHAN, "all leases were released, but the table contains " + table);
     }
     for (SimulatedNode node : nodes) {
       if (!node.holder().isIdle()) {
         throw new Violation(
-            Rule.NO_ORPHAN, node.name() + " holds nothing, and still renews for something");
+            Rule.NO_ORPHAN, node.name() + " holds no lease, but still schedules lease renewals");
       }
     }
   }

@@ -6,15 +6,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
 /**
- * Runs seeds for as long as somebody cares to: {@code SimulationMain FIRST COUNT}, or one seed with
- * all that happens in it: {@code SimulationMain --trace SEED}. A third argument names a {@link
+ * Runs a range of seeds with {@code SimulationMain FIRST COUNT}, or prints the events of one seed
+ * with {@code SimulationMain --trace SEED}. A third argument names a {@link
  * RecipeSimulation.Recipe} to run instead of plain leases.
  */
 public final class SimulationMain {
 
   private SimulationMain() {}
 
-  /** Exits with 1 when a rule was broken. */
+  /** Exits with 1 if a rule was violated. */
   public static void main(String[] arguments) {
     if (arguments.length != 2 && arguments.length != 3) {
       System.out.println("usage: SimulationMain (FIRST COUNT | --trace SEED) [RECIPE]");

@@ -14,9 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * No history of any of these seeds breaks a rule of {@link Violation.Rule}, and together they have
- * everything in them that such a proof must not leave out. {@link PlantedFaultsTest} shows that a
- * fault would be seen.
+ * No seed violates a {@link Violation.Rule}, and together the seeds reach the required coverage
+ * events. {@link PlantedFaultsTest} shows that the simulation can detect bugs.
  */
 final class SimulationTest {
 
@@ -28,7 +27,7 @@ final class SimulationTest {
 
   @BeforeAll
   static void runAllSeeds() {
-    Complaints.listen().close(); // or the threads below would meet a logger in the making
+    LoggedErrors.listen().close(); // initializes logging before the parallel runs
     LongStream.range(FIRST, FIRST + COUNT).parallel().forEach(SimulationTest::run);
   }
 
@@ -38,7 +37,7 @@ final class SimulationTest {
       synchronized (OCCURRENCES) {
         result
             .occurrences()
-            .forEach((occurrence, often) -> OCCURRENCES.merge(occurrence, often, Long::sum));
+            .forEach((occurrence, count) -> OCCURRENCES.merge(occurrence, count, Long::sum));
       }
     } catch (Violation violation) {
       VIOLATIONS.add(violation.getMessage());
@@ -50,35 +49,35 @@ final class SimulationTest {
     assertThat(VIOLATIONS).isEmpty();
   }
 
-  /** Or the simulation could become harmless without anybody noticing. */
+  /** Keeps the simulation from losing fault coverage unnoticed. */
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.MATCH_NONE,
       names = {"TASK_.*", "STEPPED_DOWN", "LARGE_.*", "REMOTE_.*", "RECIPE_.*"})
-  void seedsAsAWholeHaveItInThem(Occurrence occurrence) {
+  void seedsReachEveryCoverageEvent(Occurrence occurrence) {
     assertThat(OCCURRENCES.getOrDefault(occurrence, 0L)).isPositive();
   }
 
   @Test
-  void sameSeedIsTheSameRunToTheLastStep() {
+  void sameSeedGivesTheSameResultAndTrace() {
     assertThat(Simulation.run(FIRST)).isEqualTo(Simulation.run(FIRST));
     assertThat(Simulation.trace(FIRST)).isEqualTo(Simulation.trace(FIRST)).hasSizeGreaterThan(100);
   }
 
   @Test
-  void anotherSeedIsAnotherRun() {
+  void differentSeedsGiveDifferentFingerprints() {
     assertThat(Simulation.run(FIRST).fingerprint())
         .isNotEqualTo(Simulation.run(FIRST + 1).fingerprint());
   }
 
   @Test
-  void violationSaysWhichRuleAtWhichStepOfWhichSeedAndHowToRepeatIt() {
+  void violationNamesTheRuleStepSeedAndReplayCommand() {
     Violation violation =
-        new Violation(Violation.Rule.EXCLUSION, "two have it").after(321).in(Plan.of(4711));
+        new Violation(Violation.Rule.EXCLUSION, "two holders").after(321).in(Plan.of(4711));
 
     assertThat(violation)
         .hasMessageContainingAll(
-            "EXCLUSION: two have it",
+            "EXCLUSION: two holders",
             "at step 321 of seed 4711",
             "SimulationMain --trace 4711",
             Plan.of(4711).toString());

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One run: a singleton on every node under a storm of faults, then rest. All of it follows from the
- * seed; what tasks do is judged after every step.
+ * One run with a singleton on every node: random faults, then a settling period. The seed
+ * determines the whole run, and the tasks are checked after every step.
  */
 final class SingletonSimulation implements SimulatedNode.NodeWatcher {
 
@@ -19,7 +19,7 @@ final class SingletonSimulation implements SimulatedNode.NodeWatcher {
 
   private final Plan plan;
   private final World world;
-  private final Tenures tenures;
+  private final GrantHistory history;
   private final HolderInvariants holders;
   private final List<SingletonUser> users = new ArrayList<>();
   private final Faults faults;
@@ -28,39 +28,39 @@ final class SingletonSimulation implements SimulatedNode.NodeWatcher {
     plan = Plan.of(seed);
     Deployment deployment = Deployment.start(plan, EntryCodec.FORMAT, tracing, this);
     world = deployment.world();
-    tenures = deployment.tenures();
+    history = deployment.history();
     holders = deployment.holders();
     deployment.nodes().forEach(node -> users.add(new SingletonUser(world, node, plan.ttlMin())));
     faults = deployment.faults();
   }
 
-  /** Runs a seed and returns what came to pass; throws a {@link Violation}. */
+  /** Runs a seed and returns its coverage counts, or throws a {@link Violation}. */
   static Map<Occurrence, Long> run(long seed) {
     return new SingletonSimulation(seed, false).run();
   }
 
-  /** Runs a seed and returns what happened in it, up to the violation if there is one. */
+  /** Runs a seed and returns its events, up to the violation if there is one. */
   static List<String> trace(long seed) {
     SingletonSimulation simulation = new SingletonSimulation(seed, true);
     try {
       simulation.run();
     } catch (Violation violation) {
-      simulation.world.tell(violation::toString);
+      simulation.world.log(violation::toString);
     }
     return simulation.world.trace();
   }
 
   private Map<Occurrence, Long> run() {
-    try (Complaints complaints = Complaints.listen()) {
+    try (LoggedErrors loggedErrors = LoggedErrors.listen()) {
       world.afterEachStep(holders::check);
       world.afterEachStep(this::check);
-      world.afterEachStep(complaints::check);
+      world.afterEachStep(loggedErrors::check);
       faults.begin();
-      world.advance(plan.storm());
-      faults.mendAll();
-      users.forEach(SingletonUser::rest);
+      world.advance(plan.faultPhase());
+      faults.healAll();
+      users.forEach(SingletonUser::quiesce);
       world.advance(SETTLING);
-      checkAtRest();
+      checkSettled();
     } catch (Violation violation) {
       throw violation.after(world.steps()).in(plan);
     }
@@ -76,7 +76,7 @@ final class SingletonSimulation implements SimulatedNode.NodeWatcher {
                 if (run.mayAct()) {
                   acting.add(run);
                 }
-                run.compareWith(tenures);
+                run.compareWith(history);
               });
     }
     if (acting.size() > 1) {
@@ -85,20 +85,20 @@ final class SingletonSimulation implements SimulatedNode.NodeWatcher {
     }
   }
 
-  /** All is well: one task runs, and it is the holder's. */
-  private void checkAtRest() {
+  /** Checks that exactly one task runs, with the current holder's token. */
+  private void checkSettled() {
     List<SingletonUser> running =
         users.stream().filter(user -> user.running().isPresent()).toList();
     if (running.size() != 1) {
-      throw new Violation(Rule.LIVENESS, "one task should run, of " + users);
+      throw new Violation(Rule.LIVENESS, "expected exactly one running task among " + users);
     }
     long token = running.get(0).running().orElseThrow().token();
-    Optional<Tenures.Tenure> current = tenures.current(SingletonUser.LEASE);
+    Optional<GrantHistory.GrantPeriod> current = history.current(SingletonUser.LEASE);
     if (current.isEmpty() || current.get().token != token) {
       throw new Violation(
           Rule.NO_ORPHAN,
           "the task runs with token %d, and the log has %s"
-              .formatted(token, current.map(tenure -> tenure.token)));
+              .formatted(token, current.map(period -> period.token)));
     }
   }
 

@@ -15,9 +15,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /**
- * Nodes with a singleton each are killed, paused, suspended, cut off and closed: never do two tasks
- * run under a live lease, never is one given up under its task, and in the end one task runs. The
- * trace of a seed: {@code SingletonSimulation.trace}.
+ * Nodes that each run a singleton are killed, paused, suspended, partitioned and closed. At most
+ * one task runs under a live lease, no lease is released while its task runs, and exactly one task
+ * runs at the end. {@code SingletonSimulation.trace} returns the events of a seed.
  */
 final class SingletonSimulationTest {
 
@@ -29,7 +29,7 @@ final class SingletonSimulationTest {
 
   @BeforeAll
   static void runAllSeeds() {
-    Complaints.listen().close(); // or the threads below would meet a logger in the making
+    LoggedErrors.listen().close(); // initializes logging before the parallel runs
     LongStream.range(FIRST, FIRST + COUNT).parallel().forEach(SingletonSimulationTest::run);
   }
 
@@ -37,7 +37,7 @@ final class SingletonSimulationTest {
     try {
       Map<Occurrence, Long> occurrences = SingletonSimulation.run(seed);
       synchronized (OCCURRENCES) {
-        occurrences.forEach((each, often) -> OCCURRENCES.merge(each, often, Long::sum));
+        occurrences.forEach((each, count) -> OCCURRENCES.merge(each, count, Long::sum));
       }
     } catch (Violation violation) {
       VIOLATIONS.add(violation.getMessage());
@@ -49,12 +49,12 @@ final class SingletonSimulationTest {
     assertThat(VIOLATIONS).isEmpty();
   }
 
-  /** Or the simulation could become harmless without anybody noticing. */
+  /** Keeps the simulation from losing fault coverage unnoticed. */
   @ParameterizedTest
   @EnumSource(
       mode = Mode.MATCH_ANY,
       names = {"TASK_.*", "STEPPED_DOWN", "PAUSED_.*", "CRASHED"})
-  void seedsAsAWholeHaveItInThem(Occurrence occurrence) {
+  void seedsReachEveryCoverageEvent(Occurrence occurrence) {
     assertThat(OCCURRENCES.getOrDefault(occurrence, 0L)).isPositive();
   }
 }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The application of one node: a singleton whose task ends when it likes, fails, and takes its time
- * to stop. Begins anew with each life of its node.
+ * The application of one node: a singleton whose task randomly returns, fails or is slow to stop.
+ * Restarts with its node.
  */
 final class SingletonUser {
 
@@ -27,7 +27,7 @@ final class SingletonUser {
   private final LeaseSettings settings;
   private final List<SimulatedTask> runs = new ArrayList<>();
   private Singleton singleton;
-  private boolean atRest;
+  private boolean quiesced;
 
   SingletonUser(World world, SimulatedNode node, Duration ttl) {
     this.world = world;
@@ -36,7 +36,7 @@ final class SingletonUser {
     this.singleton = begin();
   }
 
-  /** A life of its node has begun. */
+  /** Starts the singleton in the node's current process. */
   private Singleton begin() {
     Singleton begun =
         Singleton.builder(node.leases(), settings)
@@ -44,7 +44,7 @@ final class SingletonUser {
             .timer(node.process())
             .random(world.random())
             .startAsync(this::run);
-    think();
+    scheduleNextAction();
     return begun;
   }
 
@@ -53,9 +53,9 @@ final class SingletonUser {
     singleton = begin();
   }
 
-  /** Does nothing of its own any more, and has its task run on. */
-  void rest() {
-    atRest = true;
+  /** Stops the random actions. Tasks that start later run until they are cancelled. */
+  void quiesce() {
+    quiesced = true;
   }
 
   private CompletionStage<?> run(SingletonContext context) {
@@ -65,22 +65,22 @@ final class SingletonUser {
     if (runs.stream().anyMatch(run -> run.token() >= context.fencingToken())) {
       world.fail(
           new Violation(
-              Rule.TOKEN_ORDER, "a task on " + node.name() + " has the token of another"));
+              Rule.TOKEN_ORDER, "a task on " + node.name() + " has a token that did not increase"));
     }
     SimulatedTask task = new SimulatedTask(world, node, LEASE, context);
     runs.add(task);
-    return task.start(atRest);
+    return task.start(quiesced);
   }
 
-  private void think() {
-    if (!atRest) {
+  private void scheduleNextAction() {
+    if (!quiesced) {
       SimulatedProcess process = node.process();
       world.after(world.between(0, 4_000 * MILLI), () -> process.run(this::act));
     }
   }
 
   private void act() {
-    if (atRest || node.isClosing()) {
+    if (quiesced || node.isClosing()) {
       return;
     }
     switch (world.random().nextInt(4)) {
@@ -91,7 +91,7 @@ final class SingletonUser {
       case 1 -> revoke();
       default -> {}
     }
-    think();
+    scheduleNextAction();
   }
 
   private void revoke() {
@@ -114,7 +114,7 @@ final class SingletonUser {
     return node;
   }
 
-  /** Returns the run that has not ended. */
+  /** Returns the running task, if any. */
   Optional<SimulatedTask> running() {
     return runs.stream().filter(SimulatedTask::isRunning).findFirst();
   }

@@ -17,36 +17,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One user of one lease on one node: calls whatever there is to call, in any order, and judges the
- * answers. Begins anew with each life of its node.
+ * One user of one lease on one node. Makes random API calls and checks their results. Restarts with
+ * its node.
  */
 final class User {
 
   private static final int CALLS_MAX = 4;
 
-  /** The longest wait in a queue that is asked for. */
+  /** The longest wait of a random acquire. */
   static final Duration WAIT_MAX = Duration.ofSeconds(3);
 
   private final World world;
   private final SimulatedNode node;
-  private final Tenures tenures;
+  private final GrantHistory history;
   private final HolderInvariants invariants;
   private final LeaseSettings settings;
   private final long thinkNanosMax;
   private final List<CompletableFuture<Boolean>> calls = new ArrayList<>();
   private Lease lease;
-  private boolean atRest;
+  private boolean quiesced;
 
   User(
       World world,
       SimulatedNode node,
-      Tenures tenures,
+      GrantHistory history,
       HolderInvariants invariants,
       LeaseSettings settings,
       long thinkNanosMax) {
     this.world = world;
     this.node = node;
-    this.tenures = tenures;
+    this.history = history;
     this.invariants = invariants;
     this.settings = settings;
     this.thinkNanosMax = thinkNanosMax;
@@ -57,28 +57,28 @@ final class User {
     return node;
   }
 
-  /** A life of its node has begun. */
+  /** Starts the user in the node's current process. */
   void begin() {
     lease = node.holder().lease(settings);
     var unused = lease.onLost(this::lost);
     calls.clear();
-    think();
+    scheduleNextAction();
   }
 
-  /** Makes no more calls of its own. */
-  void rest() {
-    atRest = true;
+  /** Stops the random calls. */
+  void quiesce() {
+    quiesced = true;
   }
 
-  private void think() {
-    if (!atRest) {
+  private void scheduleNextAction() {
+    if (!quiesced) {
       SimulatedProcess process = node.process();
       world.after(world.between(0, thinkNanosMax), () -> process.run(this::act));
     }
   }
 
   private void act() {
-    if (atRest || node.isClosing()) {
+    if (quiesced || node.isClosing()) {
       return;
     }
     switch (world.random().nextInt(24)) {
@@ -89,7 +89,7 @@ final class User {
       case 21, 22 -> find();
       default -> revoke();
     }
-    think();
+    scheduleNextAction();
   }
 
   private void acquire(Duration wait) {
@@ -98,17 +98,17 @@ final class User {
     }
   }
 
-  /** Acquires and judges the answer. */
+  /** Calls acquire and checks the result. */
   CompletableFuture<Boolean> call(Duration wait) {
     long calledNanos = world.nanos();
-    world.tell(() -> "%s calls acquire, waits %s".formatted(this, wait));
+    world.log(() -> "%s calls acquire, waits %s".formatted(this, wait));
     CompletableFuture<Boolean> call = lease.acquire(wait).toCompletableFuture();
     calls.add(call);
     CompletionStage<Boolean> unused =
         call.whenComplete(
             (granted, failure) -> {
               calls.removeIf(each -> each == call);
-              world.tell(() -> "%s is answered %s %s".formatted(this, granted, failure));
+              world.log(() -> "%s receives %s %s".formatted(this, granted, failure));
               if (granted == null) {
                 count(failure);
               } else if (granted) {
@@ -139,25 +139,25 @@ final class User {
     world.count(Occurrence.ACQUIRE_FALSE);
     Optional<SessionId> session = node.holder().session();
     boolean honest =
-        tenures.anySince(
+        history.anySince(
             settings.name(),
             calledNanos,
-            tenure ->
-                !tenure.holder.owner().equals(settings.owner())
-                    || session.filter(tenure.holder.session()::equals).isEmpty());
+            period ->
+                !period.holder.owner().equals(settings.owner())
+                    || session.filter(period.holder.session()::equals).isEmpty());
     if (!honest) {
       world.fail(
           new Violation(
-              Rule.HONEST_REFUSAL, this + " was refused, and nobody else had the lease meanwhile"));
+              Rule.HONEST_REFUSAL, this + " was rejected, but the lease had no other holder"));
     }
   }
 
-  /** Releases, also what it does not hold. */
+  /** Calls release, even if the lease is not held. */
   CompletionStage<Void> release() {
     OptionalLong token = lease.fencingToken();
-    world.tell(() -> "%s calls release of %s".formatted(this, token));
+    world.log(() -> "%s calls release of %s".formatted(this, token));
     CompletionStage<Void> released = lease.release();
-    token.ifPresent(given -> invariants.givenUp(node, given));
+    token.ifPresent(given -> invariants.released(node, given));
     return released.whenComplete(
         (done, failure) -> {
           if (failure instanceof LeaseIndeterminateException) {
@@ -168,7 +168,7 @@ final class User {
 
   private void cancel() {
     if (!calls.isEmpty()) {
-      world.tell(() -> "%s cancels a call".formatted(this));
+      world.log(() -> "%s cancels a call".formatted(this));
       calls.get(world.random().nextInt(calls.size())).cancel(false);
     }
   }
@@ -179,18 +179,18 @@ final class User {
         node.holder()
             .inspector()
             .find(settings.name())
-            .thenAccept(found -> judge(found, calledNanos));
+            .thenAccept(found -> checkFindResult(found, calledNanos));
   }
 
-  private void judge(Optional<LeaseStatus> found, long calledNanos) {
-    boolean wasSo =
+  private void checkFindResult(Optional<LeaseStatus> found, long calledNanos) {
+    boolean matchesHistory =
         found.isPresent()
-            ? tenures.anySince(
-                settings.name(), calledNanos, tenure -> tenure.token == found.get().fencingToken())
-            : tenures.freeSince(settings.name(), calledNanos);
-    if (!wasSo) {
+            ? history.anySince(
+                settings.name(), calledNanos, period -> period.token == found.get().fencingToken())
+            : history.freeSince(settings.name(), calledNanos);
+    if (!matchesHistory) {
       world.fail(
-          new Violation(Rule.INSPECTION, "%s found %s, which was over".formatted(this, found)));
+          new Violation(Rule.INSPECTION, "%s read the stale state %s".formatted(this, found)));
     }
   }
 
@@ -203,7 +203,7 @@ final class User {
                 found ->
                     found.ifPresent(
                         status -> {
-                          world.tell(() -> "%s revokes %s".formatted(this, status));
+                          world.log(() -> "%s revokes %s".formatted(this, status));
                           var unusedRevocation =
                               node.holder()
                                   .inspector()
@@ -212,20 +212,20 @@ final class User {
   }
 
   private void lost(LeaseLost lost) {
-    world.tell(() -> "%s is told %s".formatted(this, lost));
+    world.log(() -> "%s is notified of %s".formatted(this, lost));
     switch (lost.reason()) {
       case EXPIRED -> world.count(Occurrence.LOST_EXPIRED);
       case UNREACHABLE -> world.count(Occurrence.LOST_UNREACHABLE);
       case REVOKED -> world.count(Occurrence.LOST_REVOKED);
       case CLOSED -> world.count(Occurrence.LOST_CLOSED);
-      case TAKEN_OVER, SESSION_LOST -> {} // rare, as a hold's own deadline comes before
+      case TAKEN_OVER, SESSION_LOST -> {} // rare: the local deadline usually passes first
     }
     try {
       invariants.lost(node, lost);
     } catch (Violation violation) {
-      world.fail(violation); // the node would only log what a handler throws
+      world.fail(violation); // the node would only log a handler's exception
     }
-    if (!atRest && !node.isClosing()) {
+    if (!quiesced && !node.isClosing()) {
       switch (world.random().nextInt(4)) {
         case 0 -> acquire(Duration.ZERO);
         case 1 -> {
@@ -236,8 +236,8 @@ final class User {
     }
   }
 
-  /** Whether every call has been answered. */
-  boolean isAnswered() {
+  /** Returns whether every acquire has completed. */
+  boolean allCallsCompleted() {
     return calls.isEmpty();
   }
 

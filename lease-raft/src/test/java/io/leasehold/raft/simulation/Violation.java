@@ -2,7 +2,7 @@ package io.leasehold.raft.simulation;
 
 import org.jspecify.annotations.Nullable;
 
-/** What must never be the case is the case. */
+/** A violation of a simulation {@link Rule}. */
 public final class Violation extends AssertionError {
 
   private static final long serialVersionUID = 1L;
@@ -11,8 +11,8 @@ public final class Violation extends AssertionError {
 
   private final long steps;
 
-  Violation(Rule rule, String what) {
-    this(rule, rule + ": " + what, 0, null);
+  Violation(Rule rule, String detail) {
+    this(rule, rule + ": " + detail, 0, null);
   }
 
   private Violation(Rule rule, String message, long steps, @Nullable Throwable cause) {
@@ -21,16 +21,16 @@ public final class Violation extends AssertionError {
     this.steps = steps;
   }
 
-  Violation(Rule rule, String what, Throwable cause) {
-    this(rule, rule + ": " + what, 0, cause);
+  Violation(Rule rule, String detail, Throwable cause) {
+    this(rule, rule + ": " + detail, 0, cause);
   }
 
-  /** Returns the same with how many steps there were before it. */
+  /** Returns a copy with the number of steps before the violation. */
   Violation after(long allSteps) {
     return new Violation(rule, String.valueOf(getMessage()), allSteps, this);
   }
 
-  /** Returns the same with the run it was found in, and how to repeat that. */
+  /** Returns a copy whose message includes the plan and the command to reproduce the run. */
   Violation in(Plan plan) {
     return in(plan, "--trace " + plan.seed());
   }
@@ -49,64 +49,67 @@ public final class Violation extends AssertionError {
         this);
   }
 
-  /** Returns how many steps there were before it. */
+  /** Returns the number of steps before the violation. */
   public long steps() {
     return steps;
   }
 
-  /** Returns which rule is broken. */
+  /** Returns the violated rule. */
   public Rule rule() {
     return rule;
   }
 
-  /** What must hold in every run; the letters are those of the rules in correctness.md. */
+  /** The invariants of every run. Labels such as S1 refer to correctness.md. */
   public enum Rule {
-    /** S1: whoever believes in a hold is the one holder in the log at that instant. */
+    /** S1: a node considers a grant valid only while it is the lease's current grant in the log. */
     EXCLUSION,
     /** S2, S4: every grant has a greater token than all before it. */
     TOKEN_ORDER,
-    /** S6: what was once seen over is never seen alive again. */
+    /** S6: a grant that was observed as ended never becomes valid again. */
     LATCH,
-    /** S7: after the call of release nobody believes in the hold. */
+    /** S7: a grant is invalid from the moment that release is called. */
     RELEASED,
-    /** S6, S13: each loss of a hold is told exactly once, and nothing else is. */
+    /** S6, S13: each loss is reported exactly once, and no false loss is reported. */
     LOSS_ONCE,
-    /** A grant that comes after the deadline it would have is none. */
+    /** A grant that arrives after its local deadline is not returned to the caller. */
     HONEST_GRANT,
-    /** S8: a refusal means that another holder had it while the call was made. */
+    /** S8: an acquire is rejected only if another holder had the lease during the call. */
     HONEST_REFUSAL,
-    /** Reads and observers see what was, in its order, and the last state arrives. */
+    /** Reads and observers see actual states in order, and observers receive the final state. */
     INSPECTION,
-    /** S10: a batch has effect once, however often it is in the log. */
+    /** S10: a batch takes effect once, even if the log contains duplicates. */
     EXACTLY_ONCE,
     /** P22: a reply describes its session after the whole entry. */
     COMPLETE_REPLY,
 
-    /** Nobody is granted anything whose session was silent for the ttl. */
+    /** No lease is granted to a session that has not renewed within the TTL. */
     LIVING_HOLDER,
-    /** S11: replicas that have applied the same are the same. */
+    /** S11: replicas that have applied the same entries have the same state. */
     SAME_REPLICAS,
-    /** S12: lease time never falls, and goes no faster than a leader's clock may. */
+    /** S12: lease time never decreases, and never outruns the fastest permitted leader clock. */
     LEASE_TIME,
     /** Waiters are granted first come, first served. */
     FIRST_COME,
-    /** A singleton or partition has one task under a live lease, and one at all per instance. */
+    /**
+     * A singleton or partition has at most one task under a live lease, and at most one running
+     * task per instance.
+     */
     ONE_TASK,
-    /** A lease is given up after its task has ended, and not before. */
+    /** A lease is released only after its task has ended. */
     TASK_BEFORE_RELEASE,
-    /** At rest, loads differ by at most one, within the caps and in the order of priority. */
+    /** After settling, loads differ by at most one, subject to caps and priorities. */
     BALANCE,
-    /** At rest, a partition moves only if a join or a leave requires it. */
+    /** After settling, a partition moves only if a join or a leave requires it. */
     MINIMAL_MOVES,
     /** Live holds never exceed the permits, include a writer and another, or share a name. */
     ADMISSION,
-    /** S15: nothing stays held or queued that nobody believes in. */
+    /** S15: the store keeps no grant or queue entry that its client has abandoned. */
     NO_ORPHAN,
     /** No response and no applied entry grows with the size of a session. */
     BOUNDED,
-    /** Nothing goes wrong inside: no task fails, and no error is logged. */
+    /** No internal task fails, and no error is logged. */
     NO_ERROR,
-    /** L3: after the last fault everybody gets what they ask for. */
+    /** L3: after the last fault, every request eventually succeeds. */
     LIVENESS
   }
 }

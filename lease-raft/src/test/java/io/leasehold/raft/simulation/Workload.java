@@ -14,6 +14,6 @@ interface Workload {
   /** Checks safety. Called after every step. */
   void check();
 
-  /** Checks progress once the faults have ended, and then gives up everything that is held. */
+  /** Checks progress once the faults have ended, and then releases all leases. */
   void finish();
 }

@@ -13,17 +13,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Real time and everything that is going to happen in it, with the one source of chance. Nobody
- * inside may read it but to schedule: processes have clocks of their own. Confined to one thread.
+ * The discrete-event scheduler, with the global time and the only source of randomness. Simulated
+ * processes have their own clocks and may use global time only for scheduling. Confined to one
+ * thread.
  */
 public final class World implements Ticker {
 
   private static final int TRACE_LINES_MAX = 20_000;
 
-  /** Far more than any run has that goes forward. */
+  /** Detects livelock: a run that makes progress needs far fewer steps. */
   private static final long STEPS_MAX = 1_000_000;
 
-  private final PriorityQueue<Happening> future = new PriorityQueue<>();
+  private final PriorityQueue<Step> future = new PriorityQueue<>();
   private final SplittableRandom random;
   private final List<Runnable> afterEachStep = new ArrayList<>();
   private final List<String> trace = new ArrayList<>();
@@ -36,9 +37,7 @@ public final class World implements Ticker {
   private long fingerprint;
   private @Nullable Violation found;
 
-  /**
-   * @param seed decides everything that is left to chance
-   */
+  /** Creates a scheduler whose seed determines every random choice. */
   public World(long seed) {
     this(seed, STEPS_MAX);
   }
@@ -48,23 +47,22 @@ public final class World implements Ticker {
     this.stepsMax = stepsMax;
   }
 
-  /** Returns real time. */
+  /** Returns the global time. */
   @Override
   public long nanos() {
     return nowNanos;
   }
 
-  /** Returns the source of chance. */
   public SplittableRandom random() {
     return random;
   }
 
-  /** Whether something of this probability happens now. */
+  /** Returns true with the given probability. */
   public boolean chance(double probability) {
     return probability > 0 && random.nextDouble() < probability;
   }
 
-  /** Returns a time between two, the greater one excluded. */
+  /** Returns a random time in a range. The upper bound is exclusive. */
   public long between(long fromNanos, long toNanos) {
     return fromNanos >= toNanos ? fromNanos : random.nextLong(fromNanos, toNanos);
   }
@@ -74,21 +72,21 @@ public final class World implements Ticker {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  /** Makes something happen later. */
+  /** Schedules work after a delay. */
   public Timer.Cancellable after(long delayNanos, Runnable work) {
-    Happening happening = new Happening(nowNanos + Math.max(0, delayNanos), scheduled++, work);
-    future.add(happening);
-    return happening;
+    Step step = new Step(nowNanos + Math.max(0, delayNanos), scheduled++, work);
+    future.add(step);
+    return step;
   }
 
-  /** Has something looked at after every step. */
+  /** Registers a check that runs after every step. */
   public void afterEachStep(Runnable check) {
     afterEachStep.add(check);
   }
 
-  /** Lets the next thing happen, if it does by then. */
+  /** Runs the next step, or returns false if none is due by the given time. */
   private boolean stepUntil(long endNanos) {
-    Happening next = future.peek();
+    Step next = future.peek();
     if (next == null || next.atNanos - endNanos > 0) {
       return false;
     }
@@ -99,7 +97,7 @@ public final class World implements Ticker {
     nowNanos = Math.max(nowNanos, next.atNanos);
     steps++;
     if (steps > stepsMax) {
-      throw new Violation(Violation.Rule.LIVENESS, "it goes on and on");
+      throw new Violation(Violation.Rule.LIVENESS, "the run exceeded its step limit");
     }
     mark(next.number ^ nowNanos);
     next.work.run();
@@ -110,7 +108,7 @@ public final class World implements Ticker {
     return true;
   }
 
-  /** Lets time pass, with all that happens in it. May be called by what happens. */
+  /** Advances time and runs the steps that become due. May be called from within a step. */
   public void advance(Duration duration) {
     long endNanos = nowNanos + duration.toNanos();
     boolean stepped = true;
@@ -136,24 +134,24 @@ public final class World implements Ticker {
     }
   }
 
-  /** Ends the run after this step, from where a violation cannot be thrown. */
+  /** Fails the run after this step. For callers whose exceptions would be swallowed. */
   void fail(Violation violation) {
     if (found == null) {
       found = violation;
     }
   }
 
-  /** Notes that something which has to come to pass has done so. */
+  /** Counts a coverage event. */
   void count(Occurrence occurrence) {
     occurrences.merge(occurrence, 1L, Long::sum);
   }
 
-  /** Returns how often each thing has come to pass that did at all. */
+  /** Returns the count of each coverage event that has occurred. */
   Map<Occurrence, Long> occurrences() {
     return occurrences;
   }
 
-  /** Returns how many things have happened. */
+  /** Returns the number of executed steps. */
   public long steps() {
     return steps;
   }
@@ -164,38 +162,38 @@ public final class World implements Ticker {
     fingerprint ^= fingerprint >>> 32;
   }
 
-  /** Returns a number that two runs only share if the same has happened in both. */
+  /** Returns a hash of the run's history, for checking determinism. */
   public long fingerprint() {
     return fingerprint;
   }
 
-  /** Writes down what is told from here on. */
+  /** Starts recording the messages passed to {@link #log}. */
   public void startTracing() {
     tracing = true;
   }
 
-  /** Says what happens, for whoever looks for the cause of a violation. */
-  public void tell(Supplier<String> what) {
+  /** Adds a line to the trace if tracing is on, to help diagnose violations. */
+  public void log(Supplier<String> message) {
     if (tracing) {
       if (trace.size() >= TRACE_LINES_MAX) {
         trace.subList(0, TRACE_LINES_MAX / 2).clear();
       }
-      trace.add("%12.6f %s".formatted(nowNanos / 1e9, what.get()));
+      trace.add("%12.6f %s".formatted(nowNanos / 1e9, message.get()));
     }
   }
 
-  /** Returns what has been told, the oldest lines left out where there were many. */
+  /** Returns the trace. The oldest lines of a long trace are dropped. */
   public List<String> trace() {
     return List.copyOf(trace);
   }
 
-  private static final class Happening implements Comparable<Happening>, Timer.Cancellable {
+  private static final class Step implements Comparable<Step>, Timer.Cancellable {
     final long atNanos;
     final long number;
     final Runnable work;
     boolean cancelled;
 
-    Happening(long atNanos, long number, Runnable work) {
+    Step(long atNanos, long number, Runnable work) {
       this.atNanos = atNanos;
       this.number = number;
       this.work = work;
@@ -207,7 +205,7 @@ public final class World implements Ticker {
     }
 
     @Override
-    public int compareTo(Happening other) {
+    public int compareTo(Step other) {
       int byTime = Long.compare(atNanos, other.atNanos);
       return byTime != 0 ? byTime : Long.compare(number, other.number);
     }

@@ -1,12 +1,12 @@
 /**
- * A store and its nodes in one thread and in virtual time, for tests of the holder's side: the real
- * rules on several replicas, on a log that elects, loses and repeats as a real one may, with clocks
- * that drift, processes that pause and a network that delays. One seed decides everything, so a run
- * can be repeated to the last step.
+ * A deterministic simulation of a cluster on one thread and in virtual time, for testing the lease
+ * client. Several replicas run the real state machine under elections, lost and duplicated entries,
+ * clock drift, process pauses and network delays. One seed determines every step, so runs are
+ * reproducible.
  *
- * <p>What is real: {@link io.leasehold.store.core.LeaseMachine}, and everything of {@code
- * io.leasehold.raft}. What is not: Raft itself, of which only the promises are kept ({@link
- * io.leasehold.raft.simulation.SimulatedLog}), the disk, and the wire.
+ * <p>{@link io.leasehold.store.core.LeaseMachine} and the code in {@code io.leasehold.raft} are
+ * real. The disk, the network and Raft are simulated; {@link
+ * io.leasehold.raft.simulation.SimulatedLog} models only Raft's guarantees.
  */
 @NullMarked
 package io.leasehold.raft.simulation;

@@ -15,20 +15,20 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** What a member does as the leader, as it is, wired to a simulated member. */
+/** The production leader clock and expiry proposer, wired to a simulated member. */
 public final class LeaderDuties {
 
   private final LeaderClock clock;
   private final ExpiryProposer expiry;
 
   /**
-   * @param term the term the member is in
-   * @param ready whether it leads and has applied everything of earlier terms
-   * @param appliedLeaseTime what the entries applied so far have left
-   * @param ticker its monotonic clock
-   * @param timer its timer
-   * @param table its table
-   * @param propose hands a batch to itself
+   * Connects the clock and the proposer to a member.
+   *
+   * @param term the member's current term
+   * @param ready whether the member is the leader and has applied all entries of earlier terms
+   * @param appliedLeaseTime the lease time of the applied state
+   * @param ticker the member's monotonic clock
+   * @param propose submits a batch to the member itself
    */
   public LeaderDuties(
       LongSupplier term,
@@ -39,18 +39,18 @@ public final class LeaderDuties {
       Supplier<ExpiryView> table,
       Function<Batch, CompletableFuture<BatchReply>> propose) {
     clock = new LeaderClock(new MemberLeadership(term, ready), appliedLeaseTime, ticker);
-    expiry = new ExpiryProposer(clock, question -> look(table, question), propose, timer);
+    expiry = new ExpiryProposer(clock, query -> queryTable(table, query), propose, timer);
   }
 
-  private static List<Command> look(
-      Supplier<ExpiryView> table, Function<ExpiryView, List<Command>> question) {
-    return question.apply(table.get());
+  private static List<Command> queryTable(
+      Supplier<ExpiryView> table, Function<ExpiryView, List<Command>> query) {
+    return query.apply(table.get());
   }
 
-  /** What the clock showed, and the only term in which that means anything. */
+  /** A clock reading, and the only term in which it is valid. */
   public record Reading(long nanos, long term) {}
 
-  /** Reads the clock; empty when that means nothing on this member now. */
+  /** Reads the clock, or returns empty if this member is not a ready leader. */
   public Optional<Reading> read() {
     try {
       LeaderClock.Reading reading = clock.read();
@@ -60,22 +60,22 @@ public final class LeaderDuties {
     }
   }
 
-  /** Keeps the clock going. */
+  /** Runs the clock's periodic update. */
   public void tick() {
     var unused = clock.tick();
   }
 
-  /** It is ready. */
+  /** Starts proposing expiries, once the leader is ready. */
   public void lead(ExpiryView view) {
     expiry.lead(view);
   }
 
-  /** It leads no more. */
+  /** Stops proposing expiries, after the leader has stepped down. */
   public void follow() {
     expiry.follow();
   }
 
-  /** An entry has been applied. */
+  /** Passes the changes of an applied entry to the expiry proposer. */
   public void applied(List<Change> changes) {
     expiry.applied(changes);
   }

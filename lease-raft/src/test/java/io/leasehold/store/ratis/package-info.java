@@ -1,4 +1,4 @@
-/** A way into what leaders do, for the simulation. */
+/** Gives the simulation access to the leader's package-private classes. */
 @NullMarked
 package io.leasehold.store.ratis;
 

@@ -2,7 +2,7 @@ package io.leasehold.raft.internal.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.raft.Stage;
+import io.leasehold.raft.ClientFixture;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.LiveSession;
 import io.leasehold.raft.internal.session.RenewalSchedule;
@@ -13,25 +13,25 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** One grant as its node believes in it. */
+/** The client's local view of one grant. */
 final class GrantTest {
 
-  /** So that deadlines lie beyond the overflow of the clock. */
+  /** Chosen so that deadlines overflow the clock's range. */
   private static final long RENEWED = Long.MAX_VALUE - 500;
 
-  private static final long LIFE = 1_000;
+  private static final long VALIDITY = 1_000;
 
-  private final Stage stage = new Stage();
-  private final LeaseState state = stage.holder.node().registry().get("printer", "a");
+  private final ClientFixture fixture = new ClientFixture();
+  private final LeaseState state = fixture.holder.node().registry().get("printer", "a");
   private final LiveSession session = new LiveSession(new SessionId(1, 1), RENEWED);
-  private final Grant grant = new Grant(state, session, 1, 1, LIFE, 300);
+  private final Grant grant = new Grant(state, session, 1, 1, VALIDITY, 300);
 
   /** A ticker may start anywhere, so that a deadline may lie beyond its overflow. */
   @Test
-  void livesUntilItsDeadlineAcrossTheOverflowOfTheClock() {
-    assertThat(grant.isAliveAt(after(LIFE - 1))).isTrue();
-    assertThat(grant.remainingNanos(after(LIFE - 1))).isEqualTo(1);
-    assertThat(grant.isAliveAt(after(LIFE))).isFalse();
+  void grantIsValidUntilItsDeadlineAcrossClockOverflow() {
+    assertThat(grant.isAliveAt(after(VALIDITY - 1))).isTrue();
+    assertThat(grant.remainingNanos(after(VALIDITY - 1))).isEqualTo(1);
+    assertThat(grant.isAliveAt(after(VALIDITY))).isFalse();
   }
 
   @Test
@@ -43,15 +43,15 @@ final class GrantTest {
     assertThat(grant.isAliveAt(after(1_699))).isTrue();
   }
 
-  /** correctness.md, S6: also when the renewal is already on its way to the field. */
+  /** correctness.md, S6: even if a concurrent renewal is about to update the deadline. */
   @Test
-  void holdThatWasSeenOverNeverLivesAgain() {
-    assertThat(grant.isAliveAt(after(LIFE))).isFalse();
+  void grantObservedAsExpiredIsNotRevivedByARenewal() {
+    assertThat(grant.isAliveAt(after(VALIDITY))).isFalse();
 
     session.renewed(after(900));
 
-    assertThat(grant.isAliveAt(after(LIFE))).isFalse();
-    assertThat(grant.end()).as("its loss is still to be told").isTrue();
+    assertThat(grant.isAliveAt(after(VALIDITY))).isFalse();
+    assertThat(grant.end()).as("the loss has yet to be reported").isTrue();
   }
 
   private static long after(long nanos) {
@@ -59,15 +59,15 @@ final class GrantTest {
   }
 
   @Test
-  void endsOnce() {
+  void onlyTheFirstCallToEndSucceeds() {
     assertThat(grant.end()).isTrue();
     assertThat(grant.end()).isFalse();
     assertThat(grant.isAliveAt(RENEWED)).isFalse();
   }
 
-  /** Whoever looked at the clock just before the renewal arrived may have said no. */
+  /** A concurrent checkAlive may have returned false just before the renewal was recorded. */
   @Test
-  void deadlineThatPassesWhileTheRenewalIsTakenInEndsTheHold() {
+  void deadlinePassingWhileARenewalIsProcessedEndsTheGrant() {
     VirtualTime time = new VirtualTime();
     List<Grant> overdue = new ArrayList<>();
     long[] readings = {999, 1_000};
@@ -81,11 +81,11 @@ final class GrantTest {
                 Runnable::run,
                 error -> {}),
             overdue::add,
-            new RenewalSchedule(LIFE),
+            new RenewalSchedule(VALIDITY),
             ClientMetrics.NONE);
     LiveSession renewed = new LiveSession(new SessionId(1, 1), 0);
-    Grant brief = new Grant(state, renewed, 1, 1, LIFE, 300);
-    Grant lasting = new Grant(state, renewed, 2, 1, LIFE + 1, 300);
+    Grant brief = new Grant(state, renewed, 1, 1, VALIDITY, 300);
+    Grant lasting = new Grant(state, renewed, 2, 1, VALIDITY + 1, 300);
     grants.add(brief);
     grants.add(lasting);
     reads[0] = 0;

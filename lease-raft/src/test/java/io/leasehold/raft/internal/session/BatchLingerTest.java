@@ -3,8 +3,8 @@ package io.leasehold.raft.internal.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
+import io.leasehold.raft.ClientFixture;
 import io.leasehold.raft.ManualStore.Proposal;
-import io.leasehold.raft.Stage;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Callers that were answered together go together again, and nobody waits for nobody. */
+/**
+ * A batch waits briefly for callers that got their responses together, and is sent immediately if
+ * no further call is expected.
+ */
 final class BatchLingerTest {
 
   private static final Duration HOUR = Duration.ofHours(1);
@@ -23,40 +26,40 @@ final class BatchLingerTest {
   private final BatchLinger linger = new BatchLinger(time);
 
   @Test
-  void nobodyIsWaitedForAtFirst() {
+  void firstBatchDoesNotLinger() {
     assertThat(linger.isComplete(1)).isTrue();
   }
 
   @Test
-  void nobodyIsWaitedForAfterALoneCall() {
+  void batchAfterASingleCallDoesNotLinger() {
     onReply(1, 0);
 
     assertThat(linger.isComplete(1)).isTrue();
   }
 
   @Test
-  void callsThatHaveComeWhileOneWasInFlightGoAtOnce() {
+  void callsQueuedBehindASingleCallAreSentImmediately() {
     onReply(1, 2);
 
     assertThat(linger.isComplete(2)).isTrue();
   }
 
   @Test
-  void callersThatWereAnsweredOneAfterTheOtherAreNotWaitedFor() {
+  void responsesSpreadOverTimeCauseNoLinger() {
     linger.callerAnswered();
-    time.advance(Stage.A_MOMENT);
+    time.advance(ClientFixture.PAST_LINGER);
     onReply(1, 0);
     assertThat(linger.isComplete(1)).isTrue();
 
     linger.callerAnswered();
     linger.callerAnswered();
-    time.advance(Stage.A_MOMENT);
+    time.advance(ClientFixture.PAST_LINGER);
     onReply(0, 0);
     assertThat(linger.isComplete(1)).isTrue();
   }
 
   @Test
-  void asManyAreWaitedForAsWereAnsweredOrHaveComeMeanwhile() {
+  void expectedBatchSizeIsCompletedPlusQueuedCalls() {
     onReply(2, 1);
 
     assertThat(linger.isComplete(2)).isFalse();
@@ -64,7 +67,7 @@ final class BatchLingerTest {
   }
 
   @Test
-  void aPauseInWhichNoneComesEndsTheWait() {
+  void pauseWithoutANewCallEndsTheLinger() {
     onReply(4, 0);
 
     assertThat(linger.isCompleteAfterPause(2)).isFalse();
@@ -73,9 +76,9 @@ final class BatchLingerTest {
   }
 
   @Test
-  void nobodyIsWaitedForLongHoweverMayCome() {
+  void lingerEndsAtItsTimeLimitEvenIfCallsKeepArriving() {
     onReply(4, 0);
-    time.advance(Stage.A_MOMENT);
+    time.advance(ClientFixture.PAST_LINGER);
 
     assertThat(linger.isComplete(1)).isTrue();
     assertThat(linger.isCompleteAfterPause(2)).isTrue();
@@ -97,61 +100,61 @@ final class BatchLingerTest {
   }
 
   @Test
-  void callerWhoHasLetGoIsWaitedForWithTheOneWhoHasItNow() {
-    Stage stage = new Stage();
-    Lease first = stage.held();
-    Lease second = stage.lease("b");
+  void previousAndNewHolderShareTheBatchAfterAHandOver() {
+    ClientFixture fixture = new ClientFixture();
+    Lease first = fixture.held();
+    Lease second = fixture.lease("b");
     CompletionStage<Boolean> handedOver = second.acquire(HOUR);
-    stage.settle();
-    stage.store.holdBack();
+    fixture.settle();
+    fixture.store.holdProposals();
     CompletionStage<Void> released = first.release();
-    stage.store.next().applyAndAnswer();
-    stage.result(released);
-    assertThat(stage.result(handedOver)).isTrue();
+    fixture.store.next().applyAndRespond();
+    fixture.result(released);
+    assertThat(fixture.result(handedOver)).isTrue();
 
     CompletionStage<Boolean> again = first.acquire(HOUR);
-    assertThat(stage.store.arrived()).isEmpty();
+    assertThat(fixture.store.arrived()).isEmpty();
     CompletionStage<Void> passedOn = second.release();
 
-    assertThat(stage.store.next().commands()).hasSize(2);
+    assertThat(fixture.store.next().commands()).hasSize(2);
     assertThat(again).isNotNull();
     assertThat(passedOn).isNotNull();
   }
 
   @Test
   void callersThatReturnOneByOneShareABatch() {
-    Stage stage = new Stage();
-    List<Lease> leases = answeredTogether(stage, 3);
+    ClientFixture fixture = new ClientFixture();
+    List<Lease> leases = acquireInOneBatch(fixture, 3);
 
     for (Lease lease : leases) {
       CompletionStage<Void> unused = lease.release();
     }
 
-    assertThat(stage.store.arrived()).hasSize(1);
-    assertThat(stage.store.next().commands()).hasSize(3);
+    assertThat(fixture.store.arrived()).hasSize(1);
+    assertThat(fixture.store.next().commands()).hasSize(3);
   }
 
   @Test
-  void callerThatReturnsAloneGoesAfterAPause() {
-    Stage stage = new Stage();
-    List<Lease> leases = answeredTogether(stage, 3);
+  void singleFollowUpCallIsSentAfterAPause() {
+    ClientFixture fixture = new ClientFixture();
+    List<Lease> leases = acquireInOneBatch(fixture, 3);
 
     CompletionStage<Void> unused = leases.get(0).release();
-    assertThat(stage.store.arrived()).isEmpty();
-    stage.advance(Duration.ofNanos(2 * BatchLinger.PAUSE_NANOS));
+    assertThat(fixture.store.arrived()).isEmpty();
+    fixture.advance(Duration.ofNanos(2 * BatchLinger.PAUSE_NANOS));
 
-    assertThat(stage.store.next().commands()).hasSize(1);
+    assertThat(fixture.store.next().commands()).hasSize(1);
   }
 
   @Test
-  void callerThatReturnsLaterGoesAtOnce() {
-    Stage stage = new Stage();
-    List<Lease> leases = answeredTogether(stage, 3);
-    stage.advance(Stage.A_MOMENT);
+  void callAfterTheLingerLimitIsSentImmediately() {
+    ClientFixture fixture = new ClientFixture();
+    List<Lease> leases = acquireInOneBatch(fixture, 3);
+    fixture.advance(ClientFixture.PAST_LINGER);
 
     CompletionStage<Void> unused = leases.get(0).release();
 
-    assertThat(stage.store.next().commands()).hasSize(1);
+    assertThat(fixture.store.next().commands()).hasSize(1);
   }
 
   private void onReply(int answered, int waiting) {
@@ -161,22 +164,22 @@ final class BatchLingerTest {
     linger.onReply(waiting, time.nanos());
   }
 
-  /** Returns leases that were granted by one batch; what comes next is held back. */
-  private static List<Lease> answeredTogether(Stage stage, int count) {
-    stage.store.holdBack();
+  /** Returns leases that were granted by one batch. The store queues later proposals. */
+  private static List<Lease> acquireInOneBatch(ClientFixture fixture, int count) {
+    fixture.store.holdProposals();
     List<CompletionStage<Boolean>> acquired = new ArrayList<>();
-    acquired.add(stage.lease("before").acquire());
+    acquired.add(fixture.lease("before").acquire());
     List<Lease> leases = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      Lease lease = stage.holder.lease(Stage.settings("a").withName("lease-" + i));
+      Lease lease = fixture.holder.lease(ClientFixture.settings("a").withName("lease-" + i));
       leases.add(lease);
       acquired.add(lease.acquire());
     }
-    stage.store.next().applyAndAnswer();
-    Proposal together = stage.store.next();
+    fixture.store.next().applyAndRespond();
+    Proposal together = fixture.store.next();
     assertThat(together.commands()).hasSize(count);
-    together.applyAndAnswer();
-    acquired.forEach(grant -> assertThat(stage.result(grant)).isTrue());
+    together.applyAndRespond();
+    acquired.forEach(grant -> assertThat(fixture.result(grant)).isTrue());
     return leases;
   }
 }

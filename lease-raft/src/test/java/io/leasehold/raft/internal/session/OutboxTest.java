@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** In which order commands go. */
+/** The order in which commands are sent. */
 final class OutboxTest {
 
   private final Outbox outbox = new Outbox();
@@ -29,7 +29,7 @@ final class OutboxTest {
   }
 
   @Test
-  void whatGivesBackOrAsksGoesBeforeWhatWantsMore() {
+  void releasesAndQueueExitsAreSentBeforeAcquires() {
     PendingCommand first = acquire(1);
     PendingCommand second = acquire(2);
     PendingCommand release = call(new Command.Release("printer", 7));
@@ -42,7 +42,7 @@ final class OutboxTest {
   }
 
   @Test
-  void theEndOfTheSessionComesAfterAllElse() {
+  void sessionCloseIsSentLast() {
     PendingCommand acquire = acquire(1);
     PendingCommand end = call(new Command.CloseSession());
     PendingCommand release = call(new Command.Release("printer", 7));
@@ -52,7 +52,7 @@ final class OutboxTest {
   }
 
   @Test
-  void whatHasBeenSentOnceKeepsItsPlaceBeforeWhatUndoesIt() {
+  void requeuedAcquireIsSentBeforeItsCancellation() {
     PendingCommand acquire = acquire(1);
     add(acquire);
     List<PendingCommand> sent = outbox.next(1);
@@ -65,7 +65,7 @@ final class OutboxTest {
   }
 
   @Test
-  void whatHasBeenWithdrawnDoesNotGo() {
+  void withdrawnCommandIsNotSent() {
     PendingCommand withdrawn = acquire(1);
     PendingCommand kept = acquire(2);
     add(withdrawn, kept);
@@ -76,7 +76,7 @@ final class OutboxTest {
   }
 
   @Test
-  void allGoAtTheEndAlsoWhatComesMeanwhile() {
+  void drainIncludesCommandsAddedWhileDraining() {
     PendingCommand late = acquire(3);
     PendingCommand withdrawn = acquire(1);
     add(withdrawn, acquire(2));

@@ -20,44 +20,42 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store that can be cut off from its node, silently, in both directions, which loses what was
- * under way, or in that to the node, which holds the answers back.
+ * A store that can be silently partitioned from its client. A two-way partition drops requests and
+ * responses in flight. A one-way partition only delays the responses.
  */
-final class CuttableStore implements LeaseStore {
+final class PartitionableStore implements LeaseStore {
 
   private final LeaseStore store;
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
-  private volatile boolean mute;
-  private volatile boolean deaf;
+  private volatile boolean requestsBlocked;
+  private volatile boolean responsesBlocked;
 
   @GuardedBy("itself")
-  private final List<Runnable> heldBack = new ArrayList<>();
+  private final List<Runnable> delayedResponses = new ArrayList<>();
 
-  CuttableStore(LeaseStore store) {
+  PartitionableStore(LeaseStore store) {
     this.store = store;
   }
 
-  void cut() {
-    mute = true;
-    deaf = true;
+  void partition() {
+    requestsBlocked = true;
+    responsesBlocked = true;
   }
 
-  /** What the node asks for from now on is done, and it hears nothing of it. */
-  void deafen() {
-    deaf = true;
+  /** Keeps executing requests, but delays their responses and drops events. */
+  void blockResponses() {
+    responsesBlocked = true;
   }
 
-  /**
-   * What was applied meanwhile has been missed, and as the seam promises, the watchers are told so.
-   */
-  void mend() {
-    mute = false;
-    if (deaf) {
+  /** Ends the partition and notifies watchers that they missed events, as LeaseStore requires. */
+  void heal() {
+    requestsBlocked = false;
+    if (responsesBlocked) {
       List<Runnable> late;
-      synchronized (heldBack) {
-        deaf = false;
-        late = List.copyOf(heldBack);
-        heldBack.clear();
+      synchronized (delayedResponses) {
+        responsesBlocked = false;
+        late = List.copyOf(delayedResponses);
+        delayedResponses.clear();
       }
       late.forEach(Runnable::run);
       watchers.forEach(watcher -> watcher.replaced(store.status().appliedIndex()));
@@ -72,25 +70,25 @@ final class CuttableStore implements LeaseStore {
   @Override
   public CompletionStage<BatchReply> propose(Batch batch, int attempt) {
     CompletableFuture<BatchReply> reply = new CompletableFuture<>();
-    boolean askedDeaf = deaf;
-    if (!mute) {
+    boolean sentWhileBlocked = responsesBlocked;
+    if (!requestsBlocked) {
       CompletionStage<BatchReply> unused =
           store
               .propose(batch, attempt)
               .whenComplete(
-                  (answer, failure) -> {
-                    if (!mute) {
-                      arrive(askedDeaf, () -> complete(reply, answer, failure));
+                  (response, failure) -> {
+                    if (!requestsBlocked) {
+                      arrive(sentWhileBlocked, () -> complete(reply, response, failure));
                     }
                   });
     }
     return reply;
   }
 
-  private void arrive(boolean askedDeaf, Runnable arrival) {
-    synchronized (heldBack) {
-      if (askedDeaf && deaf) {
-        heldBack.add(arrival);
+  private void arrive(boolean sentWhileBlocked, Runnable arrival) {
+    synchronized (delayedResponses) {
+      if (sentWhileBlocked && responsesBlocked) {
+        delayedResponses.add(arrival);
         return;
       }
     }
@@ -99,12 +97,12 @@ final class CuttableStore implements LeaseStore {
 
   private static void complete(
       CompletableFuture<BatchReply> reply,
-      @Nullable BatchReply answer,
+      @Nullable BatchReply response,
       @Nullable Throwable failure) {
     if (failure != null) {
       reply.completeExceptionally(failure);
     } else {
-      reply.complete(answer);
+      reply.complete(response);
     }
   }
 
@@ -116,21 +114,21 @@ final class CuttableStore implements LeaseStore {
             new Watcher() {
               @Override
               public void applied(long index, List<Event> events) {
-                if (!deaf) {
+                if (!responsesBlocked) {
                   watcher.applied(index, events);
                 }
               }
 
               @Override
               public void replaced(long index) {
-                if (!deaf) {
+                if (!responsesBlocked) {
                   watcher.replaced(index);
                 }
               }
 
               @Override
               public void leaderChanged(Optional<String> leader) {
-                if (!deaf) {
+                if (!responsesBlocked) {
                   watcher.leaderChanged(leader);
                 }
               }
@@ -148,7 +146,7 @@ final class CuttableStore implements LeaseStore {
 
   @Override
   public CompletionStage<Reading> readAt(long index) {
-    return deaf ? new CompletableFuture<>() : store.readAt(index);
+    return responsesBlocked ? new CompletableFuture<>() : store.readAt(index);
   }
 
   @Override

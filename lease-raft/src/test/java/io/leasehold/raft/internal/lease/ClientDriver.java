@@ -22,92 +22,90 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** The holder's side of one node as it is, wired to a simulated world instead of a real one. */
-public final class HolderSide {
+/** The production lease client with an injected store, clock and timer, and access to its state. */
+public final class ClientDriver {
 
   /** The margin that covers clocks whose rates are 11 % off real time. */
   public static final double MARGIN = 0.2;
 
-  /** How long a call may go unanswered. */
   public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-  /** How long the store remembers a silent session. */
+  /** How long the store keeps a session that is not renewed. */
   public static final Duration SESSION_TTL = Duration.ofSeconds(30);
 
-  /** How long a shutdown waits. */
   public static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
-  /** How many calls may wait to be sent. */
+  /** The limit of pending calls. */
   public static final int CALLS_MAX = 1_000;
 
   private final ClientRuntime runtime;
   private final LeaseClient node;
 
   /**
-   * How patient a holder's side is.
+   * The client's timeouts and limits.
    *
-   * @param margin the part of a ttl that a holder gives up early
-   * @param requestTimeout how long a call may go unanswered
-   * @param sessionTtl how long the store remembers a silent session
+   * @param margin the fraction of the TTL by which the local deadline precedes the expiry
+   * @param requestTimeout how long a call waits for a response
+   * @param sessionTtl how long the store keeps a session that is not renewed
    * @param closeTimeout how long a shutdown waits
    * @param batchSize the most commands in a batch and rows in a page
    */
-  public record Patience(
+  public record Options(
       double margin,
       Duration requestTimeout,
       Duration sessionTtl,
       Duration closeTimeout,
       int batchSize) {
 
-    /** As in production, but for the shorter timeouts. */
-    public static final Patience USUAL =
-        new Patience(MARGIN, REQUEST_TIMEOUT, SESSION_TTL, CLOSE_TIMEOUT);
+    /** The production settings, with shorter timeouts. */
+    public static final Options DEFAULT =
+        new Options(MARGIN, REQUEST_TIMEOUT, SESSION_TTL, CLOSE_TIMEOUT);
 
     /** Uses the production batch size. */
-    public Patience(
+    public Options(
         double margin, Duration requestTimeout, Duration sessionTtl, Duration closeTimeout) {
       this(margin, requestTimeout, sessionTtl, closeTimeout, ClientSettings.BATCH_SIZE);
     }
 
     /** Returns a copy with another batch size. */
-    public Patience withBatchSize(int size) {
-      return new Patience(margin, requestTimeout, sessionTtl, closeTimeout, size);
+    public Options withBatchSize(int size) {
+      return new Options(margin, requestTimeout, sessionTtl, closeTimeout, size);
     }
   }
 
   /** Opens a session as soon as the store can be reached. */
-  public HolderSide(
+  public ClientDriver(
       LeaseStore store,
       Ticker ticker,
       Timer timer,
       Executor callbacks,
       Supplier<SessionId> sessionIds,
-      Patience patience) {
-    this(store, ticker, timer, callbacks, sessionIds, patience, ClientMetrics.NONE);
+      Options options) {
+    this(store, ticker, timer, callbacks, sessionIds, options, ClientMetrics.NONE);
   }
 
-  public HolderSide(
+  public ClientDriver(
       LeaseStore store,
       Ticker ticker,
       Timer timer,
       Executor callbacks,
       Supplier<SessionId> sessionIds,
-      Patience patience,
+      Options options,
       ClientMetrics meters) {
     this(
         new LocalTransport(store),
         new ClientRuntime(
             ticker, timer, callbacks, task -> timer.schedule(Duration.ZERO, task), store::abort),
         sessionIds,
-        patience,
+        options,
         meters);
   }
 
-  public HolderSide(
+  public ClientDriver(
       Transport transport,
       ClientRuntime runtime,
       Supplier<SessionId> sessionIds,
-      Patience patience,
+      Options options,
       ClientMetrics meters) {
     this.runtime = runtime;
     this.node =
@@ -116,12 +114,12 @@ public final class HolderSide {
             runtime,
             sessionIds,
             new ClientSettings(
-                patience.margin(),
-                patience.requestTimeout(),
-                patience.sessionTtl(),
-                patience.closeTimeout(),
+                options.margin(),
+                options.requestTimeout(),
+                options.sessionTtl(),
+                options.closeTimeout(),
                 CALLS_MAX,
-                patience.batchSize()),
+                options.batchSize()),
             meters);
   }
 
@@ -148,9 +146,9 @@ public final class HolderSide {
     return node.close(release);
   }
 
-  /** Ends all holds at once, as the watch over the clocks does. */
+  /** Ends all holds immediately, as the suspend detector does. */
   public void distrustClock() {
-    node.distrustClock("the clock stood still");
+    node.distrustClock("the clock stopped");
   }
 
   /** Returns whether the session is open. */
@@ -158,20 +156,21 @@ public final class HolderSide {
     return node.session().current() != null;
   }
 
-  /** Returns whether nothing is held, awaited or under way. */
+  /** Returns whether no lease is held, awaited or being acquired. */
   public boolean isIdle() {
     return node.grants().all().isEmpty() && node.session().schedule().isIdle();
   }
 
-  /** Returns what this node believes to hold at this moment. */
-  public List<Believed> believed() {
-    List<Believed> believed = new ArrayList<>();
+  /** Returns the grants that this node currently considers valid. */
+  public List<ValidGrant> validGrants() {
+    List<ValidGrant> validGrants = new ArrayList<>();
     for (Grant grant : node.grants().all()) {
       if (grant.isAliveAt(runtime.nowNanos())) {
-        believed.add(new Believed(grant.holder().name(), grant.holder().owner(), grant.token()));
+        validGrants.add(
+            new ValidGrant(grant.holder().name(), grant.holder().owner(), grant.token()));
       }
     }
-    return believed;
+    return validGrants;
   }
 
   /** Returns the session, while there is one. */
@@ -179,17 +178,17 @@ public final class HolderSide {
     return Optional.ofNullable(node.session().current()).map(LiveSession::id);
   }
 
-  /** Returns when the session's last acknowledged batch was first handed over. */
+  /** Returns when the session's last acknowledged batch was first sent. */
   public long renewedNanos() {
     return Optional.ofNullable(node.session().current()).orElseThrow().renewedNanos();
   }
 
-  /** Returns how many claimants are remembered once the collector has found those in no use. */
-  public int rememberedClaimants() {
+  /** Runs the garbage collector, and returns the number of entries left in the lease registry. */
+  public int registrySizeAfterGc() {
     System.gc();
-    int[] remembered = {0};
-    node.registry().forEach(holder -> remembered[0]++);
-    return remembered[0];
+    int[] count = {0};
+    node.registry().forEach(holder -> count[0]++);
+    return count[0];
   }
 
   public List<?> grants() {
@@ -204,12 +203,6 @@ public final class HolderSide {
     return node;
   }
 
-  /**
-   * One hold that is alive.
-   *
-   * @param name which lease
-   * @param owner for whom
-   * @param token which hold
-   */
-  public record Believed(String name, String owner, long token) {}
+  /** A grant that the client considers valid. */
+  public record ValidGrant(String name, String owner, long token) {}
 }

@@ -9,27 +9,28 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens to what the code under test logs, on the thread that runs it: an error is a violation,
- * for what a task of a node throws is only logged. All else is kept quiet, as there is much of it.
+ * Collects the errors that the code under test logs on the simulation's thread. A logged error is a
+ * violation, because a node only logs the exceptions of its tasks. Lower log levels are suppressed
+ * because of their volume.
  */
-final class Complaints extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+final class LoggedErrors extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
   private final Thread thread = Thread.currentThread();
   private final List<String> errors = new ArrayList<>();
 
-  private Complaints() {}
+  private LoggedErrors() {}
 
-  static Complaints listen() {
-    Complaints complaints = new Complaints();
+  static LoggedErrors listen() {
+    LoggedErrors loggedErrors = new LoggedErrors();
     Logger logger = logger();
-    complaints.setContext(logger.getLoggerContext());
-    complaints.start();
+    loggedErrors.setContext(logger.getLoggerContext());
+    loggedErrors.start();
     synchronized (logger) {
-      logger.addAppender(complaints);
+      logger.addAppender(loggedErrors);
       logger.setLevel(Level.ERROR);
       logger.setAdditive(false);
     }
-    return complaints;
+    return loggedErrors;
   }
 
   private static Logger logger() {
@@ -50,7 +51,7 @@ final class Complaints extends AppenderBase<ILoggingEvent> implements AutoClosea
     }
   }
 
-  /** Throws if anything was complained of. */
+  /** Throws if an error was logged. */
   void check() {
     if (!errors.isEmpty()) {
       throw new Violation(Violation.Rule.NO_ERROR, errors.get(0));

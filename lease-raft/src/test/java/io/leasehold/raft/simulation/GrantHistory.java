@@ -9,43 +9,43 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Who had which lease when, in real time, as the log decides it. */
-final class Tenures {
+/** The grants of each lease according to the log, with their start and end in global time. */
+final class GrantHistory {
 
   private final World world;
-  private final Map<String, List<Tenure>> byLease = new TreeMap<>();
+  private final Map<String, List<GrantPeriod>> byLease = new TreeMap<>();
 
-  Tenures(World world) {
+  GrantHistory(World world) {
     this.world = world;
   }
 
-  /** One grant, from the instant it was committed until the one its end was. */
-  static final class Tenure {
+  /** One grant, from its commit until the commit that ends it. */
+  static final class GrantPeriod {
     final Holder holder;
     final long token;
     final long fromNanos;
     long toNanos = Long.MAX_VALUE;
 
-    private Tenure(Holder holder, long token, long fromNanos) {
+    private GrantPeriod(Holder holder, long token, long fromNanos) {
       this.holder = holder;
       this.token = token;
       this.fromNanos = fromNanos;
     }
 
-    boolean lasts() {
+    boolean isCurrent() {
       return toNanos == Long.MAX_VALUE;
     }
 
-    private boolean wasSince(long nanos) {
+    private boolean wasHeldSince(long nanos) {
       return toNanos >= nanos;
     }
   }
 
-  void happened(Event event) {
+  void onEvent(Event event) {
     if (event instanceof Event.Granted granted) {
       byLease
           .computeIfAbsent(granted.name(), name -> new ArrayList<>())
-          .add(new Tenure(granted.holder(), granted.token(), world.nanos()));
+          .add(new GrantPeriod(granted.holder(), granted.token(), world.nanos()));
     } else if (event instanceof Event.Released released) {
       end(released.name(), released.token());
     } else if (event instanceof Event.Expired expired) {
@@ -58,7 +58,7 @@ final class Tenures {
   }
 
   private void end(String name, long token) {
-    Optional<Tenure> current = current(name);
+    Optional<GrantPeriod> current = current(name);
     if (current.isEmpty() || current.get().token != token) {
       throw new Violation(
           Violation.Rule.EXCLUSION, "token %d of %s ended twice".formatted(token, name));
@@ -66,37 +66,37 @@ final class Tenures {
     current.get().toNanos = world.nanos();
   }
 
-  /** Returns who has a lease now. */
-  Optional<Tenure> current(String name) {
-    List<Tenure> tenures = byLease.get(name);
-    if (tenures == null || !tenures.get(tenures.size() - 1).lasts()) {
+  /** Returns the current grant of a lease. */
+  Optional<GrantPeriod> current(String name) {
+    List<GrantPeriod> periods = byLease.get(name);
+    if (periods == null || !periods.get(periods.size() - 1).isCurrent()) {
       return Optional.empty();
     }
-    return Optional.of(tenures.get(tenures.size() - 1));
+    return Optional.of(periods.get(periods.size() - 1));
   }
 
-  /** Whether some grant of this kind was in force at some instant since then. */
-  boolean anySince(String name, long nanos, Predicate<Tenure> kind) {
-    List<Tenure> tenures = byLease.getOrDefault(name, List.of());
-    for (int i = tenures.size() - 1; i >= 0 && tenures.get(i).wasSince(nanos); i--) {
-      if (kind.test(tenures.get(i))) {
+  /** Returns whether a matching grant was in force at any point since the given time. */
+  boolean anySince(String name, long nanos, Predicate<GrantPeriod> kind) {
+    List<GrantPeriod> periods = byLease.getOrDefault(name, List.of());
+    for (int i = periods.size() - 1; i >= 0 && periods.get(i).wasHeldSince(nanos); i--) {
+      if (kind.test(periods.get(i))) {
         return true;
       }
     }
     return false;
   }
 
-  /** Whether a lease was free at some instant since then. */
+  /** Returns whether a lease was free at any point since the given time. */
   boolean freeSince(String name, long nanos) {
-    List<Tenure> tenures = byLease.getOrDefault(name, List.of());
+    List<GrantPeriod> periods = byLease.getOrDefault(name, List.of());
     long heldFrom = world.nanos();
     if (current(name).isEmpty()) {
       return true;
     }
-    for (int i = tenures.size() - 1; i >= 0; i--) {
-      Tenure tenure = tenures.get(i);
-      if (tenure.lasts() || tenure.toNanos >= heldFrom) {
-        heldFrom = tenure.fromNanos;
+    for (int i = periods.size() - 1; i >= 0; i--) {
+      GrantPeriod period = periods.get(i);
+      if (period.isCurrent() || period.toNanos >= heldFrom) {
+        heldFrom = period.fromNanos;
       } else {
         break;
       }
@@ -107,7 +107,7 @@ final class Tenures {
     return true;
   }
 
-  /** Returns how many grants there were. */
+  /** Returns the total number of grants. */
   long count() {
     return byLease.values().stream().mapToLong(List::size).sum();
   }

@@ -6,7 +6,7 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.raft.ManualStore.OtherNode;
-import io.leasehold.raft.internal.lease.HolderSide;
+import io.leasehold.raft.internal.lease.ClientDriver;
 import io.leasehold.raft.meters.ClientMetrics;
 import io.leasehold.store.LeaseStore;
 import io.leasehold.store.core.Command;
@@ -26,83 +26,83 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * One node on a {@link ManualStore}, with owners a, b and c and the lease {@code printer}; and a
- * contender on another node, whose commands take effect at once. The node's callbacks run when time
- * is advanced, also by nothing.
+ * One lease client on a {@link ManualStore}, with the lease {@code printer}, and a contender on
+ * another node whose commands take effect immediately. The client's callbacks run when time is
+ * advanced, even by zero.
  */
-public final class Stage {
+public final class ClientFixture {
 
   static final String PRINTER = "printer";
   static final Duration TTL = Duration.ofSeconds(3);
 
-  /** How long a hold may be believed in after a renewal. */
-  static final Duration LIFE = Duration.ofMillis(2_400);
+  /** How long a grant is valid after a renewal: the TTL minus the margin. */
+  static final Duration VALIDITY = Duration.ofMillis(2_400);
 
   /** Longer than any batch waits for more calls. */
-  public static final Duration A_MOMENT = Duration.ofMillis(2);
+  public static final Duration PAST_LINGER = Duration.ofMillis(2);
 
   static final Duration INTERVAL = Duration.ofSeconds(1);
 
   final VirtualTime time = new VirtualTime();
 
-  /** What the node's clock shows: the time, and what it has slept through. */
+  /** The node's clock: virtual time plus the duration of all pauses. */
   final Ticker clock = this::clockNanos;
 
   public final ManualStore store;
-  public final HolderSide holder;
+  public final ClientDriver holder;
   final List<LeaseLost> losses = new ArrayList<>();
-  private Runnable whenCallbackIsDue = () -> {};
-  private long sleptNanos;
+  private Runnable onCallbackSubmitted = () -> {};
+  private long pausedNanos;
   private long sessions;
   private final OtherNode other;
 
-  public Stage() {
+  public ClientFixture() {
     this(Limits.DEFAULT);
   }
 
-  public Stage(Limits limits) {
+  public ClientFixture(Limits limits) {
     this(limits, store -> ClientMetrics.NONE);
   }
 
-  public Stage(Limits limits, Function<LeaseStore, ClientMetrics> meters) {
+  public ClientFixture(Limits limits, Function<LeaseStore, ClientMetrics> meters) {
     store = new ManualStore(clock, limits);
     other = store.new OtherNode("n2", 1_000);
     holder =
-        new HolderSide(
+        new ClientDriver(
             store,
             clock,
             time,
             this::callback,
             () -> new SessionId(1, ++sessions),
-            HolderSide.Patience.USUAL,
+            ClientDriver.Options.DEFAULT,
             meters.apply(store));
     settle();
   }
 
   private long clockNanos() {
-    return time.nanos() + sleptNanos;
+    return time.nanos() + pausedNanos;
   }
 
   private void callback(Runnable callback) {
-    whenCallbackIsDue.run();
+    onCallbackSubmitted.run();
     time.schedule(Duration.ZERO, callback);
   }
 
-  /** Has something looked at whenever a callback is handed to the executor. */
-  void whenCallbackIsDue(Runnable look) {
-    whenCallbackIsDue = look;
+  /** Sets a hook that runs whenever a callback is submitted to the executor. */
+  void onCallbackSubmitted(Runnable hook) {
+    onCallbackSubmitted = hook;
   }
 
-  /** Lets the clocks go on while no timer of the node rings, as a pause of its process does. */
-  void standStill(Duration duration) {
-    sleptNanos += duration.toNanos();
+  /** Advances the clocks without firing the node's timers, like a process pause. */
+  void pauseProcess(Duration duration) {
+    pausedNanos += duration.toNanos();
   }
 
   public static LeaseSettings settings(String owner) {
     return LeaseSettings.of(PRINTER, owner, TTL).withAcquireRetries(1);
   }
 
-  /** Returns a handle whose losses are written down. */
+  /** Returns a handle whose losses are recorded. */
   public Lease lease(String owner) {
     Lease lease = holder.lease(settings(owner));
     lease.onLost(losses::add);
@@ -124,12 +124,12 @@ public final class Stage {
     time.advance(duration);
   }
 
-  /** Runs what is due. */
+  /** Runs the tasks that are due. */
   public void settle() {
     time.runDue();
   }
 
-  /** Returns what a stage that is done has completed with. */
+  /** Asserts that a stage has completed, and returns its result. */
   public <T> T result(CompletionStage<T> stage) {
     settle();
     CompletableFuture<T> future = stage.toCompletableFuture();
@@ -137,7 +137,7 @@ public final class Stage {
     return future.join();
   }
 
-  /** Returns why a stage that is done has failed. */
+  /** Asserts that a stage has failed, and returns the cause. */
   Throwable failure(CompletionStage<?> stage) {
     settle();
     CompletableFuture<?> future = stage.toCompletableFuture();
@@ -157,7 +157,7 @@ public final class Stage {
 
   // The other node
 
-  /** The contender asks once. */
+  /** Makes the contender try to acquire the lease without queueing. */
   Reply otherAcquires() {
     return otherAcquires(false);
   }
@@ -179,19 +179,19 @@ public final class Stage {
         .isInstanceOf(Reply.Released.class);
   }
 
-  /** The contender's node lives on. */
+  /** Renews the contender's session. */
   void otherRenews() {
     other.does();
   }
 
-  /** An operator on the other node ends the hold. */
+  /** Revokes the lease safely from the other node. */
   void otherRevokes() {
     HeldLease lease = store.table().lease(PRINTER).orElseThrow();
     assertThat(otherDoes(new Command.Revoke(PRINTER, lease.token(), "maintenance", false)))
         .isInstanceOf(Reply.Revoked.class);
   }
 
-  // What is in the store
+  // The store's state
 
   /** Returns the owner that has the lease in the store. */
   Optional<String> holderInStore() {
@@ -206,7 +206,7 @@ public final class Stage {
     return store.table().lease(PRINTER).map(lease -> lease.queue().size()).orElse(0);
   }
 
-  /** Asserts that one loss was told, for this reason. */
+  /** Asserts that exactly one loss was reported, with this reason. */
   void assertLost(LeaseLost.Reason reason) {
     settle();
     assertThat(losses).extracting(LeaseLost::reason).containsExactly(reason);

@@ -14,14 +14,14 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.leasehold.time.Ticker;
 
-/** What the holder's side may know: the store's seam, and a time that can be turned by hand. */
+/** Package dependency rules. The client depends on the store's interface and an injected clock. */
 @AnalyzeClasses(
     packages = "io.leasehold.raft",
     importOptions = ImportOption.DoNotIncludeTests.class)
-final class ArrowsTest {
+final class ArchitectureTest {
 
   @ArchTest
-  static final ArchRule holderKnowsTheStoreByItsSeam =
+  static final ArchRule clientDoesNotDependOnStoreLibraries =
       noClasses()
           .that()
           .resideOutsideOfPackages("..internal.remote", "..internal.network")
@@ -41,10 +41,7 @@ final class ArrowsTest {
           .resideInAnyPackage("..io.grpc..", "..io.netty..", "java.net..", "java.nio.file..")
           .because("failover is tested in virtual time");
 
-  /**
-   * A method reference such as {@code System::nanoTime}, given where collaborators are wired, is
-   * one.
-   */
+  /** A method reference such as {@code System::nanoTime} in wiring code counts as a Ticker. */
   @ArchTest
   static final ArchRule onlyATickerReadsAClock =
       noClasses()
@@ -52,11 +49,11 @@ final class ArrowsTest {
           .areNotAssignableTo(Ticker.class)
           .should()
           .callMethodWhere(aClockOfThisMachine())
-          .because("what depends on time must run in a simulation: take a Ticker")
+          .because("time-dependent code must run in the simulation; inject a Ticker")
           .allowEmptyShould(true);
 
   @ArchTest
-  static final ArchRule onlyThePackageForSpringKnowsSpring =
+  static final ArchRule onlyTheSpringPackageDependsOnSpring =
       noClasses()
           .that()
           .resideOutsideOfPackage("io.leasehold.raft.spring")
@@ -64,7 +61,7 @@ final class ArrowsTest {
           .dependOnClassesThat()
           .resideInAnyPackage(
               "org.springframework..", "io.leasehold.spring", "io.leasehold.raft.spring")
-          .because("Spring is optional: without it on the class path a node runs all the same");
+          .because("Spring is optional: a node must run without it on the class path");
 
   @ArchTest
   static final ArchRule packagesDependOnlyOnThoseBelow =
