@@ -21,6 +21,7 @@ import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.Seeds;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -191,7 +192,7 @@ final class MalformedBytesTest {
   private static byte[] damaged(byte[] bytes, Random random) {
     byte[] damaged = ByteBuffer.allocate(bytes.length).put(bytes).array();
     if (random.nextInt(3) == 0) {
-      return ByteBuffer.allocate(random.nextInt(bytes.length)).put(damaged, 0, 0).array();
+      return Arrays.copyOf(damaged, random.nextInt(bytes.length));
     }
     for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
       damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
