@@ -9,6 +9,7 @@ import io.leasehold.raft.FakeMembers.Fault;
 import io.leasehold.raft.internal.remote.Network;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,30 @@ final class BusyMembersTest {
     members.set("n1", Fault.NONE);
     time.advance(Duration.ofSeconds(16));
     held(client, "invoices");
+  }
+
+  @Test
+  void oneMissedDeadlineDoesNotExtendThePauseBeyondTheNext() {
+    List<Lease> longer = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      RemoteLeases client = members.connect("n2:1");
+      longer.add(held(client, "long-" + i));
+      assertThat(
+              members.result(
+                  client
+                      .lease(LeaseSettings.of("short-" + i, "a", Duration.ofSeconds(3)))
+                      .acquire()))
+          .isTrue();
+    }
+    members.set("n1", Fault.FULL);
+    members.set("n3", Fault.FULL);
+    members.set("n2", Fault.DOWN);
+    time.advance(Duration.ofSeconds(20));
+
+    members.set("n1", Fault.NONE);
+    time.advance(TTL);
+
+    assertThat(longer).allMatch(Lease::checkAlive);
   }
 
   @Test

@@ -59,8 +59,10 @@ final class StandbyTest {
   void fullMembersAreRetriedOnlyAfterALongPause() {
     members.set("n1", Fault.FULL);
     members.set("n3", Fault.FULL);
-    holdFor(TTL);
-    assertThat(members.streams).hasSize(2);
+    holdFor(Duration.ofSeconds(12));
+    assertThat(members.streams)
+        .extracting(stream -> stream.member)
+        .containsExactlyInAnyOrder("n1", "n2", "n3");
 
     members.set("n1", Fault.NONE);
     members.set("n3", Fault.NONE);

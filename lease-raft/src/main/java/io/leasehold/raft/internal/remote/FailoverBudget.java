@@ -101,7 +101,8 @@ final class FailoverBudget {
 
   /** Shortens a pause to a third of the time until a deadline that can still be met. */
   long limit(long pauseNanos) {
-    return isSpent() ? pauseNanos : Math.min(pauseNanos, nanosLeft.getAsLong() / 3);
+    long left = nanosLeft.getAsLong();
+    return left <= 0 ? pauseNanos : Math.min(pauseNanos, left / 3);
   }
 
   private long leftNanos() {

@@ -49,6 +49,7 @@ final class Standby implements MemberStream.Owner {
   private @Nullable MemberStream selected;
   private @Nullable MemberStream stream;
   private Timer.@Nullable Cancellable timer;
+  private @Nullable Address full;
   private long neededNanos;
   private int failures;
   private boolean searching;
@@ -66,6 +67,7 @@ final class Standby implements MemberStream.Owner {
   void selected(MemberStream next) {
     selected = next;
     failures = 0;
+    full = null;
     if (stream != null && !isSuitable(stream)) {
       discard();
     }
@@ -177,6 +179,7 @@ final class Standby implements MemberStream.Owner {
       spare.fail(Network.NO_RESPONSE);
     } else {
       failures = 0;
+      full = null;
     }
   }
 
@@ -207,6 +210,9 @@ final class Standby implements MemberStream.Owner {
       checkAfter(CHECK_NANOS);
       return;
     }
+    if (others.size() > 1 && !inUse.address().equals(full)) {
+      others = others.stream().filter(address -> !address.equals(full)).toList();
+    }
     // Seeds come first. A load balancer is retried, since it may be the only reachable address.
     boolean first =
         failures == 0 || (others.get(0).equals(inUse.address()) && failures % QUICK_RETRIES != 0);
@@ -233,13 +239,15 @@ final class Standby implements MemberStream.Owner {
     LOG.debug(
         "Client {} has no standby at {}: {}", dialer.hello().getName(), source.address(), reason);
     stream = null;
-    if (reason.contains(ClientProtocol.NO_ROOM_FOR_STANDBY)) {
-      // Thousands of clients would otherwise keep connecting to members that are full.
-      failures = Math.max(failures, QUICK_RETRIES + 4);
+    boolean noRoom = reason.contains(ClientProtocol.NO_ROOM_FOR_STANDBY);
+    if (noRoom) {
+      // One more member is tried soon. Thousands of clients must not keep calling full members.
+      failures = full == null ? failures : Math.max(failures, QUICK_RETRIES + 4);
+      full = source.address();
     }
     int doublings = Math.min(10, Math.max(0, ++failures - QUICK_RETRIES));
     long retryNanos = Math.max(SECOND_NANOS / 2, spreadNanos() / 8) << doublings;
-    boolean affectsMany = !source.member().isEmpty() || reason.equals(Network.BUSY);
+    boolean affectsMany = noRoom || !source.member().isEmpty() || reason.equals(Network.BUSY);
     checkAfter(
         budget.jitter(Math.min(RETRY_NANOS_MAX, retryNanos)) + (affectsMany ? delayNanos() : 0));
   }
