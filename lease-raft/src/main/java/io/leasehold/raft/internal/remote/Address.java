@@ -5,6 +5,7 @@ import io.leasehold.text.Quoted;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The host name or IP address, and the number, of a client port. */
 public record Address(String host, int port) {
@@ -66,5 +67,19 @@ public record Address(String host, int port) {
   @Override
   public String toString() {
     return host.contains(":") ? "[" + host + "]:" + port : host + ":" + port;
+  }
+
+  /**
+   * Written out, like {@link #hashCode}, because linking the generated one slows each command's
+   * start.
+   */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Address that && host.equals(that.host) && port == that.port;
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * host.hashCode() + port;
   }
 }
