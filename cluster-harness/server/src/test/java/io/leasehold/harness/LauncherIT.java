@@ -148,7 +148,7 @@ final class LauncherIT {
     node.destroy();
     assertThat(node.waitFor()).isZero();
     assertThat(Files.readString(directory.resolve("node.err")))
-        .contains("GET /backup", "shut down gracefully");
+        .contains("HTTP client 127.0.0.1", "requests a backup", "shut down gracefully");
     assertThat(directory.resolve("data/node.log")).doesNotExist();
   }
 
