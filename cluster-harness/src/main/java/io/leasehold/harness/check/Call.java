@@ -8,15 +8,15 @@ import io.leasehold.harness.check.history.HistoryEvent.Return;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's call from its invocation to its return. It took effect somewhere between the two, if
- * it did; one that never returned has {@link #NEVER} as its return.
+ * A client's call, which takes effect between its invocation and its return, if at all. A call that
+ * never returned has the return time {@link #NEVER}.
  */
 public record Call(Invoke invoke, @Nullable Return end) {
 
-  /** Later than everything. */
+  /** The timestamp of an event that did not happen; greater than all others. */
   public static final long NEVER = Long.MAX_VALUE;
 
-  /** Names it in the history. */
+  /** The call's unique ID in the history. */
   public long id() {
     return invoke.call();
   }
@@ -37,7 +37,7 @@ public record Call(Invoke invoke, @Nullable Return end) {
     return end == null ? NEVER : end.at();
   }
 
-  /** When it had certainly been handed over: stamped then, or at its return where it was not. */
+  /** The time by which the call had been queued for sending; the return time if not recorded. */
   public long handedAt() {
     return end == null || end.handedAt() == 0 ? returnedAt() : end.handedAt();
   }
@@ -71,7 +71,7 @@ public record Call(Invoke invoke, @Nullable Return end) {
     return end != null && end.yes();
   }
 
-  /** Whether it may or may not have had an effect. */
+  /** Whether it is unknown if the call took effect. */
   public boolean isUnknown() {
     return end == null || end.outcome() == Outcome.INFO;
   }
@@ -84,7 +84,7 @@ public record Call(Invoke invoke, @Nullable Return end) {
     return end != null && end.outcome() == Outcome.FAIL;
   }
 
-  /** Whether an acquire may have been given a hold whose token this history does not tell. */
+  /** Whether this acquire may have been granted a token that the history does not record. */
   public boolean mayHideAGrant() {
     return isAcquire() && (isUnknown() || (isGrant() && token() == 0));
   }

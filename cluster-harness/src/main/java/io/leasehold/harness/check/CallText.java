@@ -2,7 +2,7 @@ package io.leasehold.harness.check;
 
 import java.util.Locale;
 
-/** How calls and instants read for people. */
+/** Formats calls and timestamps for reports. */
 final class CallText {
 
   private CallText() {}
@@ -10,10 +10,10 @@ final class CallText {
   static String of(Call call) {
     return "%s %s %s %s"
         .formatted(
-            call.handle(), asked(call), answered(call), span(call.invokedAt(), call.returnedAt()));
+            call.handle(), request(call), result(call), span(call.invokedAt(), call.returnedAt()));
   }
 
-  static String asked(Call call) {
+  static String request(Call call) {
     return switch (call.invoke().op()) {
       case ACQUIRE ->
           "acquire(ttl %s%s%s)"
@@ -29,7 +29,7 @@ final class CallText {
     };
   }
 
-  static String answered(Call call) {
+  static String result(Call call) {
     if (call.end() == null) {
       return "never returned";
     }
@@ -61,7 +61,7 @@ final class CallText {
     return nanos == Call.NEVER ? "never" : String.format(Locale.ROOT, "%.6f s", nanos / 1e9);
   }
 
-  /** A length of time. */
+  /** Formats a duration in seconds or milliseconds. */
   static String duration(long nanos) {
     return nanos >= 1_000_000_000L
         ? String.format(Locale.ROOT, "%.3f s", nanos / 1e9)

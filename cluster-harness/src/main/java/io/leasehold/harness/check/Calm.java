@@ -6,12 +6,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The time in which nothing disturbed the cluster. Promises that something happens within a time
- * are measured in it: a fault, and the moment of settling after it, stop that clock. Immutable.
+ * Measures <em>calm time</em>: time outside faults and the settle time that follows each. Time
+ * bounds are checked in calm time, so that delays caused by faults do not count. Immutable.
  */
 final class Calm {
 
-  /** A time in which something was wrong. */
+  /** A period that does not count as calm time, such as a fault or a node's startup. */
   record Disturbance(long from, long to) {}
 
   /** Starts and ends of the disturbances, merged and in order. */
@@ -36,7 +36,7 @@ final class Calm {
     ends = merged.stream().mapToLong(window -> window[1]).toArray();
   }
 
-  /** Returns this calm time without further periods, which need no time to settle. */
+  /** Returns a copy that also excludes the given periods, without settle time after them. */
   Calm without(List<Disturbance> periods) {
     List<Disturbance> all = new ArrayList<>(periods);
     for (int i = 0; i < starts.length; i++) {
@@ -45,7 +45,7 @@ final class Calm {
     return new Calm(all, 0);
   }
 
-  /** The instant at which {@code calmNanos} of calm have passed since {@code from}. */
+  /** The instant at which {@code calmNanos} of fault-free time have passed since {@code from}. */
   long after(long from, long calmNanos) {
     if (from == Call.NEVER) {
       return Call.NEVER;
@@ -66,7 +66,7 @@ final class Calm {
     return plus(now, left);
   }
 
-  /** Whether nothing disturbed at any time between the two. */
+  /** Whether no disturbance overlaps the interval. */
   boolean between(long from, long to) {
     int i = firstEndingAfter(from);
     return i == starts.length || starts[i] > to;

@@ -1,6 +1,6 @@
 package io.leasehold.harness.check;
 
-/** Judges a history by one promise or a few that belong together. Without state. */
+/** Checks a history against one rule or a few related rules. Stateless. */
 sealed interface Check
     permits Durability,
         EarlyTakeover,
@@ -28,5 +28,5 @@ sealed interface Check
         TracelessFailures,
         WellFormed {
 
-  void judge(History history, Findings findings);
+  void check(History history, Findings findings);
 }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code check HISTORY}: judges a recorded run. */
+/** {@code check HISTORY}: checks a recorded run. */
 @Command(
     name = "check",
     mixinStandardHelpOptions = true,
@@ -26,16 +26,16 @@ import picocli.CommandLine.Spec;
       "1:A rule was violated; the operations involved are printed.",
       "2:The history cannot be read."
     })
-@SuppressWarnings("NullAway.Init") // picocli fills the annotated fields before it calls.
+@SuppressWarnings("NullAway.Init") // picocli injects the annotated fields.
 public final class CheckCommand implements ExtraCommand {
 
-  /** Every promise held. */
+  /** Exit code: all checks passed. */
   public static final int HELD = 0;
 
-  /** At least one was broken. */
+  /** Exit code: at least one rule was violated. */
   public static final int BROKEN = 1;
 
-  /** There is nothing to judge. */
+  /** Exit code: the history could not be read, or the report could not be written. */
   public static final int UNREADABLE = 2;
 
   @Spec private CommandSpec spec;

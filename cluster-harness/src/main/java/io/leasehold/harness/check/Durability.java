@@ -9,15 +9,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * S14: a grant that was acknowledged is in every replica, whoever was killed or lost power since:
- * their greatest token is at least as great, as soon as they have had calm time enough to learn of
- * it. That the hold itself is still there shows as S5 and S8: nobody else gets the lease before its
- * time.
+ * S14: an acknowledged grant reaches every replica despite kills and power loss. After enough
+ * fault-free time to catch up, each replica's last token is at least the granted one. S5 and S8
+ * check that the hold itself survives: no other owner gets the lease early.
  */
 final class Durability implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     long answer = history.header().parameters().answerNanos();
     TreeMap<Long, Hold> greatestBy = new TreeMap<>();
     for (Hold hold : acknowledged(history)) {
@@ -32,7 +31,7 @@ final class Durability implements Check {
       if (greatest == null || hasJustStarted(history, digest)) {
         continue;
       }
-      findings.judged(Rule.S14, 1);
+      findings.checked(Rule.S14, 1);
       if (digest.lastToken() < greatest.token()) {
         findings.violated(
             Rule.S14,
@@ -45,7 +44,7 @@ final class Durability implements Check {
     }
   }
 
-  /** A replica that is started begins with what it had on disk, and catches up from there. */
+  /** A restarted replica begins with its state on disk and needs time to catch up. */
   private static boolean hasJustStarted(History history, Digest digest) {
     NodeHistory run =
         history.nodes().getOrDefault(new NodeRun(digest.node(), digest.run()), NodeHistory.UNKNOWN);
@@ -54,7 +53,7 @@ final class Durability implements Check {
     return history.calmOf(digest.node()).after(started, answer) >= digest.before();
   }
 
-  /** In the order in which their grants returned. */
+  /** Returns the acknowledged holds, sorted by the return time of their acquires. */
   private static List<Hold> acknowledged(History history) {
     List<Hold> holds = new ArrayList<>();
     for (LeaseHistory lease : history.leases()) {

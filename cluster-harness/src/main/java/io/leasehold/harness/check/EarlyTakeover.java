@@ -3,15 +3,14 @@ package io.leasehold.harness.check;
 import java.util.List;
 
 /**
- * S5: while its holder neither released it nor could have given it back, nor anybody revoked it, a
- * hold is followed by another one no sooner than its time to live, less the drift, after its
- * session's last renewal that is known. The grant is such a renewal, and so is every confirming
- * acquire: they reached the store after they were invoked.
+ * S5: unless a hold may have been released or revoked, the next grant comes at least one TTL, less
+ * the drift, after its session's last known renewal. The grant and every confirming acquire count
+ * as renewals at their invocation time, because they reached the store after it.
  */
 final class EarlyTakeover implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     double drift = history.header().parameters().drift();
     for (LeaseHistory lease : history.leases()) {
       for (int i = 0; i < lease.holds().size(); i++) {
@@ -24,7 +23,7 @@ final class EarlyTakeover implements Check {
         if (Ending.byIntent(history, lease, hold) <= taken || lease.endedUnsafely(i)) {
           continue;
         }
-        findings.judged(Rule.S5, 1);
+        findings.checked(Rule.S5, 1);
         Call renewal = Ending.lastRenewal(hold.acquire(), hold.confirms(), taken);
         long earliest = Ending.byExpiry(renewal, drift);
         if (taken < earliest) {

@@ -5,15 +5,15 @@ import io.leasehold.harness.check.history.HistoryEvent.Lost;
 import io.leasehold.harness.check.history.HttpOwners;
 import java.util.List;
 
-/** How early a hold can have been over in the store. */
+/** Computes the earliest time at which a hold can have ended in the store. */
 final class Ending {
 
   private Ending() {}
 
   /**
-   * The first thing that may have ended a hold before it ran out: its release, a revocation, its
-   * node's closing, its holder's own giving up, or an acquire with an unknown outcome, which is
-   * undone; never when there was none.
+   * Returns the time of the first event that may have ended a hold before its expiry, or {@link
+   * Call#NEVER}. These are a release, a revocation, a node shutdown, a loss after which the holder
+   * releases, and an acquire with an unknown outcome, which is rolled back.
    */
   static long byIntent(History history, LeaseHistory lease, Hold hold) {
     long first = hold.releaseInvokedAt();
@@ -22,13 +22,13 @@ final class Ending {
     Call revocation = lease.revocationOf(hold);
     first = revocation == null ? first : Math.min(first, revocation.invokedAt());
     for (Lost lost : hold.losses()) {
-      first = givesBack(lost) ? Math.min(first, lost.from()) : first;
+      first = releasesAfter(lost) ? Math.min(first, lost.from()) : first;
     }
     return first;
   }
 
-  /** Whether the holder ended the hold itself and then gave the lease back. */
-  private static boolean givesBack(Lost lost) {
+  /** Whether the holder ended the hold itself and then released the lease. */
+  private static boolean releasesAfter(Lost lost) {
     return !HttpOwners.includes(lost.handle())
         && lost.reason() != Reason.EXPIRED
         && lost.reason() != Reason.TAKEN_OVER;
@@ -48,7 +48,7 @@ final class Ending {
     return last;
   }
 
-  /** When a hold can first have run out after a renewal, by a clock that is fast by the drift. */
+  /** Returns the earliest expiry after a renewal, assuming the fastest allowed clock. */
   static long byExpiry(Call renewal, double drift) {
     return renewal.invokedAt() + (long) (renewal.invoke().ttlNanos() / (1 + drift));
   }

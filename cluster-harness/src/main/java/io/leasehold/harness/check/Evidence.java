@@ -5,12 +5,12 @@ import io.leasehold.harness.check.history.HistoryEvent.Sample;
 import io.leasehold.harness.check.history.HistoryEvent.Task;
 
 /**
- * One of the operations that together break a rule.
+ * One of the operations that show a violation.
  *
- * @param role what part it plays, such as {@code older hold}
- * @param text what happened, for people
- * @param from when it began
- * @param to when it ended; {@link Call#NEVER} when it did not
+ * @param role its role in the violation, such as {@code older hold}
+ * @param text a human-readable description
+ * @param from the start time
+ * @param to the end time, or {@link Call#NEVER}
  */
 public record Evidence(String role, String node, String text, long from, long to) {
 
@@ -56,7 +56,7 @@ public record Evidence(String role, String node, String text, long from, long to
     };
   }
 
-  /** How a hold came to be known: its grant, or else the first sample that saw it. */
+  /** Returns evidence of a hold: its grant, or else its first alive sample or its loss. */
   static Evidence grantOf(String role, Hold hold) {
     if (hold.acquire() != null) {
       return of(role, hold.acquire());

@@ -3,26 +3,26 @@ package io.leasehold.harness.check;
 import java.util.List;
 
 /**
- * S1: for holds g before h of one lease, nobody sees g alive in an instant that lies wholly after h
- * was proven: its grant had returned, or its own holder had seen it alive. Being told anew that one
- * holds g (a confirming acquire) counts like a sample.
+ * S1: if hold g precedes hold h of the same lease, no alive sample of g lies entirely after h is
+ * known to have started. A hold is known to have started once its acquire has returned or it was
+ * sampled alive. A confirming acquire of g counts as a sample.
  */
 final class Exclusion implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     for (LeaseHistory lease : history.leases()) {
-      findings.judged(Rule.S1, lease.holds().size());
+      findings.checked(Rule.S1, lease.holds().size());
       for (int i = 0; i < lease.holds().size(); i++) {
         Hold successor = lease.successor(i);
         if (successor != null) {
-          judge(lease, i, successor, findings);
+          check(lease, i, successor, findings);
         }
       }
     }
   }
 
-  private static void judge(LeaseHistory lease, int index, Hold successor, Findings findings) {
+  private static void check(LeaseHistory lease, int index, Hold successor, Findings findings) {
     Hold hold = lease.holds().get(index);
     long over = successor.provenAt();
     if (hold.lastTrue() != null && hold.lastAliveAt() > over && !lease.endedUnsafely(index)) {

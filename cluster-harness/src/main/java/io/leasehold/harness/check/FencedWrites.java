@@ -14,18 +14,18 @@ import java.util.Map;
 final class FencedWrites implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     Map<String, List<Guarded>> byResource = new HashMap<>();
     for (Guarded write : history.guarded()) {
       if (write.accepted()) {
         byResource.computeIfAbsent(write.resource(), none -> new ArrayList<>()).add(write);
       }
     }
-    byResource.forEach((resource, writes) -> judge(writes, findings));
+    byResource.forEach((resource, writes) -> check(writes, findings));
   }
 
-  private static void judge(List<Guarded> writes, Findings findings) {
-    findings.judged(Rule.S17, writes.size());
+  private static void check(List<Guarded> writes, Findings findings) {
+    findings.checked(Rule.S17, writes.size());
     writes.sort(Comparator.comparingLong(Guarded::value));
     Guarded before = null;
     for (Guarded write : writes) {

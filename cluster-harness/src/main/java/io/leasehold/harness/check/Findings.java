@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the checks of one history found, and how much each had to judge: a rule without anything to
- * judge has not been shown to hold. Not safe for many threads.
+ * Collects the violations in one history and counts the checks per rule. A rule with no checks has
+ * not been shown to hold. Not thread-safe.
  */
 final class Findings {
 
-  /** More of one kind tell nothing new. */
+  /** Further violations of a rule are only counted. */
   private static final int KEPT_PER_RULE = 50;
 
-  private final Map<Rule, Long> judged = new EnumMap<>(Rule.class);
+  private final Map<Rule, Long> checked = new EnumMap<>(Rule.class);
   private final Map<Rule, Long> broken = new EnumMap<>(Rule.class);
   private final List<Violation> violations = new ArrayList<>();
 
-  /** So many facts were judged by a rule. */
-  void judged(Rule rule, long count) {
-    judged.merge(rule, count, Long::sum);
+  /** Adds to the number of checks made for a rule. */
+  void checked(Rule rule, long count) {
+    checked.merge(rule, count, Long::sum);
   }
 
   void violated(Rule rule, String lease, long at, String what, List<Evidence> evidence) {
@@ -30,15 +30,15 @@ final class Findings {
     }
   }
 
-  long judged(Rule rule) {
-    return judged.getOrDefault(rule, 0L);
+  long checked(Rule rule) {
+    return checked.getOrDefault(rule, 0L);
   }
 
   long broken(Rule rule) {
     return broken.getOrDefault(rule, 0L);
   }
 
-  /** In the order of the rules, and of time within each. */
+  /** Returns the violations, sorted by rule and then by time. */
   List<Violation> violations() {
     return violations.stream()
         .sorted(Comparator.comparing(Violation::rule).thenComparingLong(Violation::at))

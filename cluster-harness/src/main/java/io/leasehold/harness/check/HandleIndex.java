@@ -10,13 +10,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Gathers what a history tells about one handle, and makes its holds. Not safe for many threads.
- */
+/** Collects the events of one handle and derives its holds. Not thread-safe. */
 final class HandleIndex {
 
-  /** Samples further apart than this are not folded, so that a pause stays visible. */
-  private static final long FOLDED_GAP_NANOS = 500_000_000L;
+  /** Samples further apart than this are not merged, so that a pause stays visible. */
+  private static final long MERGE_GAP_NANOS = 500_000_000L;
 
   private final Handle handle;
   private final List<Call> calls = new ArrayList<>();
@@ -28,7 +26,7 @@ final class HandleIndex {
     this.handle = handle;
   }
 
-  /** Calls come in the order of their invocations. */
+  /** Calls must be added in invocation order. */
   void add(Call call) {
     calls.add(call);
     if (call.isGrant() && call.token() != 0) {
@@ -53,7 +51,7 @@ final class HandleIndex {
     if (last != null
         && last.isLike(sample)
         && sample.before() >= last.lastBefore()
-        && sample.before() - last.lastAfter() < FOLDED_GAP_NANOS) {
+        && sample.before() - last.lastAfter() < MERGE_GAP_NANOS) {
       last = last.and(sample);
       samples.set(samples.size() - 1, last);
     } else {
@@ -66,7 +64,7 @@ final class HandleIndex {
     return List.copyOf(calls);
   }
 
-  /** When each acquire was invoked whose outcome nobody knows. */
+  /** Returns the invocation times of the acquires with an unknown outcome. */
   long[] unknownAcquires() {
     return calls.stream()
         .filter(call -> call.isAcquire() && call.isUnknown())
@@ -80,18 +78,18 @@ final class HandleIndex {
   }
 
   List<Hold> holds() {
-    List<Sample> noes =
+    List<Sample> notAlive =
         samples.stream()
             .filter(sample -> !sample.alive())
             .sorted(Comparator.comparingLong(Sample::lastBefore))
             .toList();
     List<Call> releases = calls.stream().filter(Call::isRelease).toList();
     List<Hold> made = new ArrayList<>();
-    holds.forEach((token, parts) -> made.add(hold(token, parts, noes, releases)));
+    holds.forEach((token, parts) -> made.add(hold(token, parts, notAlive, releases)));
     return made;
   }
 
-  private Hold hold(long token, HoldParts parts, List<Sample> noes, List<Call> releases) {
+  private Hold hold(long token, HoldParts parts, List<Sample> notAlive, List<Call> releases) {
     Call acquire = parts.grants.isEmpty() ? null : parts.grants.get(0);
     return new Hold(
         token,
@@ -101,7 +99,7 @@ final class HandleIndex {
         acquire == null ? null : firstInvokedAfter(releases, acquire.invokedAt()),
         parts.firstTrue,
         parts.lastTrue,
-        acquire == null ? null : firstNoAfter(noes, acquire.returnedAt()),
+        acquire == null ? null : firstNotAliveAfter(notAlive, acquire.returnedAt()),
         List.copyOf(parts.losses));
   }
 
@@ -120,10 +118,10 @@ final class HandleIndex {
   }
 
   /**
-   * The first no that began after an instant. Of a run that spans the instant only the last sample
-   * is known to have begun after it.
+   * Returns the first not-alive sample that began after an instant. If a merged series spans the
+   * instant, only its last sample is known to have begun after it.
    */
-  private static @Nullable Sample firstNoAfter(List<Sample> sorted, long instant) {
+  private static @Nullable Sample firstNotAliveAfter(List<Sample> sorted, long instant) {
     int low = 0;
     int high = sorted.size();
     while (low < high) {

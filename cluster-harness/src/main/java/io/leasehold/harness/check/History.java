@@ -14,24 +14,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A recorded run, indexed for the judge: calls joined from their two ends, samples in a row that
- * say the same folded into one, and everything about a lease in one place. Immutable. Memory grows
- * with the calls and with how often answers changed, not with the number of samples.
+ * A recorded run, indexed for the checker: invocations are joined with their returns, consecutive
+ * equal samples are merged, and events are grouped by lease. Immutable. Memory grows with the
+ * number of calls and of changes in the sampled state, not with the number of samples.
  *
- * @param leases in the order of their names
- * @param samples folded, by handle, in the order of time
- * @param callsByHandle in the order of their invocations
- * @param unknownAcquires when each acquire was invoked whose outcome nobody knows, in order
- * @param losses in the order of time
- * @param tasks the singleton's, in no order
- * @param grants the recipes', in no order
- * @param malformed calls whose lines do not fit together, each with what is wrong
- * @param calm the time in which no member and no client was disturbed
- * @param calmByNode the time in which neither that node nor any member was disturbed
- * @param faultsOverAt the mark after the last fault; the end of the record when there is none
- * @param drainedAt when the workload was told to stop; never in an interrupted run or in format 1
- * @param endedAt the latest stamp
- * @param sampleCount how many samples there were before they were folded
+ * @param leases sorted by name
+ * @param samples merged, by handle, in time order
+ * @param callsByHandle in invocation order
+ * @param unknownAcquires the sorted invocation times of acquires with an unknown outcome
+ * @param losses in time order
+ * @param tasks the singleton's task runs, unordered
+ * @param grants the recipes' grants, unordered
+ * @param malformed calls with inconsistent events
+ * @param calm the time in which no member and no client had a fault
+ * @param calmByNode the time in which neither that node nor any member had a fault
+ * @param faultsOverAt the end of fault injection; the end of the history if not recorded
+ * @param drainedAt when the workload was asked to stop; {@link Call#NEVER} in an interrupted run or
+ *     in format 1
+ * @param endedAt the latest timestamp
+ * @param sampleCount the number of samples before merging
  */
 record History(
     HistoryHeader header,
@@ -56,18 +57,18 @@ record History(
     long endedAt,
     long sampleCount) {
 
-  /** One start of one node. */
+  /** Identifies one process of a node; {@code run} increases with each restart. */
   record NodeRun(String node, int run) {}
 
-  /** A call whose lines do not fit together. */
+  /** A call whose invocation and return events are inconsistent. */
   record Malformed(Call call, String why) {}
 
-  /** Calm time for one node: a fault of another remote client is no excuse. */
+  /** Returns the fault-free time of one node, ignoring the faults of other remote clients. */
   Calm calmOf(String node) {
     return calmByNode.getOrDefault(node, calm);
   }
 
-  /** The life of the process behind a handle. */
+  /** Returns the life cycle of the process that owns a handle. */
   NodeHistory nodeOf(Handle handle) {
     return nodes.getOrDefault(new NodeRun(handle.node(), handle.run()), NodeHistory.UNKNOWN);
   }
@@ -78,8 +79,8 @@ record History(
   }
 
   /**
-   * When through a handle, at or after an instant, the first acquire was invoked whose outcome
-   * nobody knows: such a call ends with the lease being given back. Never when there was none.
+   * Returns when the handle's first acquire with an unknown outcome was invoked at or after an
+   * instant, or {@link Call#NEVER}. The library releases the lease after such a call.
    */
   long unknownAcquireAfter(Handle handle, long instant) {
     long[] invoked = unknownAcquires.get(handle);

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Judges recorded histories, of this run or of yesterday's. Knows nothing of how a history came
- * about.
+ * Checks recorded histories against all {@linkplain Rule rules}, regardless of how or when they
+ * were produced.
  */
 public final class HistoryChecker {
 
@@ -42,20 +42,20 @@ public final class HistoryChecker {
 
   private HistoryChecker() {}
 
-  /** Judges a file. */
+  /** Checks a history file. */
   public static Judgement check(Path file) throws UnreadableHistoryException {
-    return judge(HistoryIndex.read(file));
+    return check(HistoryIndex.read(file));
   }
 
-  /** Judges events that are at hand. */
+  /** Checks a history in memory. */
   public static Judgement check(HistoryHeader header, List<HistoryEvent> events) {
-    return judge(HistoryIndex.of(header, events));
+    return check(HistoryIndex.of(header, events));
   }
 
-  private static Judgement judge(History history) {
+  private static Judgement check(History history) {
     Findings findings = new Findings();
     for (Check check : CHECKS) {
-      check.judge(history, findings);
+      check.check(history, findings);
     }
     return new Judgement(history, Verdict.of(history, findings));
   }

@@ -33,8 +33,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Builds a {@link History} from its events, in whatever order they come: each process writes its
- * own in order, and no rule depends on how the parts were put together. Not safe for many threads.
+ * Builds a {@link History} from its events. Each process writes its own events in order, and no
+ * rule depends on how the events of different processes are interleaved. Not thread-safe.
  */
 final class HistoryIndex {
 
@@ -62,7 +62,7 @@ final class HistoryIndex {
     return index.build(header);
   }
 
-  /** Indexes a history that is at hand. */
+  /** Indexes a history in memory. */
   static History of(HistoryHeader header, List<HistoryEvent> events) {
     HistoryIndex index = new HistoryIndex();
     events.forEach(index::add);

@@ -7,16 +7,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything a history tells about one hold: one token in the hands of one holder.
+ * The recorded events of one hold, which is one holder's possession of one fencing token.
  *
- * @param acquire the call that was granted it; null when no call said so (its outcome is unknown,
- *     or it is an invention)
- * @param confirms later acquires that were answered with the same token
- * @param release the first release that its holder called after the acquire was invoked
- * @param firstTrue the sample that said alive and ended first; of a run of samples, its first
- * @param lastTrue the sample that said alive and began last; of a run, its last
- * @param firstFalse the first sample that began after the grant had returned and said no
- * @param losses what handlers were told about it
+ * @param acquire the call that returned the token; null if none did, because its outcome is unknown
+ *     or the hold is spurious
+ * @param confirms later acquires that returned the same token
+ * @param release the holder's first release after the acquire was invoked
+ * @param firstTrue the alive sample that ended first; in a merged series, the first counts
+ * @param lastTrue the alive sample that began last; in a merged series, the last counts
+ * @param firstFalse the first not-alive sample that began after the acquire returned
+ * @param losses the loss notifications
  */
 record Hold(
     long token,
@@ -29,33 +29,33 @@ record Hold(
     @Nullable Sample firstFalse,
     List<Lost> losses) {
 
-  /** When the grant had certainly been made; never when no call told. */
+  /** The acquire's return time, or {@link Call#NEVER} if no call returned the token. */
   long grantedAt() {
     return acquire == null ? Call.NEVER : acquire.returnedAt();
   }
 
-  /** When it was certainly in force: its grant had returned, or its holder had seen it alive. */
+  /** The first proof that the hold had started: the acquire's return or an alive sample. */
   long provenAt() {
     return Math.min(grantedAt(), firstTrue == null ? Call.NEVER : firstTrue.after());
   }
 
-  /** When its holder last began to see it alive; before everything when it never did. */
+  /** The start of the last alive sample, or {@link Long#MIN_VALUE} if there is none. */
   long lastAliveAt() {
     return lastTrue == null ? Long.MIN_VALUE : lastTrue.lastBefore();
   }
 
-  /** From when on its holder had called release; never when it did not. */
+  /** The release's invocation time, or {@link Call#NEVER}. */
   long releaseInvokedAt() {
     return release == null ? Call.NEVER : release.invokedAt();
   }
 
-  /** The end of the first sample that said no. */
+  /** The end of the first not-alive sample, or {@link Call#NEVER}. */
   long firstFalseAt() {
     return firstFalse == null ? Call.NEVER : firstFalse.after();
   }
 
-  /** When a handler was first told of its loss; never when none was. */
-  long toldAt() {
+  /** The time of the first loss notification, or {@link Call#NEVER}. */
+  long lossReportedAt() {
     return losses.isEmpty() ? Call.NEVER : losses.get(0).at();
   }
 }

@@ -4,36 +4,36 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * S8: where an acquire was refused, somebody else may have held the lease at some instant between
- * its invocation and its return (for one that waited: since its wait can have been over). S9: the
- * same, where the last one to hold it had released it and been told so.
+ * S8: an acquire is rejected only if another owner may have held the lease between its invocation
+ * (for a waiter, the earliest end of its wait) and its return. S9: the same, where the previous
+ * holder's release had been acknowledged.
  */
 final class HonestRefusals implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     double drift = history.header().parameters().drift();
     for (LeaseHistory lease : history.leases()) {
       LongestTenures tenures = new LongestTenures(Tenure.of(lease), Tenure::to);
       for (Call call : lease.calls()) {
         if (call.isRefusal()) {
-          judge(lease, call, refusedFrom(call, drift), tenures, findings);
+          check(lease, call, refusedFrom(call, drift), tenures, findings);
         }
       }
     }
   }
 
-  /** The earliest instant at which the answer no can have been true. */
+  /** The earliest time at which the rejection can have taken effect. */
   static long refusedFrom(Call refusal, double drift) {
     return refusal.invokedAt() + (long) (refusal.invoke().waitNanos() * (1 - drift));
   }
 
-  private static void judge(
+  private static void check(
       LeaseHistory lease, Call refusal, long from, LongestTenures tenures, Findings findings) {
-    findings.judged(Rule.S8, 1);
+    findings.checked(Rule.S8, 1);
     Tenure last = tenures.begunBy(refusal.returnedAt(), refusal.handle());
     if (last != null && last.releasedBy() != null) {
-      findings.judged(Rule.S9, 1);
+      findings.checked(Rule.S9, 1);
     }
     if (last != null && last.to() >= from) {
       return;

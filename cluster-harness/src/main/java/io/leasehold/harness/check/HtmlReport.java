@@ -8,10 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * The report as one HTML file that needs nothing else: the page, its style, its script and its data
- * are put together here.
- */
+/** Writes the report as one self-contained HTML file with inline style, script and data. */
 final class HtmlReport {
 
   private static final ObjectWriter JSON = JsonMapper.builder().build().writer();
@@ -27,7 +24,7 @@ final class HtmlReport {
     Files.writeString(file, page);
   }
 
-  /** Inside a script element nothing may look like the end of one. */
+  /** Escapes the JSON, so that it cannot close the enclosing script element. */
   private static String data(History history, Verdict verdict) throws IOException {
     return JSON.writeValueAsString(ReportData.of(history, verdict)).replace("<", "\\u003c");
   }

@@ -15,13 +15,13 @@ import java.util.stream.Stream;
 final class HttpProgress implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     String nodes = history.header().notes().get(HistoryHeader.HTTP_NOTE);
     if (nodes == null || history.drainedAt() == Call.NEVER) {
       return;
     }
     for (String node : nodes.split(",")) {
-      findings.judged(Rule.L6, 1);
+      findings.checked(Rule.L6, 1);
       if (holds(history)
           .filter(hold -> hold.handle().node().equals(node) && !hold.confirms().isEmpty())
           .noneMatch(

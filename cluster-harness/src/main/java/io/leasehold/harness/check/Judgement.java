@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 
-/** A history and what the judge says about it; what can be shown of both. */
+/** A history with its verdict, which can be rendered as text or HTML. */
 public final class Judgement {
 
   private final History history;
@@ -19,12 +19,12 @@ public final class Judgement {
     return verdict;
   }
 
-  /** Prints it for people. */
+  /** Prints a human-readable summary. */
   public void print(PrintWriter out) {
     new VerdictText(history, verdict).print(out);
   }
 
-  /** Writes it as a page to look at: one HTML file that needs nothing else. */
+  /** Writes a self-contained HTML report. */
   public void writeReport(Path file) throws IOException {
     HtmlReport.write(file, history, verdict);
   }

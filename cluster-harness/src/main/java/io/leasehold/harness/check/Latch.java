@@ -4,22 +4,22 @@ import io.leasehold.harness.check.history.HistoryEvent.Lost;
 import java.util.List;
 
 /**
- * S6: a hold that was once not alive is never alive again, its loss is told at most once, and it is
- * not alive from the moment the handler is entered.
+ * S6: a hold that has stopped being alive never revives, its loss is reported at most once, and it
+ * is not alive once the loss handler is entered.
  */
 final class Latch implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     for (LeaseHistory lease : history.leases()) {
-      findings.judged(Rule.S6, lease.holds().size());
+      findings.checked(Rule.S6, lease.holds().size());
       for (Hold hold : lease.holds()) {
-        judge(hold, findings);
+        check(hold, findings);
       }
     }
   }
 
-  private static void judge(Hold hold, Findings findings) {
+  private static void check(Hold hold, Findings findings) {
     String lease = hold.handle().lease();
     if (hold.losses().size() > 1) {
       Lost second = hold.losses().get(1);
@@ -48,7 +48,7 @@ final class Latch implements Check {
               Evidence.first("not alive", hold.firstFalse()),
               Evidence.last("alive again", hold.lastTrue())));
     }
-    if (hold.lastAliveAt() > hold.toldAt()) {
+    if (hold.lastAliveAt() > hold.lossReportedAt()) {
       findings.violated(
           Rule.S6,
           lease,

@@ -5,10 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One lease's part of a history. Since tokens grow, they give the order of the holds, and no order
- * has to be searched for.
- */
+/** The calls and holds of one lease. Tokens increase, so they order the holds without a search. */
 final class LeaseHistory {
 
   private final String name;
@@ -17,10 +14,7 @@ final class LeaseHistory {
   private final List<Call> revocations;
   private final @Nullable Hold[] successors;
 
-  /**
-   * @param calls in the order of their invocations
-   * @param holds in the order of their tokens
-   */
+  /** Takes the calls in invocation order and the holds in token order. */
   LeaseHistory(String name, List<Call> calls, List<Hold> holds) {
     this.name = name;
     this.calls = List.copyOf(calls);
@@ -56,8 +50,8 @@ final class LeaseHistory {
   }
 
   /**
-   * Of all holds with a greater token than that of the hold at {@code index}, the one that was
-   * proven first; null when there is none. From then on the older hold was over.
+   * Returns the hold with a greater token that is first known to have started, or null. The hold at
+   * {@code index} had ended by then.
    */
   @Nullable Hold successor(int index) {
     return successors[index];
@@ -90,9 +84,7 @@ final class LeaseHistory {
         && acquire.handle().owner().equals(former.owner());
   }
 
-  /**
-   * The revocation that was aimed at this hold and invoked first; null when nobody asked for one.
-   */
+  /** Returns the first revocation of this hold that may have taken effect, or null. */
   @Nullable Call revocationOf(Hold hold) {
     for (Call call : revocations) {
       if (!call.isFailed() && call.invoke().token() == hold.token()) {
@@ -103,8 +95,8 @@ final class LeaseHistory {
   }
 
   /**
-   * The calls that were under way between two instants, at most {@code max} of them; not those that
-   * were long since without an answer.
+   * Returns up to {@code max} calls that were in flight during the interval. Omits earlier calls
+   * that never returned.
    */
   List<Call> callsBetween(long from, long to, int max) {
     List<Call> found = new ArrayList<>();

@@ -6,25 +6,25 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * S12: lease time never falls along the log, and never goes faster than a leader's clock may. A run
- * begins with an empty store, so that at no instant more lease time can have passed than since the
- * run began. A clock that is stepped, such as the wall clock, breaks one or the other.
+ * S12: lease time never decreases along the log and never advances faster than a leader's clock
+ * may. A run starts with an empty store, so lease time cannot exceed the run's elapsed time plus
+ * the drift. A clock that jumps, such as the wall clock, violates one of the two conditions.
  *
- * <p>What a history cannot show: how fast lease time went between two entries, for nobody knows
- * when the first was stamped; and that a term has one leader, for a node does not tell its role and
- * its term in one instant. The simulation of lease-raft judges the first on every entry, and both
- * are what Raft and the leader's clock promise each for itself.
+ * <p>A history cannot show the rate of lease time between two entries, because it does not record
+ * when the first was timestamped. Nor can it show that a term has one leader, because a node does
+ * not report its role and term atomically. The leader's clock guarantees the former, which the
+ * simulation in lease-raft checks on every entry, and Raft guarantees the latter.
  */
 final class LeaseTime implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     List<Digest> digests = new ArrayList<>(history.digests());
     digests.sort(Comparator.comparingLong(Digest::index));
     double rate = 1 + history.header().parameters().drift();
     Digest before = null;
     for (Digest digest : digests) {
-      findings.judged(Rule.S12, 1);
+      findings.checked(Rule.S12, 1);
       if (before != null && digest.leaseTimeNanos() < before.leaseTimeNanos()) {
         findings.violated(
             Rule.S12,

@@ -1,14 +1,14 @@
 package io.leasehold.harness.check;
 
 /**
- * LIN: there is one order of all acquires, releases and revocations of a lease, each at an instant
- * between its call and its return, in which every answer is right. {@link OrderSearch} looks for
- * it.
+ * LIN: the acquires, releases and revocations of a lease have a total order that explains every
+ * result, with each call taking effect between its invocation and its return. {@link OrderSearch}
+ * searches for that order.
  */
 final class Linearizability implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     for (LeaseHistory lease : history.leases()) {
       new OrderSearch(history, lease).run(findings);
     }

@@ -6,9 +6,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers, for any instant and holder, which tenure of somebody else that began by then lasts
- * longest. Keeps for each prefix of the tenures the two longest of different holders, since at most
- * one of them is the asker's own. Immutable.
+ * Finds, for an instant and a holder, the last-ending {@link Tenure} of another holder that had
+ * begun by then. For each prefix of the tenures, keeps the two last-ending ones with different
+ * holders, because at most one of them belongs to the given holder. Immutable.
  */
 final class LongestTenures {
 
@@ -17,8 +17,10 @@ final class LongestTenures {
   private final @Nullable Tenure[] longestOfOthers;
 
   /**
-   * @param tenures in the order of their beginnings
-   * @param end when a tenure is taken to end
+   * Indexes the tenures.
+   *
+   * @param tenures sorted by start time
+   * @param end returns a tenure's end time
    */
   LongestTenures(List<Tenure> tenures, ToLongFunction<Tenure> end) {
     this.tenures = tenures;
@@ -42,7 +44,7 @@ final class LongestTenures {
     }
   }
 
-  /** The one that began at or before an instant, is not the asker's, and ends last. */
+  /** Returns the last-ending tenure of another holder that began by the instant, or null. */
   @Nullable Tenure begunBy(long instant, Handle asker) {
     int low = 0;
     int high = tenures.size();

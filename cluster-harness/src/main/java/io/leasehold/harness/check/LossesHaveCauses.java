@@ -6,16 +6,15 @@ import io.leasehold.harness.check.history.HttpOwners;
 import java.util.List;
 
 /**
- * L2: no loss without a cause. A hold that ran out, or whose session was forgotten, must have had
- * something disturb a member or its own process within its time to live before; one that was
- * revoked, somebody who asked for it; one that was taken over although it had not run out, its own
- * owner's reclaim; one closed, a node that was closing. {@link HttpOwners} defines the reasons of
- * HTTP holders.
+ * L2: every loss has a cause. An expiry or a lost session requires a fault of a member or of the
+ * holder's process within the preceding TTL. A revocation requires a revoke call, a takeover before
+ * expiry requires a reclaim by the same owner, and a close requires a node shutdown. {@link
+ * HttpOwners} defines the reasons of HTTP holders.
  */
 final class LossesHaveCauses implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     for (LeaseHistory lease : history.leases()) {
       for (int i = 0; i < lease.holds().size(); i++) {
         Hold hold = lease.holds().get(i);
@@ -23,7 +22,7 @@ final class LossesHaveCauses implements Check {
           if (hold.acquire() == null) {
             continue;
           }
-          findings.judged(Rule.L2, 1);
+          findings.checked(Rule.L2, 1);
           if (!hasCause(history, lease, i, hold.acquire(), lost)) {
             findings.violated(
                 Rule.L2,

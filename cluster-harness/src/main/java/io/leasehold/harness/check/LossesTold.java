@@ -7,34 +7,34 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * S13: a hold that ended otherwise than by its holder's release is told, once (that it is not told
- * twice is S6), within the time a handler may take from the holder's no; and no loss is told of a
- * hold that never was or that was given up.
+ * S13: a hold that ends without a release is reported as lost, within the callback time limit after
+ * its first not-alive sample. No loss is reported for a hold that never existed or was released. S6
+ * checks for duplicate reports.
  *
- * <p>That a hold was lost shows in three ways, each before any release: its holder saw it not
- * alive; another hold was granted; its own holder was granted another token. A process that died or
- * closed before it had the time to tell is excused, and time in which it was paused does not count.
+ * <p>Three events prove a loss if they precede the release: a not-alive sample, a grant to another
+ * holder, and a new token for the same holder. A process that died or closed within the time limit
+ * is exempt, and time spent paused does not count.
  */
 final class LossesTold implements Check {
 
   private record Proof(long at, Evidence evidence) {}
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     for (LeaseHistory lease : history.leases()) {
       for (int i = 0; i < lease.holds().size(); i++) {
         Hold hold = lease.holds().get(i);
         if (!hold.losses().isEmpty()) {
-          findings.judged(Rule.S13, 1);
-          judgeTold(history, hold, findings);
+          findings.checked(Rule.S13, 1);
+          checkReported(history, hold, findings);
         } else if (hold.acquire() != null) {
-          judgeUntold(history, lease, i, findings);
+          checkUnreported(history, lease, i, findings);
         }
       }
     }
   }
 
-  private static void judgeUntold(
+  private static void checkUnreported(
       History history, LeaseHistory lease, int index, Findings findings) {
     Hold hold = lease.holds().get(index);
     Proof proof = proofOfLoss(history, lease, index);
@@ -42,15 +42,16 @@ final class LossesTold implements Check {
       return;
     }
     NodeHistory node = history.nodeOf(hold.handle());
-    long told = node.runningFor(proof.at(), history.header().parameters().callbackNanos());
+    long reportDeadline =
+        node.runningFor(proof.at(), history.header().parameters().callbackNanos());
     boolean excused =
-        node.endedAt() <= told
-            || history.endedAt() <= told
+        node.endedAt() <= reportDeadline
+            || history.endedAt() <= reportDeadline
             || history.unknownAcquireAfter(hold.handle(), hold.grantedAt()) <= proof.at();
     if (excused) {
       return;
     }
-    findings.judged(Rule.S13, 1);
+    findings.checked(Rule.S13, 1);
     List<Evidence> evidence = new ArrayList<>();
     evidence.add(Evidence.grantOf("hold", hold));
     evidence.add(proof.evidence());
@@ -80,7 +81,7 @@ final class LossesTold implements Check {
     return proof != null && closed <= proof.at() ? null : proof;
   }
 
-  private static void judgeTold(History history, Hold hold, Findings findings) {
+  private static void checkReported(History history, Hold hold, Findings findings) {
     Lost lost = hold.losses().get(0);
     boolean possible =
         hold.acquire() != null
@@ -95,22 +96,22 @@ final class LossesTold implements Check {
               .formatted(hold.token()),
           List.of(Evidence.of("reported", lost)));
     }
-    Sample no = hold.firstFalse();
-    if (no != null && no.before() < hold.releaseInvokedAt()) {
-      judgeDelay(history, hold, no, lost, findings);
+    Sample notAlive = hold.firstFalse();
+    if (notAlive != null && notAlive.before() < hold.releaseInvokedAt()) {
+      checkDelay(history, hold, notAlive, lost, findings);
     } else if (hold.release() != null && hold.grantedAt() <= hold.releaseInvokedAt()) {
-      judgeAfterRelease(history, hold, hold.release(), lost, findings);
+      checkAfterRelease(history, hold, hold.release(), lost, findings);
     }
   }
 
   /**
-   * What was over before its release (or while it was called: the release need not be why) is told
-   * late where that takes more calm time than a handler may: a machine that comes back from a pause
-   * has much to do at once.
+   * Checks the notification delay of a hold that ended before or during its release call, so
+   * possibly for another reason. Only fault-free time counts, because a process has a backlog after
+   * a pause.
    */
-  private static void judgeDelay(
-      History history, Hold hold, Sample no, Lost lost, Findings findings) {
-    long over = no.after();
+  private static void checkDelay(
+      History history, Hold hold, Sample notAlive, Lost lost, Findings findings) {
+    long over = notAlive.after();
     NodeHistory node = history.nodeOf(hold.handle());
     boolean excused =
         node.closedAt() <= over
@@ -130,12 +131,12 @@ final class LossesTold implements Check {
           "the loss of token %s was reported late".formatted(hold.token()),
           List.of(
               Evidence.grantOf("hold", hold),
-              Evidence.first("not alive", no),
+              Evidence.first("not alive", notAlive),
               Evidence.of("reported", lost)));
     }
   }
 
-  private static void judgeAfterRelease(
+  private static void checkAfterRelease(
       History history, Hold hold, Call release, Lost lost, Findings findings) {
     long latest =
         history

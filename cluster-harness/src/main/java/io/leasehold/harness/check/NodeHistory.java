@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The life of one start of one node. Immutable.
+ * The life cycle of one process of a node. Immutable.
  *
- * @param lives in the order of time
+ * @param lives its events in time order
  */
 record NodeHistory(List<Life> lives) {
 
@@ -18,28 +18,28 @@ record NodeHistory(List<Life> lives) {
     lives = List.copyOf(lives);
   }
 
-  /** When it was killed or found dead; never when it lived on. */
+  /** When the process was killed or exited unexpectedly, or {@link Call#NEVER}. */
   long diedAt() {
     return first(Step.KILL, Step.EXIT);
   }
 
-  /** When it was asked to end in order; never when it was not. */
+  /** When a graceful shutdown was requested, or {@link Call#NEVER}. */
   long closedAt() {
     return first(Step.CLOSE, Step.CLOSE);
   }
 
-  /** When it was asked to end in order, was killed or found dead; never when it lived on. */
+  /** When the process died or began to shut down, or {@link Call#NEVER}. */
   long endedAt() {
     return Math.min(diedAt(), closedAt());
   }
 
-  /** When it was started; before everything when that is not told. */
+  /** When the process was started, or {@link Long#MIN_VALUE} if not recorded. */
   long startedAt() {
     long started = first(Step.START, Step.START);
     return started == Call.NEVER ? Long.MIN_VALUE : started;
   }
 
-  /** How long between the two it was paused. */
+  /** How long the process was paused during the interval. */
   long pausedBetween(long from, long to) {
     long paused = 0;
     for (Pause pause : pauses()) {
@@ -48,7 +48,9 @@ record NodeHistory(List<Life> lives) {
     return paused;
   }
 
-  /** When it has run for so long since an instant, pauses left out; never when it never does. */
+  /**
+   * When the process has run unpaused for {@code nanos} since {@code from}, or {@link Call#NEVER}.
+   */
   long runningFor(long from, long nanos) {
     long now = from;
     long left = nanos;
@@ -67,9 +69,7 @@ record NodeHistory(List<Life> lives) {
     return now + left;
   }
 
-  /**
-   * @param to never when it was not resumed
-   */
+  /** A pause; {@code to} is {@link Call#NEVER} if the process was not resumed. */
   private record Pause(long from, long to) {}
 
   private List<Pause> pauses() {
@@ -77,7 +77,7 @@ record NodeHistory(List<Life> lives) {
     long since = Call.NEVER;
     for (Life life : lives) {
       if (life.step() == Step.PAUSE) {
-        since = Math.min(since, life.at()); // It may be paused twice.
+        since = Math.min(since, life.at()); // Pauses may overlap.
       } else if (life.step() == Step.RESUME && since != Call.NEVER) {
         pauses.add(new Pause(since, life.at()));
         since = Call.NEVER;

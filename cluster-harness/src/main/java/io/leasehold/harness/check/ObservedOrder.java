@@ -7,24 +7,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * S13, the observers' half: every observer sees the holds of a lease in the order of their tokens,
- * each grant at most once, and never a grant under a holder whom the history knows under another
- * token or name.
+ * S13 for watches: every observer sees the holds of a lease in token order, and each grant at most
+ * once. An event's lease and holder match those that the history records for its token.
  */
 final class ObservedOrder implements Check {
 
   private record Observer(String node, int run, String lease) {}
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     Map<Long, Hold> holds = new HashMap<>();
     history
         .leases()
         .forEach(lease -> lease.holds().forEach(hold -> holds.putIfAbsent(hold.token(), hold)));
     Map<Observer, Watched> last = new HashMap<>();
     for (Watched event : history.watched()) {
-      findings.judged(Rule.S13, 1);
-      judgeHolder(event, holds, findings);
+      findings.checked(Rule.S13, 1);
+      checkHolder(event, holds, findings);
       if (event.kind() == Kind.FREE) {
         continue;
       }
@@ -49,7 +48,7 @@ final class ObservedOrder implements Check {
     return event.kind() != Kind.GRANTED;
   }
 
-  private static void judgeHolder(Watched event, Map<Long, Hold> holds, Findings findings) {
+  private static void checkHolder(Watched event, Map<Long, Hold> holds, Findings findings) {
     Hold hold = holds.get(event.token());
     if (hold == null || event.owner() == null || event.holder() == null) {
       return;

@@ -14,18 +14,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches an order for the calls of one lease in which every answer is right.
+ * Searches for a linearization of the calls on one lease.
  *
- * <p>It goes through the returns in the order of time and keeps every state the lease can be in:
- * who has it, the last token, and which calls under way have already taken effect (Wing and Gong's
- * search in Lowe's form, just in time). When a call returns, the states in which it has not taken
- * effect, and cannot, are dropped; when none is left, no such order exists.
+ * <p>Processes the returns in time order and tracks every possible state: the holder, the last
+ * token, and which calls in flight have taken effect (Wing and Gong's search with Lowe's
+ * just-in-time linearization). When a call returns, the states in which it cannot have taken effect
+ * are dropped. If none remains, the history is not linearizable.
  *
- * <p>Some changes happen by themselves: a hold may end once it may have been released, revoked,
- * given back or run out, but not while it was seen alive; and an acquire whose outcome is not known
- * may hold the lease silently, for as long as S15 lets it. The tokens give the order of the grants,
- * so the states stay few; a lease with more than {@value #STATES_MAX} of them, or more than 64
- * calls at once, is judged no further.
+ * <p>Some transitions need no call. A hold may end once it may have been released, revoked or
+ * expired, but not before its last alive sample. An acquire with an unknown outcome may hold the
+ * lease unreported for as long as S15 allows. Tokens order the grants, which keeps the states few.
+ * The search abandons a lease with more than {@value #STATES_MAX} states or more than 64 concurrent
+ * calls.
  */
 final class OrderSearch {
 
@@ -35,17 +35,18 @@ final class OrderSearch {
   /**
    * A state the lease can be in.
    *
-   * @param holder a token, {@link #NOBODY}, or minus the number of a silent holder
+   * @param holder a token, {@link #NOBODY}, or the negated number of a holder with an unreported
+   *     grant
    * @param lastToken the greatest token granted
-   * @param effective the slots of the calls under way that have taken effect
+   * @param effective the slots of the calls in flight that have taken effect
    */
   private record State(long holder, long lastToken, long effective) {}
 
   /** An instant at which a call begins or returns. */
   private record Step(long at, boolean returns, Call call) {}
 
-  /** A time in which an acquire may have been granted without anybody being told. */
-  private record Silence(long number, long from, long to) {}
+  /** An interval in which an acquire may have held the lease without reporting a grant. */
+  private record HiddenHold(long number, long from, long to) {}
 
   private final History history;
   private final LeaseHistory lease;
@@ -55,8 +56,8 @@ final class OrderSearch {
   private final Map<Call, Set<Long>> endedBy = new HashMap<>();
   private final Map<Handle, Long> numbers = new HashMap<>();
   private final List<Handle> handles = new ArrayList<>();
-  private final Deque<Silence> silencesToCome = new ArrayDeque<>();
-  private final List<Silence> silences = new ArrayList<>();
+  private final Deque<HiddenHold> futureHiddenHolds = new ArrayDeque<>();
+  private final List<HiddenHold> hiddenHolds = new ArrayList<>();
   private final @Nullable Call[] slots = new Call[Long.SIZE];
   private Set<State> states = Set.of(new State(NOBODY, 0, 0));
   private long now = Long.MIN_VALUE;
@@ -73,7 +74,7 @@ final class OrderSearch {
         endedBy.computeIfAbsent(hold.release(), none -> new HashSet<>()).add(hold.token());
       }
     }
-    lease.calls().stream().map(this::silence).forEach(this::expect);
+    lease.calls().stream().map(this::hiddenHold).forEach(this::expect);
   }
 
   private long earliestEnd(Hold hold) {
@@ -85,21 +86,22 @@ final class OrderSearch {
     return Math.max(end, hold.lastAliveAt());
   }
 
-  private @Nullable Silence silence(Call call) {
+  private @Nullable HiddenHold hiddenHold(Call call) {
     if (call.mayHideAGrant()) {
-      long handsOff = Math.min(call.returnedAt(), history.nodeOf(call.handle()).endedAt());
+      long abandonedAt = Math.min(call.returnedAt(), history.nodeOf(call.handle()).endedAt());
       long ttl = (long) (call.invoke().ttlNanos() * (1 + drift));
-      long due = history.calm().after(handsOff, ttl + history.header().parameters().answerNanos());
-      return new Silence(number(call.handle()), call.invokedAt(), due);
+      long due =
+          history.calm().after(abandonedAt, ttl + history.header().parameters().answerNanos());
+      return new HiddenHold(number(call.handle()), call.invokedAt(), due);
     }
     return call.isRefusal() && call.invoke().waitNanos() > 0
-        ? new Silence(number(call.handle()), call.invokedAt(), call.returnedAt())
+        ? new HiddenHold(number(call.handle()), call.invokedAt(), call.returnedAt())
         : null;
   }
 
-  private void expect(@Nullable Silence silence) {
-    if (silence != null) {
-      silencesToCome.add(silence);
+  private void expect(@Nullable HiddenHold hiddenHold) {
+    if (hiddenHold != null) {
+      futureHiddenHolds.add(hiddenHold);
     }
   }
 
@@ -117,7 +119,7 @@ final class OrderSearch {
       if (step.returns()) {
         Set<State> before = states;
         states = statesAfter(step);
-        findings.judged(Rule.LIN, 1);
+        findings.checked(Rule.LIN, 1);
         if (states.isEmpty()) {
           violated(step, before, findings);
           return;
@@ -134,12 +136,12 @@ final class OrderSearch {
   private List<Step> steps() {
     List<Step> steps = new ArrayList<>();
     for (Call call : lease.calls()) {
-      boolean answers = call.isRefusal() || (call.isGrant() && call.token() != 0);
-      if (answers) {
+      boolean hasResult = call.isRefusal() || (call.isGrant() && call.token() != 0);
+      if (hasResult) {
         long from = call.isRefusal() ? HonestRefusals.refusedFrom(call, drift) : call.invokedAt();
         steps.add(new Step(Math.min(from, call.returnedAt()), false, call));
       }
-      if (answers || (call.isRelease() && call.isOk() && endedBy.containsKey(call))) {
+      if (hasResult || (call.isRelease() && call.isOk() && endedBy.containsKey(call))) {
         steps.add(new Step(call.returnedAt(), true, call));
       }
     }
@@ -167,15 +169,12 @@ final class OrderSearch {
     return -1;
   }
 
-  /**
-   * The states at a return in which the call has taken effect: all that were, carried on until
-   * then.
-   */
+  /** Advances all states to a call's return and keeps those in which the call has taken effect. */
   private Set<State> statesAfter(Step step) {
-    while (!silencesToCome.isEmpty() && silencesToCome.peek().from() <= step.at()) {
-      silences.add(silencesToCome.remove());
+    while (!futureHiddenHolds.isEmpty() && futureHiddenHolds.peek().from() <= step.at()) {
+      hiddenHolds.add(futureHiddenHolds.remove());
     }
-    silences.removeIf(silence -> silence.to() < now);
+    hiddenHolds.removeIf(hiddenHold -> hiddenHold.to() < now);
     now = step.at();
     int slot = slotOf(step.call());
     long bit = slot < 0 ? 0 : 1L << slot;
@@ -218,8 +217,8 @@ final class OrderSearch {
       next.accept(new State(NOBODY, state.lastToken(), state.effective()));
     }
     if (state.holder() == NOBODY) {
-      for (Silence silence : silences) {
-        next.accept(new State(-silence.number(), state.lastToken(), state.effective()));
+      for (HiddenHold hiddenHold : hiddenHolds) {
+        next.accept(new State(-hiddenHold.number(), state.lastToken(), state.effective()));
       }
     }
     for (int slot = 0; slot < slots.length; slot++) {
@@ -253,7 +252,9 @@ final class OrderSearch {
     return holder < 0 || mayEndFrom.getOrDefault(holder, Long.MIN_VALUE) <= now;
   }
 
-  /** A holder that has lost the lease may be granted it again while the store still has it so. */
+  /**
+   * A holder that lost the lease locally may reacquire it while the store still lists its old hold.
+   */
   private boolean isFreeFor(long holder, Handle handle) {
     if (holder == NOBODY) {
       return true;

@@ -18,7 +18,7 @@ final class PartitionBalance implements Check {
   private static final long END_NANOS = 1_000_000_000L;
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     long end = history.drainedAt();
     if (end == Call.NEVER) {
       return;
@@ -26,7 +26,7 @@ final class PartitionBalance implements Check {
     long over = history.faultsOverAt();
     long from = history.calm().between(end - END_NANOS, end) ? end - END_NANOS : over;
     LongStream starts = history.grantsOf(Recipe.PARTITION).stream().mapToLong(TaskRun::aliveAt);
-    findings.judged(Rule.L4, 1);
+    findings.checked(Rule.L4, 1);
     if (LongStream.concat(LongStream.of(from), starts)
         .filter(instant -> from <= instant && instant <= end)
         .noneMatch(instant -> Assignment.at(instant, history).isBalanced())) {

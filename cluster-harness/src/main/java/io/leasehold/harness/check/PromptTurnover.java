@@ -7,17 +7,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * S15: a lease that is in nobody's hands any more (lost, released, asked for in vain) is given to
- * whoever asks once the time to live has passed, plus what an answer may take. L1: the same where
- * its holder was killed. All in calm time: what a fault delays is excused, and so is the moment of
- * settling after it.
+ * S15: an abandoned lease (lost, released, or granted to a failed acquire) can be acquired again
+ * within its TTL plus the response time limit. L1: the same after its holder was killed. Faults and
+ * the settle time after them do not count.
  */
 final class PromptTurnover implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     for (LeaseHistory lease : history.leases()) {
-      new OneLease(history, lease, findings).judge();
+      new OneLease(history, lease, findings).check();
     }
   }
 
@@ -27,9 +26,9 @@ final class PromptTurnover implements Check {
     private final Findings findings;
     private final double drift;
     private final long answerNanos;
-    private final List<Tenure> dutiesOfHolds = new ArrayList<>();
-    private final LongestTenures possibleDuties;
-    private final LongestTenures duties;
+    private final List<Tenure> boundsOfHolds = new ArrayList<>();
+    private final LongestTenures possibleBounds;
+    private final LongestTenures bounds;
     private final LongestTenures tenures;
 
     OneLease(History history, LeaseHistory lease, Findings findings) {
@@ -39,24 +38,24 @@ final class PromptTurnover implements Check {
       drift = history.header().parameters().drift();
       answerNanos = history.header().parameters().answerNanos();
       for (int i = 0; i < lease.holds().size(); i++) {
-        dutiesOfHolds.add(dutyOfHold(i));
+        boundsOfHolds.add(boundOfHold(i));
       }
       List<Tenure> possible =
-          lease.calls().stream().filter(Call::mayHideAGrant).map(this::dutyOfCall).toList();
-      List<Tenure> all = new ArrayList<>(dutiesOfHolds);
+          lease.calls().stream().filter(Call::mayHideAGrant).map(this::boundOfCall).toList();
+      List<Tenure> all = new ArrayList<>(boundsOfHolds);
       all.addAll(possible);
       all.sort(Comparator.comparingLong(Tenure::from));
       all.addAll(lastMoments(all));
       all.sort(Comparator.comparingLong(Tenure::from));
-      possibleDuties = new LongestTenures(possible, Tenure::to);
-      duties = new LongestTenures(all, Tenure::to);
+      possibleBounds = new LongestTenures(possible, Tenure::to);
+      bounds = new LongestTenures(all, Tenure::to);
       tenures = new LongestTenures(Tenure.of(lease), Tenure::to);
     }
 
-    void judge() {
+    void check() {
       for (Call call : lease.calls()) {
         if (call.isRefusal()) {
-          judgeRefusal(call);
+          checkRefusal(call);
         }
       }
       LongestEarlier earlier = new LongestEarlier();
@@ -64,26 +63,26 @@ final class PromptTurnover implements Check {
         Call acquire = lease.holds().get(i).acquire();
         if (acquire != null) {
           Tenure certain = earlier.ofOthers(acquire.handle());
-          Tenure possible = possibleDuties.begunBy(acquire.returnedAt(), acquire.handle());
-          judgeGrant(acquire, later(certain, possible));
+          Tenure possible = possibleBounds.begunBy(acquire.returnedAt(), acquire.handle());
+          checkGrant(acquire, later(certain, possible));
         }
-        earlier.add(dutiesOfHolds.get(i));
+        earlier.add(boundsOfHolds.get(i));
       }
     }
 
-    /** A hold's end is due a time to live after it has left its holder's hands. */
-    private Tenure dutyOfHold(int index) {
+    /** A hold must end within one TTL after its release, its loss or the end of its process. */
+    private Tenure boundOfHold(int index) {
       Hold hold = lease.holds().get(index);
       Call acquire = hold.acquire();
       long released =
           hold.release() != null && hold.release().isOk()
               ? hold.release().returnedAt()
               : Call.NEVER;
-      long handsOff =
+      long abandonedAt =
           Math.min(
-              Math.min(hold.releaseInvokedAt(), hold.toldAt()),
+              Math.min(hold.releaseInvokedAt(), hold.lossReportedAt()),
               history.nodeOf(hold.handle()).endedAt());
-      long due = acquire == null ? Call.NEVER : dueAfter(handsOff, acquire);
+      long due = acquire == null ? Call.NEVER : dueAfter(abandonedAt, acquire);
       return new Tenure(
           hold.handle(),
           acquire == null ? Long.MIN_VALUE : acquire.invokedAt(),
@@ -93,22 +92,22 @@ final class PromptTurnover implements Check {
           null);
     }
 
-    /** A grant that nobody was told of is given back after the call, or runs out. */
-    private Tenure dutyOfCall(Call call) {
-      long handsOff = Math.min(call.returnedAt(), history.nodeOf(call.handle()).endedAt());
+    /** An unreported grant is released after the call, or expires. */
+    private Tenure boundOfCall(Call call) {
+      long abandonedAt = Math.min(call.returnedAt(), history.nodeOf(call.handle()).endedAt());
       return new Tenure(
           call.handle(),
           call.invokedAt(),
-          dueAfter(handsOff, call),
+          dueAfter(abandonedAt, call),
           0,
           () -> Evidence.of("possible hold", call),
           null);
     }
 
     /**
-     * Those who waited in vain may have been granted in their last moment, and gave it back: but
-     * only a lease that somebody else kept from them until then. Otherwise two who wait for a free
-     * lease would explain each other.
+     * A waiter that timed out may have been granted the lease at the last moment and released it.
+     * This counts only if another holder had the lease until then; otherwise two waiters for a free
+     * lease would justify each other's rejections.
      */
     private List<Tenure> lastMoments(List<Tenure> known) {
       LongestTenures kept = new LongestTenures(known, Tenure::to);
@@ -143,30 +142,30 @@ final class PromptTurnover implements Check {
           null);
     }
 
-    private long dueAfter(long handsOff, Call acquire) {
-      return history.calm().after(handsOff, (long) (acquire.invoke().ttlNanos() * (1 + drift)));
+    private long dueAfter(long abandonedAt, Call acquire) {
+      return history.calm().after(abandonedAt, (long) (acquire.invoke().ttlNanos() * (1 + drift)));
     }
 
-    private void judgeRefusal(Call refusal) {
+    private void checkRefusal(Call refusal) {
       long since = HonestRefusals.refusedFrom(refusal, drift);
-      Tenure last = duties.begunBy(refusal.returnedAt(), refusal.handle());
+      Tenure last = bounds.begunBy(refusal.returnedAt(), refusal.handle());
       Tenure possible = tenures.begunBy(refusal.returnedAt(), refusal.handle());
       if (last == null || possible == null || possible.to() < since) {
-        return; // Nothing can explain the refusal at all: that is S8's or S9's.
+        return; // No hold can explain the rejection, which S8 or S9 reports.
       }
       Rule rule = rule(last);
-      findings.judged(rule, 1);
+      findings.checked(rule, 1);
       if (history.calm().after(last.to(), answerNanos) < since) {
         violated(rule, last, "still rejected", refusal);
       }
     }
 
-    private void judgeGrant(Call acquire, @Nullable Tenure last) {
+    private void checkGrant(Call acquire, @Nullable Tenure last) {
       if (last == null) {
         return;
       }
       Rule rule = rule(last);
-      findings.judged(rule, 1);
+      findings.checked(rule, 1);
       long free = Math.max(last.to(), acquire.invokedAt());
       if (history.calm().after(free, answerNanos) < acquire.returnedAt()) {
         violated(rule, last, "granted late", acquire);
@@ -195,7 +194,7 @@ final class PromptTurnover implements Check {
     return one.to() >= other.to() ? one : other;
   }
 
-  /** Of the tenures seen so far, those two of different holders that are due last. */
+  /** Tracks the two last-ending tenures with different holders. */
   private static final class LongestEarlier {
     private @Nullable Tenure longest;
     private @Nullable Tenure longestOfOthers;

@@ -12,25 +12,25 @@ import java.util.Map;
 import java.util.PriorityQueue;
 
 /**
- * FIFO: nobody who asked for a lease after another one had entered its queue is granted it before.
+ * FIFO: an acquire that is invoked after a waiter entered the queue is not granted before that
+ * waiter.
  *
- * <p>When a waiter entered the queue is not seen from outside, but a node sends its calls in order:
- * once a call that was made after the waiter's had been handed over was answered by the store, the
- * waiter was in the queue. A waiter whose cluster was disturbed while it waited may have been
- * skipped, and is not judged. HTTP requests have no such order, so they are checked only for
- * overtaking others.
+ * <p>The time of entry is not observable, but a node sends its calls in order. The waiter is
+ * therefore in the queue once the store has responded to a call that the same node submitted later.
+ * A waiter may be skipped during a fault, and is then not checked. HTTP requests have no such
+ * order, so they are checked only for overtaking others.
  */
 final class QueueOrder implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
-    Map<NodeRun, Answers> answers = answersByNode(history);
+  public void check(History history, Findings findings) {
+    Map<NodeRun, Responses> responses = responsesByNode(history);
     for (LeaseHistory lease : history.leases()) {
-      judge(history, lease, answers, findings);
+      check(history, lease, responses, findings);
     }
   }
 
-  private static Map<NodeRun, Answers> answersByNode(History history) {
+  private static Map<NodeRun, Responses> responsesByNode(History history) {
     Map<NodeRun, List<Call>> calls = new HashMap<>();
     for (LeaseHistory lease : history.leases()) {
       for (Call call : lease.calls()) {
@@ -39,17 +39,17 @@ final class QueueOrder implements Check {
         }
       }
     }
-    Map<NodeRun, Answers> answers = new HashMap<>();
-    calls.forEach((run, answered) -> answers.put(run, new Answers(answered)));
-    return answers;
+    Map<NodeRun, Responses> responses = new HashMap<>();
+    calls.forEach((run, answered) -> responses.put(run, new Responses(answered)));
+    return responses;
   }
 
   private static NodeRun runOf(Call call) {
     return new NodeRun(call.handle().node(), call.handle().run());
   }
 
-  private static void judge(
-      History history, LeaseHistory lease, Map<NodeRun, Answers> answers, Findings findings) {
+  private static void check(
+      History history, LeaseHistory lease, Map<NodeRun, Responses> responses, Findings findings) {
     List<Call> grants =
         lease.holds().stream()
             .filter(hold -> hold.acquire() != null)
@@ -63,9 +63,9 @@ final class QueueOrder implements Check {
         waiting.poll();
       }
       for (Call waiter : waiting) {
-        long entered = requireNonNull(answers.get(runOf(waiter))).firstAfterHandOver(waiter);
+        long entered = requireNonNull(responses.get(runOf(waiter))).firstAfterSubmission(waiter);
         if (entered < later.invokedAt()) {
-          judgePair(history, lease, waiter, later, findings);
+          checkPair(history, lease, waiter, later, findings);
         }
       }
       if (later.invoke().waitNanos() > 0 && requireNonNull(later.end()).handedAt() != 0) {
@@ -74,14 +74,14 @@ final class QueueOrder implements Check {
     }
   }
 
-  private static void judgePair(
+  private static void checkPair(
       History history, LeaseHistory lease, Call waiter, Call later, Findings findings) {
     long from = Math.min(waiter.invokedAt(), later.invokedAt());
     long to = Math.max(waiter.returnedAt(), later.returnedAt());
     if (!history.calmOf(waiter.handle().node()).between(from, to)) {
       return;
     }
-    findings.judged(Rule.FIFO, 1);
+    findings.checked(Rule.FIFO, 1);
     if (later.token() < waiter.token()) {
       findings.violated(
           Rule.FIFO,
@@ -92,12 +92,12 @@ final class QueueOrder implements Check {
     }
   }
 
-  /** The calls of one node that the store answered, in the order of their invocations. */
-  private static final class Answers {
+  /** One node's calls that got a response from the store, in invocation order. */
+  private static final class Responses {
     private final long[] invoked;
     private final long[] firstReturn;
 
-    Answers(List<Call> calls) {
+    Responses(List<Call> calls) {
       calls.sort(Comparator.comparingLong(Call::invokedAt));
       invoked = calls.stream().mapToLong(Call::invokedAt).toArray();
       firstReturn = new long[invoked.length + 1];
@@ -107,8 +107,10 @@ final class QueueOrder implements Check {
       }
     }
 
-    /** When the first call that was made after the waiter's had been handed over was answered. */
-    long firstAfterHandOver(Call waiter) {
+    /**
+     * Returns the earliest return time among the calls invoked after the waiter's was submitted.
+     */
+    long firstAfterSubmission(Call waiter) {
       long handedAt = requireNonNull(waiter.end()).handedAt();
       int low = 0;
       int high = invoked.length;

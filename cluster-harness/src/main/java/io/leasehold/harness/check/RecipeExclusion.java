@@ -18,16 +18,16 @@ import java.util.stream.Stream;
 final class RecipeExclusion implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
-    new Succession(Rule.S19, findings).judge(history.grantsOf(Recipe.PARTITION));
-    new Succession(Rule.S20, findings).judge(history.grantsOf(Recipe.PERMIT));
-    new Succession(Rule.S21, findings).judge(history.grantsOf(Recipe.WRITER));
-    new Succession(Rule.S22, findings).judge(history.grantsOf(Recipe.SCOPE));
-    judgePermitCount(history.grantsOf(Recipe.PERMIT), findings);
-    judgeReaders(history.grantsOf(Recipe.READER), history.grantsOf(Recipe.WRITER), findings);
+  public void check(History history, Findings findings) {
+    new Succession(Rule.S19, findings).check(history.grantsOf(Recipe.PARTITION));
+    new Succession(Rule.S20, findings).check(history.grantsOf(Recipe.PERMIT));
+    new Succession(Rule.S21, findings).check(history.grantsOf(Recipe.WRITER));
+    new Succession(Rule.S22, findings).check(history.grantsOf(Recipe.SCOPE));
+    checkPermitCount(history.grantsOf(Recipe.PERMIT), findings);
+    checkReaders(history.grantsOf(Recipe.READER), history.grantsOf(Recipe.WRITER), findings);
   }
 
-  private static void judgePermitCount(List<TaskRun> permits, Findings findings) {
+  private static void checkPermitCount(List<TaskRun> permits, Findings findings) {
     forEachOverlap(
         permits.stream(),
         (permit, others) -> {
@@ -40,10 +40,10 @@ final class RecipeExclusion implements Check {
         });
   }
 
-  private static void judgeReaders(
+  private static void checkReaders(
       List<TaskRun> readers, List<TaskRun> writers, Findings findings) {
-    findings.judged(Rule.S21, readers.size());
-    readers.forEach(new Succession(Rule.S21, findings)::judgeLatch);
+    findings.checked(Rule.S21, readers.size());
+    readers.forEach(new Succession(Rule.S21, findings)::checkLatch);
     forEachOverlap(
         Stream.concat(readers.stream(), writers.stream()),
         (grant, others) -> {

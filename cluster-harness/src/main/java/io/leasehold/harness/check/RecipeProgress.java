@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  * L5: each recipe has had a valid grant by the end of the workload, and permits, read leases, write
  * leases and scopes keep being granted. Every process asks for each continuously, so a deadlock, a
  * lost wake-up or a leaked grant shows as a wait of all processes, and starvation as a wait of one.
- * Only calm time counts, and not the time in which a process deliberately held the recipe for long.
+ * Only fault-free time counts, and not the time in which a process deliberately held the recipe for
+ * long.
  */
 final class RecipeProgress implements Check {
 
@@ -23,17 +24,17 @@ final class RecipeProgress implements Check {
   private static final long LONG_HOLD_NANOS = 400_000_000L;
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     if (history.drainedAt() == Call.NEVER) {
       return;
     }
     for (Recipe recipe : Recipe.values()) {
-      findings.judged(Rule.L5, 1);
+      findings.checked(Rule.L5, 1);
       if (history.grantsOf(recipe).stream().allMatch(grant -> grant.firstAlive() == null)) {
         String what = "no %s was ever valid".formatted(recipe.word());
         findings.violated(Rule.L5, "", history.drainedAt(), what, List.of());
       } else if (recipe != Recipe.PARTITION) {
-        new Waits(history, recipe, findings).judge();
+        new Waits(history, recipe, findings).check();
       }
     }
   }
@@ -67,13 +68,13 @@ final class RecipeProgress implements Check {
       expiriesNanos = 2 * history.longestTtlNanos();
     }
 
-    void judge() {
-      judgeGaps("all processes", competing.stream(), 0, history.drainedAt(), 1);
+    void check() {
+      checkGaps("all processes", competing.stream(), 0, history.drainedAt(), 1);
       history
           .nodes()
           .forEach(
               (process, life) ->
-                  judgeGaps(
+                  checkGaps(
                       process.node(),
                       history.grantsOf(recipe).stream().filter(grant -> isOf(process, grant)),
                       Math.max(0, life.startedAt()),
@@ -86,7 +87,7 @@ final class RecipeProgress implements Check {
     }
 
     /** Checks the gaps between grants, each of which may last the given number of turns. */
-    private void judgeGaps(String who, Stream<TaskRun> grants, long start, long end, int turns) {
+    private void checkGaps(String who, Stream<TaskRun> grants, long start, long end, int turns) {
       long[] instants =
           LongStream.concat(LongStream.of(start, end), grants.mapToLong(TaskRun::aliveAt))
               .filter(instant -> instant <= end)
@@ -96,7 +97,7 @@ final class RecipeProgress implements Check {
       for (int i = 1; i < instants.length; i++) {
         long from = instants[i - 1];
         long to = instants[i];
-        findings.judged(Rule.L5, 1);
+        findings.checked(Rule.L5, 1);
         // Measuring the round trip reads all calls, so it is done for long gaps only.
         if (calm.after(from, fixed) < to) {
           long limit = fixed + roundTripNanos(from, to) * TURN_ROUND_TRIPS * turns;
@@ -114,9 +115,9 @@ final class RecipeProgress implements Check {
     }
 
     /**
-     * Returns the mean duration of the calls that returned in calm time without queueing, so that
-     * the limit scales with a busy host. Each is weighted by its duration, because a slow period
-     * contains few calls.
+     * Returns the mean duration of the calls that returned in fault-free time without queueing, so
+     * that the limit scales with a busy host. Each is weighted by its duration, because a slow
+     * period contains few calls.
      */
     private long roundTripNanos(long from, long to) {
       double[] durations =

@@ -5,12 +5,12 @@ import java.util.List;
 
 /**
  * L3: within the recovery time after the last fault every node has acquired a lease and released it
- * again. Judged only when the record goes on for that long.
+ * again. A violation is reported only if the history covers that period.
  */
 final class Recovery implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     long from = history.faultsOverAt();
     long until = from + history.header().parameters().recoveryNanos();
     if (from >= history.endedAt()) {
@@ -26,7 +26,7 @@ final class Recovery implements Check {
       if (!recovered && history.endedAt() < until) {
         continue;
       }
-      findings.judged(Rule.L3, 1);
+      findings.checked(Rule.L3, 1);
       if (!recovered) {
         findings.violated(
             Rule.L3,

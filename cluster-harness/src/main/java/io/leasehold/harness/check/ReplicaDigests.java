@@ -12,7 +12,7 @@ import java.util.Map;
 final class ReplicaDigests implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     Map<Long, Digest> byIndex = new HashMap<>();
     for (Digest digest : history.digests()) {
       Digest other = byIndex.putIfAbsent(digest.index(), digest);
@@ -20,7 +20,7 @@ final class ReplicaDigests implements Check {
         continue;
       }
       if (!other.node().equals(digest.node()) || other.run() != digest.run()) {
-        findings.judged(Rule.S11, 1);
+        findings.checked(Rule.S11, 1);
       }
       if (!other.digest().equals(digest.digest())) {
         findings.violated(

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What the report's page shows, as the page's script wants it. */
+/** The data of the HTML report, in the form that report.js reads. */
 record ReportData(
     long seed,
     String command,
@@ -29,14 +29,14 @@ record ReportData(
   private static final long AROUND_NANOS = 300_000_000L;
   private static final int AROUND_MAX = 40;
 
-  /** Somebody who has not seen it alive for so long, as in a pause, did not believe in it. */
+  /** A hold with no alive sample for this long, as in a pause, is drawn only up to its last one. */
   private static final long UNSEEN_NANOS = 60_000_000L;
 
   record RuleLine(String rule, String promise, long judged, long broken) {}
 
   record LeaseLine(String name, List<HoldBar> holds, List<LossMark> losses) {}
 
-  /** How long a holder had a lease in its hands. */
+  /** The interval in which a holder considered its lease valid. */
   record HoldBar(int node, String handle, long token, long from, long to, String end) {}
 
   record LossMark(int node, String handle, long token, long at, String reason) {}
@@ -116,7 +116,7 @@ record ReportData(
   private static HoldBar bar(History history, Hold hold, int node) {
     long from = hold.provenAt();
     long died = history.nodeOf(hold.handle()).endedAt();
-    long to = Math.min(Math.min(hold.releaseInvokedAt(), hold.toldAt()), died);
+    long to = Math.min(Math.min(hold.releaseInvokedAt(), hold.lossReportedAt()), died);
     String end = "released";
     if (hold.lastTrue() != null && hold.lastTrue().lastAfter() + UNSEEN_NANOS < to) {
       to = Math.max(from, hold.lastTrue().lastAfter());
@@ -125,7 +125,7 @@ record ReportData(
       end = "held to the end";
     } else if (to == died) {
       end = "its node stopped";
-    } else if (to == hold.toldAt()) {
+    } else if (to == hold.lossReportedAt()) {
       end = "lost";
     }
     long shownTo = Math.max(from, Math.min(to, history.endedAt()));
@@ -226,7 +226,7 @@ record ReportData(
                 : call.isUnknown() ? "unknown" : call.isFailed() ? "failed" : "released";
     return new CallBar(
         call.handle().toString(),
-        CallText.asked(call) + " " + CallText.answered(call),
+        CallText.request(call) + " " + CallText.result(call),
         kind,
         call.invokedAt(),
         Math.min(call.returnedAt(), end));

@@ -8,11 +8,11 @@ import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
 /**
- * Throughput and latency over the time of a run. Latency is that of calls that do not wait for
- * anybody: tries and releases that were answered.
+ * Throughput and latency over the course of a run. The latency series covers only calls that got a
+ * response without queueing.
  *
- * @param binNanos how long each bin is
- * @param ok calls answered with yes, by the bin of their return; likewise the others
+ * @param binNanos the width of each bin
+ * @param ok the number of successful calls, binned by return time like the other counts
  * @param p50 median latency in microseconds; -1 in a bin without calls
  */
 record ReportSeries(

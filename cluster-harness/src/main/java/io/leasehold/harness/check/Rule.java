@@ -1,14 +1,13 @@
 package io.leasehold.harness.check;
 
 /**
- * A promise that a history can break. S rules are about safety, L rules about things that must
- * happen in time. The numbers are those of correctness.md, which says how each is judged.
+ * A property that a history can violate. S rules cover safety, and L rules liveness. The numbers
+ * are those of correctness.md, which describes each check.
  *
- * <p>S16, that the wall clock does not matter, has no rule of its own: a step of it is a fault that
- * disturbs nothing, so that every rule about calm time (S13, S14, S15, FIFO, L1, L2) is judged
- * across it as if it had not been, and lease time that followed it would break S12. That the
- * replicated code asks for no clock at all is checked in every build, by the store's {@code
- * ArrowsTest}.
+ * <p>S16, independence of the wall clock, has no separate check. A clock jump excuses nothing, so
+ * the rules that count fault-free time (S13, S14, S15, FIFO, L1, L2) apply across it, and lease
+ * time that followed the jump would violate S12. In every build, the store's {@code
+ * ArchitectureTest} checks that the replicated code reads no clock.
  */
 public enum Rule {
   H1("every call returns at most once, and after it was invoked"),
@@ -48,7 +47,7 @@ public enum Rule {
     this.promise = promise;
   }
 
-  /** The promise in one sentence. */
+  /** States the rule in one sentence. */
   public String promise() {
     return promise;
   }

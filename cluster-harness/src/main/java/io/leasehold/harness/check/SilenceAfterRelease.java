@@ -3,20 +3,20 @@ package io.leasehold.harness.check;
 import java.util.List;
 
 /**
- * S7: from the call of release on, before anything is sent, the hold is not alive. Where the
- * acquire was still under way when release was called, the same holds from the release's return on.
+ * S7: a hold is not alive once release has been called, even before the request is sent. If the
+ * acquire was still in flight at that time, this applies from the release's return.
  */
 final class SilenceAfterRelease implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     for (LeaseHistory lease : history.leases()) {
       for (Hold hold : lease.holds()) {
         Call release = hold.release();
         if (release == null) {
           continue;
         }
-        findings.judged(Rule.S7, 1);
+        findings.checked(Rule.S7, 1);
         boolean wasGranted = hold.grantedAt() < release.invokedAt();
         long silentFrom = wasGranted ? release.handedAt() : release.returnedAt();
         if (hold.lastTrue() != null && hold.lastAliveAt() > silentFrom) {

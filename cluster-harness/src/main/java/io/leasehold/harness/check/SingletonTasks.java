@@ -9,16 +9,16 @@ import java.util.List;
 final class SingletonTasks implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
-    new Succession(Rule.S18, findings).judge(history.tasks());
+  public void check(History history, Findings findings) {
+    new Succession(Rule.S18, findings).check(history.tasks());
     for (TaskRun run : history.tasks()) {
       history.callsOf(run.handle()).stream()
           .filter(Call::isRelease)
-          .forEach(release -> judgeRelease(release, run, findings));
+          .forEach(release -> checkRelease(release, run, findings));
     }
   }
 
-  private static void judgeRelease(Call release, TaskRun run, Findings findings) {
+  private static void checkRelease(Call release, TaskRun run, Findings findings) {
     if (run.begunAt() < release.invokedAt() && release.handedAt() < run.seenUntil()) {
       findings.violated(
           Rule.S18,

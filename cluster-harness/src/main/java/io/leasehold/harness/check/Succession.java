@@ -25,11 +25,11 @@ final class Succession {
     this.findings = findings;
   }
 
-  void judge(List<TaskRun> runs) {
-    findings.judged(rule, runs.size());
-    runs.forEach(this::judgeLatch);
-    groups(runs, run -> run.handle().lease()).forEach(this::judgeTokens);
-    groups(runs, TaskRun::handle).forEach(this::judgeProcess);
+  void check(List<TaskRun> runs) {
+    findings.checked(rule, runs.size());
+    runs.forEach(this::checkLatch);
+    groups(runs, run -> run.handle().lease()).forEach(this::checkTokens);
+    groups(runs, TaskRun::handle).forEach(this::checkProcess);
   }
 
   private static Collection<List<TaskRun>> groups(
@@ -40,7 +40,7 @@ final class Succession {
   }
 
   /** Checks that a run is not alive again after it was over. */
-  void judgeLatch(TaskRun run) {
+  void checkLatch(TaskRun run) {
     if (run.over() != null && run.aliveUntil() > run.over().at()) {
       violated(
           run,
@@ -51,9 +51,9 @@ final class Succession {
     }
   }
 
-  private void judgeTokens(List<TaskRun> runs) {
+  private void checkTokens(List<TaskRun> runs) {
     runs.sort(Comparator.comparingLong(TaskRun::token).thenComparingLong(TaskRun::begunAt));
-    TaskRun next = null; // Of those with later tokens the one that was alive first.
+    TaskRun next = null; // The earliest alive run among those with greater tokens.
     for (int i = runs.size() - 1; i >= 0; i--) {
       TaskRun run = runs.get(i);
       if (i > 0 && runs.get(i - 1).token() == run.token()) {
@@ -86,7 +86,7 @@ final class Succession {
         Evidence.of("earlier, still", requireNonNull(run.lastAlive())));
   }
 
-  private void judgeProcess(List<TaskRun> runs) {
+  private void checkProcess(List<TaskRun> runs) {
     runs.sort(Comparator.comparingLong(TaskRun::begunAt));
     TaskRun longest = null;
     for (TaskRun run : runs) {

@@ -6,13 +6,13 @@ import io.leasehold.harness.check.history.HistoryEvent.Task.Moment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a singleton's task, or one grant of a recipe, as far as it was seen. Immutable.
+ * The recorded events of one singleton task run or one recipe grant. Immutable.
  *
- * @param first when it is first known to have run
- * @param last when it is last known to have run
- * @param firstAlive when it was first told that it may act
- * @param lastAlive when it was last told so
- * @param over when it was first told that it may not, or that it is to end
+ * @param first the earliest event
+ * @param last the latest event
+ * @param firstAlive the first alive sample
+ * @param lastAlive the last alive sample
+ * @param over the first not-alive sample or cancellation
  */
 record TaskRun(
     Task first,
@@ -27,7 +27,7 @@ record TaskRun(
     return new TaskRun(line, line, alive ? line : null, alive ? line : null, over ? line : null);
   }
 
-  /** This run with a further line of it. */
+  /** Returns a copy that includes another event. */
   TaskRun and(Task line) {
     TaskRun seen = of(line);
     return new TaskRun(
@@ -54,27 +54,27 @@ record TaskRun(
     return first.token();
   }
 
-  /** When it had certainly begun. */
+  /** The latest possible start time. */
   long begunAt() {
     return first.at();
   }
 
-  /** Until when it certainly ran. */
+  /** The earliest possible end time. */
   long seenUntil() {
     return last.from();
   }
 
-  /** When it had certainly been alive; never when it was not. */
+  /** The end of the first alive sample, or {@link Call#NEVER}. */
   long aliveAt() {
     return firstAlive == null ? Call.NEVER : firstAlive.at();
   }
 
-  /** Until when it was certainly alive; before everything when it never was. */
+  /** The start of the last alive sample, or {@link Long#MIN_VALUE} if there is none. */
   long aliveUntil() {
     return lastAlive == null ? Long.MIN_VALUE : lastAlive.from();
   }
 
-  /** When it may have ended at the latest: as it said itself, or with its process. */
+  /** The latest possible end time: the recorded one, or else the end of the process. */
   long endedBy(History history) {
     return last.moment() == Moment.END
         ? last.at()

@@ -8,13 +8,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time in which one holder may have had one lease in the store, as wide as the history allows.
+ * The widest interval in which one holder may have held one lease in the store.
  *
- * @param from not before this
- * @param to not after this; {@link Call#NEVER} when nothing tells an end
- * @param token 0 when it is only possible that there was a hold
- * @param why what tells of it
- * @param releasedBy the release that ended it; null when something else did
+ * @param from the earliest possible start
+ * @param to the latest possible end; {@link Call#NEVER} if unknown
+ * @param token 0 if the hold is only possible
+ * @param why the evidence of the hold
+ * @param releasedBy the release that ended the hold, or null
  */
 record Tenure(
     Handle holder,
@@ -25,8 +25,8 @@ record Tenure(
     @Nullable Call releasedBy) {
 
   /**
-   * All tenures of a lease, certain ones and possible ones: an acquire whose outcome is not known
-   * may have been granted, and so may one that waited in vain, in its last moment.
+   * Returns the certain and the possible tenures of a lease. An acquire with an unknown outcome may
+   * have been granted, and so may a waiter just before its timeout.
    */
   static List<Tenure> of(LeaseHistory lease) {
     List<Tenure> tenures = new ArrayList<>();

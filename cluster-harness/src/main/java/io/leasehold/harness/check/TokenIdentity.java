@@ -8,30 +8,30 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * S3: a token belongs to one acquisition: never to two holders, never to one holder again after it
- * ended, never to nobody's acquire; and one acquisition never gets two tokens.
+ * S3: tokens and acquisitions correspond one to one. A token never has two holders, is never
+ * granted again after its hold ended, and never appears without an acquire.
  */
 final class TokenIdentity implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     Map<Long, Hold> byToken = new HashMap<>();
     Map<String, Hold> byAcquisition = new HashMap<>();
     for (LeaseHistory lease : history.leases()) {
-      findings.judged(Rule.S3, lease.holds().size());
+      findings.checked(Rule.S3, lease.holds().size());
       for (Hold hold : lease.holds()) {
         Hold other = byToken.putIfAbsent(hold.token(), hold);
         if (other != null) {
           violated(findings, "two holders have token " + hold.token(), other, hold);
         }
-        judgeAcquisition(hold, byAcquisition, findings);
-        judgeConfirms(hold, findings);
-        judgeOrigin(history, hold, findings);
+        checkAcquisition(hold, byAcquisition, findings);
+        checkConfirms(hold, findings);
+        checkOrigin(history, hold, findings);
       }
     }
   }
 
-  private static void judgeAcquisition(Hold hold, Map<String, Hold> seen, Findings findings) {
+  private static void checkAcquisition(Hold hold, Map<String, Hold> seen, Findings findings) {
     Call acquire = hold.acquire();
     if (acquire == null || acquire.end() == null || acquire.end().acquisition() == null) {
       return;
@@ -47,11 +47,11 @@ final class TokenIdentity implements Check {
     }
   }
 
-  private static void judgeConfirms(Hold hold, Findings findings) {
+  private static void checkConfirms(Hold hold, Findings findings) {
     for (Call confirm : hold.confirms()) {
       boolean released =
           hold.release() != null && hold.release().returnedAt() < confirm.invokedAt();
-      if (released || hold.toldAt() < confirm.invokedAt()) {
+      if (released || hold.lossReportedAt() < confirm.invokedAt()) {
         findings.violated(
             Rule.S3,
             hold.handle().lease(),
@@ -71,7 +71,7 @@ final class TokenIdentity implements Check {
   /**
    * A hold that was seen alive without a grant must come from an acquire that could have got it.
    */
-  private static void judgeOrigin(History history, Hold hold, Findings findings) {
+  private static void checkOrigin(History history, Hold hold, Findings findings) {
     Sample seen = hold.firstTrue();
     if (hold.acquire() != null || seen == null) {
       return;

@@ -14,7 +14,7 @@ import java.util.Objects;
 final class TokenOrder implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     List<Hold> byGrant = new ArrayList<>();
     for (LeaseHistory lease : history.leases()) {
       lease.holds().stream().filter(hold -> hold.acquire() != null).forEach(byGrant::add);
@@ -27,7 +27,7 @@ final class TokenOrder implements Check {
     List<Hold> byInvocation = new ArrayList<>(byGrant);
     byGrant.sort(Comparator.comparingLong(Hold::grantedAt));
     byInvocation.sort(Comparator.comparingLong(hold -> acquireOf(hold).invokedAt()));
-    findings.judged(Rule.S2, byGrant.size());
+    findings.checked(Rule.S2, byGrant.size());
     int granted = 0;
     Hold greatest = null;
     for (Hold hold : byInvocation) {
@@ -40,7 +40,7 @@ final class TokenOrder implements Check {
         continue;
       }
       boolean restarted = anyBetween(starts, greatest.grantedAt(), invoked);
-      findings.judged(Rule.S4, restarted ? 1 : 0);
+      findings.checked(Rule.S4, restarted ? 1 : 0);
       if (greatest.token() >= hold.token()) {
         findings.violated(
             restarted ? Rule.S4 : Rule.S2,

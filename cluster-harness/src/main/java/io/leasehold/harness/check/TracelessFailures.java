@@ -9,16 +9,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * S10: every grant that an observer saw came from an acquire that was granted it or whose outcome
- * is not known; a call that failed for certain left nothing. One that waited in vain may have been
- * granted in its last moment, and gives it back.
+ * S10: a call that definitely failed has no effect. Every observed grant must match an acquire that
+ * returned its token or has an unknown outcome. A waiter that timed out also matches, because it
+ * may have been granted the lease at the last moment and released it.
  */
 final class TracelessFailures implements Check {
 
   private record Claimant(String lease, String node, String owner) {}
 
   @Override
-  public void judge(History history, Findings findings) {
+  public void check(History history, Findings findings) {
     Map<Claimant, Origins> origins = new HashMap<>();
     for (LeaseHistory lease : history.leases()) {
       for (Call call : lease.calls()) {
@@ -32,13 +32,13 @@ final class TracelessFailures implements Check {
     Set<Long> seen = new HashSet<>();
     for (Watched event : history.watched()) {
       if (event.kind() == Kind.GRANTED && seen.add(event.token())) {
-        findings.judged(Rule.S10, 1);
-        judge(event, origins, findings);
+        findings.checked(Rule.S10, 1);
+        check(event, origins, findings);
       }
     }
   }
 
-  private static void judge(Watched event, Map<Claimant, Origins> origins, Findings findings) {
+  private static void check(Watched event, Map<Claimant, Origins> origins, Findings findings) {
     if (event.owner() == null || event.holder() == null) {
       return;
     }
@@ -54,7 +54,7 @@ final class TracelessFailures implements Check {
     }
   }
 
-  /** What acquires of one claimant there were that can have led to a grant. */
+  /** The acquires of one claimant that can explain an observed grant. */
   private static final class Origins {
     private final Set<Long> tokens = new HashSet<>();
     private long firstOpen = Call.NEVER;

@@ -9,28 +9,27 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the judge says about a history.
+ * The result of checking a history.
  *
- * @param rules each rule with how much it had to judge and how often it was broken, in order
- * @param violations at most fifty of each rule
+ * @param rules the numbers of checks and violations, in rule order
+ * @param violations at most fifty per rule
  */
 public record Verdict(Map<Rule, Score> rules, List<Violation> violations, Totals totals) {
 
-  /** How a rule fared. One that judged nothing has not been shown to hold. */
+  /** A rule's numbers of checks and violations. Without checks, it has not been shown to hold. */
   public record Score(long judged, long broken) {}
 
   /**
-   * How much the history held.
+   * Summary statistics of a history.
    *
-   * @param injectedFaults faults that were really done
-   * @param byKind how many of those were of which kind
-   * @param missed why faults could not be done, with their kinds, and how often
-   * @param taskRuns how often a singleton's task ran
-   * @param struckTasks how many of the faults, of which kind, were done to a node on which such a
-   *     task ran
-   * @param outageNanos the longest time in which no call was answered
-   * @param outageFrom when that began
-   * @param stalls how often a process did not get to run, through no fault of the run's
+   * @param injectedFaults the number of injected faults
+   * @param byKind the injected faults, counted by kind
+   * @param missed the faults that could not be injected, counted by kind and reason
+   * @param taskRuns the number of singleton task runs
+   * @param struckTasks the faults on a node that was running such a task, counted by kind
+   * @param outageNanos the longest interval without a response
+   * @param outageFrom the start of that interval
+   * @param stalls the number of stalls that the processes observed themselves
    */
   public record Totals(
       long calls,
@@ -52,7 +51,7 @@ public record Verdict(Map<Rule, Score> rules, List<Violation> violations, Totals
       int stalls,
       long nanos) {}
 
-  /** Whether no rule was broken. */
+  /** Whether no rule was violated. */
   public boolean holds() {
     return violations.isEmpty();
   }
@@ -60,7 +59,7 @@ public record Verdict(Map<Rule, Score> rules, List<Violation> violations, Totals
   static Verdict of(History history, Findings findings) {
     Map<Rule, Score> rules = new EnumMap<>(Rule.class);
     for (Rule rule : Rule.values()) {
-      rules.put(rule, new Score(findings.judged(rule), findings.broken(rule)));
+      rules.put(rule, new Score(findings.checked(rule), findings.broken(rule)));
     }
     return new Verdict(rules, findings.violations(), totals(history));
   }
@@ -100,7 +99,7 @@ public record Verdict(Map<Rule, Score> rules, List<Violation> violations, Totals
         history.tasks().size(),
         count(
             injected.stream()
-                .filter(span -> strikesATask(span, history))
+                .filter(span -> targetsRunningTask(span, history))
                 .map(span -> span.fault().kind())),
         outage.nanos(),
         outage.from(),
@@ -108,7 +107,7 @@ public record Verdict(Map<Rule, Score> rules, List<Violation> violations, Totals
         history.endedAt());
   }
 
-  private static boolean strikesATask(FaultSpan span, History history) {
+  private static boolean targetsRunningTask(FaultSpan span, History history) {
     return history.tasks().stream()
         .anyMatch(
             run ->
@@ -124,9 +123,9 @@ public record Verdict(Map<Rule, Score> rules, List<Violation> violations, Totals
 
   private record Outage(long from, long nanos) {
 
-    /** The longest time between two answers, whatever they were. */
+    /** Returns the longest interval between two responses, including rejections. */
     static Outage longest(History history) {
-      long[] answers =
+      long[] responses =
           history.leases().stream()
               .flatMap(lease -> lease.calls().stream())
               .filter(Call::isOk)
@@ -134,9 +133,9 @@ public record Verdict(Map<Rule, Score> rules, List<Violation> violations, Totals
               .sorted()
               .toArray();
       Outage longest = new Outage(0, 0);
-      for (int i = 1; i < answers.length; i++) {
-        if (answers[i] - answers[i - 1] > longest.nanos()) {
-          longest = new Outage(answers[i - 1], answers[i] - answers[i - 1]);
+      for (int i = 1; i < responses.length; i++) {
+        if (responses[i] - responses[i - 1] > longest.nanos()) {
+          longest = new Outage(responses[i - 1], responses[i] - responses[i - 1]);
         }
       }
       return longest;

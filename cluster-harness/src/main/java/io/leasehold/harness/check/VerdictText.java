@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A verdict in lines of text. */
+/** Formats a verdict as text. */
 final class VerdictText {
 
   private static final int SHOWN_PER_RULE = 5;

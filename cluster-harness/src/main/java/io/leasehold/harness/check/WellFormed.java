@@ -3,12 +3,12 @@ package io.leasehold.harness.check;
 import io.leasehold.harness.check.History.Malformed;
 import java.util.List;
 
-/** H1: the record itself makes sense. Where it does not, no other verdict can be trusted. */
+/** H1: the history is well-formed. Otherwise the results of the other rules are unreliable. */
 final class WellFormed implements Check {
 
   @Override
-  public void judge(History history, Findings findings) {
-    findings.judged(Rule.H1, history.callCount());
+  public void check(History history, Findings findings) {
+    findings.checked(Rule.H1, history.callCount());
     for (Malformed malformed : history.malformed()) {
       Call call = malformed.call();
       findings.violated(

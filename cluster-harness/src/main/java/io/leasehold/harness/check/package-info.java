@@ -1,7 +1,7 @@
 /**
- * The judge of recorded histories. {@link io.leasehold.harness.check.HistoryChecker} runs one small
- * class per promise over the {@link io.leasehold.harness.check.History} of a run; {@link
- * io.leasehold.harness.check.Rule} names the promises.
+ * Checks recorded histories. {@link io.leasehold.harness.check.HistoryChecker} runs one small class
+ * per rule over the {@link io.leasehold.harness.check.History} of a run; {@link
+ * io.leasehold.harness.check.Rule} lists the rules.
  */
 @NullMarked
 package io.leasehold.harness.check;

@@ -89,7 +89,7 @@
   const kinds = { granted: "--good", released: "--n0", refused: "--refused", unknown: "--unknown", failed: "--bad" };
   const shownPerRule = 8;
 
-  /** What the holders did around a violation: holds thick, calls thin. */
+  /** The timeline around a violation, with thick bars for holds and thin bars for calls. */
   function bars(violation) {
     const box = element("div", undefined, "bars");
     const handles = [...new Set([...violation.around, ...violation.holds].map((one) => one.handle))].sort();
@@ -215,7 +215,7 @@
     return fault.kind + (fault.targets.length && fault.targets.length < data.nodes.length ? " " + fault.targets.join(",") : "");
   }
 
-  /** Faults in as few rows as show each of them with its name. */
+  /** Packs the faults into the fewest rows that leave room for their labels. */
   function faultRows() {
     const ends = [];
     return data.faults.filter((fault) => fault.injected).map((fault) => {
@@ -425,7 +425,7 @@
 
   function drawLatency() {
     const { binNanos, p50, p99 } = data.series;
-    // Logarithmic: a fault's seconds must not flatten the milliseconds of all other times.
+    // Logarithmic: latencies of seconds during faults would hide the usual milliseconds.
     const low = 2;
     const high = Math.max(4, Math.ceil(Math.log10(Math.max(10, ...p99))));
     chart("latency", high - low, (pen, x, y) => {
@@ -462,7 +462,7 @@
     ]);
   }
 
-  /* ---- moving about ---- */
+  /* ---- navigation ---- */
 
   function look(newFrom, newTo) {
     const span = Math.min(Math.max(newTo - newFrom, 1e6), data.endedAt);

@@ -6,7 +6,7 @@ import io.leasehold.harness.check.Calm.Disturbance;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The clock that stands still while something is wrong. */
+/** Calm time excludes faults and the settle time after them. */
 class CalmTest {
 
   private final Calm calm =
@@ -15,7 +15,7 @@ class CalmTest {
           10);
 
   @Test
-  void addsTheTimeOfDisturbancesAndOfSettling() {
+  void faultsAndSettleTimeExtendADeadline() {
     assertThat(calm.after(0, 100)).isEqualTo(100);
     assertThat(calm.after(0, 101)).isEqualTo(211);
     assertThat(calm.after(120, 5)).isEqualTo(215);
@@ -25,7 +25,7 @@ class CalmTest {
   }
 
   @Test
-  void knowsWhetherAnythingDisturbed() {
+  void detectsIntervalsThatOverlapAFault() {
     assertThat(calm.between(0, 99)).isTrue();
     assertThat(calm.between(0, 100)).isFalse();
     assertThat(calm.between(205, 300)).isFalse();
@@ -34,7 +34,7 @@ class CalmTest {
   }
 
   @Test
-  void neverEndsInADisturbanceThatDoesNot() {
+  void permanentFaultPostponesADeadlineForever() {
     assertThat(new Calm(List.of(new Disturbance(100, Call.NEVER)), 10).after(0, 101))
         .isEqualTo(Call.NEVER);
   }

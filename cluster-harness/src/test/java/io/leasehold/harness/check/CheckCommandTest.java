@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The command's exit codes and what it shows. */
+/** The command's exit codes and output. */
 class CheckCommandTest {
 
   @TempDir Path folder;
@@ -35,7 +35,7 @@ class CheckCommandTest {
   }
 
   @Test
-  void brokenHistoryExitsWithOneAndShowsTheOperations() throws Exception {
+  void violationExitsWithOneAndPrintsTheOperations() throws Exception {
     List<HistoryEvent> events = SimulatedRun.events(1, 20, 1);
     Lost lost = (Lost) events.stream().filter(Lost.class::isInstance).findFirst().orElseThrow();
     events.add(Lost.of(lost.handle(), lost.at() + 1, lost.token(), lost.reason()));
@@ -50,7 +50,7 @@ class CheckCommandTest {
   }
 
   @Test
-  void anythingElseExitsWithTwoAndOneLine() throws Exception {
+  void unreadableHistoryExitsWithTwoAndAOneLineError() throws Exception {
     Path file = Files.writeString(folder.resolve("notes.txt"), "no history\n");
 
     assertThat(check(file)).isEqualTo(2);

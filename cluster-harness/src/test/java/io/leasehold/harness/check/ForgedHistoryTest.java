@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One forged line in a good history is found, and the operations concerned are named. */
+/** The checker detects one forged event in a valid history and reports the operations involved. */
 class ForgedHistoryTest {
 
   private static final int SECONDS = 40;
@@ -47,7 +47,7 @@ class ForgedHistoryTest {
     long at = older.end().at() + 5_000_000;
 
     Judgement judgement =
-        judge(
+        check(
             seed,
             forge(
                 events,
@@ -66,7 +66,7 @@ class ForgedHistoryTest {
                 }));
 
     assertThat(rules(judgement)).contains(Rule.S1);
-    assertThat(named(judgement, Rule.S1))
+    assertThat(reports(judgement, Rule.S1))
         .anyMatch(
             text ->
                 text.contains("token " + older.end().token())
@@ -82,17 +82,19 @@ class ForgedHistoryTest {
     long token = lowered.end().token();
 
     for (long forged : new long[] {token - 1, token - 2, 3}) {
-      List<HistoryEvent> inTheAnswer =
+      List<HistoryEvent> inResponse =
           forge(
               events,
               event ->
                   event == lowered.end()
                       ? Return.granted(lowered.end().at(), lowered.end().call(), forged)
                       : event);
-      List<HistoryEvent> everywhere = forge(inTheAnswer, event -> lower(event, token, forged));
+      List<HistoryEvent> everywhere = forge(inResponse, event -> lower(event, token, forged));
 
-      assertThat(named(judge(seed, inTheAnswer), null)).anyMatch(text -> names(text, forged));
-      assertThat(named(judge(seed, everywhere), null)).anyMatch(text -> names(text, forged));
+      assertThat(reports(check(seed, inResponse), null))
+          .anyMatch(text -> mentionsToken(text, forged));
+      assertThat(reports(check(seed, everywhere), null))
+          .anyMatch(text -> mentionsToken(text, forged));
     }
   }
 
@@ -107,17 +109,17 @@ class ForgedHistoryTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void findsEveryDoubledLoss(long seed) {
+  void findsEveryDuplicateLoss(long seed) {
     List<HistoryEvent> events = SimulatedRun.events(seed, SECONDS, 2);
 
     for (Lost lost : losses(events)) {
       List<HistoryEvent> forged = new ArrayList<>(events);
       forged.add(Lost.of(lost.handle(), lost.at() + 1_000, lost.token(), lost.reason()));
 
-      Judgement judgement = judge(seed, forged);
+      Judgement judgement = check(seed, forged);
 
       assertThat(rules(judgement)).containsExactly(Rule.S6);
-      assertThat(named(judgement, Rule.S6)).anyMatch(text -> names(text, lost.token()));
+      assertThat(reports(judgement, Rule.S6)).anyMatch(text -> mentionsToken(text, lost.token()));
     }
   }
 
@@ -127,18 +129,18 @@ class ForgedHistoryTest {
     List<HistoryEvent> events = SimulatedRun.events(seed, SECONDS, 2);
 
     for (Lost lost : losses(events)) {
-      if (!livesOn(events, lost)) {
+      if (!outlivesCallbackLimit(events, lost)) {
         continue;
       }
-      Judgement judgement = judge(seed, events.stream().filter(event -> event != lost).toList());
+      Judgement judgement = check(seed, events.stream().filter(event -> event != lost).toList());
 
       assertThat(rules(judgement)).as("%s", lost).contains(Rule.S13);
-      assertThat(named(judgement, Rule.S13)).anyMatch(text -> names(text, lost.token()));
+      assertThat(reports(judgement, Rule.S13)).anyMatch(text -> mentionsToken(text, lost.token()));
     }
   }
 
-  /** Whether the process was there for as long after a loss as a handler may take. */
-  private static boolean livesOn(List<HistoryEvent> events, Lost lost) {
+  /** Whether the process outlived the loss by the callback time limit. */
+  private static boolean outlivesCallbackLimit(List<HistoryEvent> events, Lost lost) {
     long until = lost.at() + 1_100_000_000L;
     return until < SECONDS * 1_000_000_000L
         && events.stream()
@@ -156,11 +158,11 @@ class ForgedHistoryTest {
     return events.stream().filter(Lost.class::isInstance).map(Lost.class::cast).toList();
   }
 
-  private static boolean names(String text, long token) {
+  private static boolean mentionsToken(String text, long token) {
     return text.matches("(?s).*\\btokens? " + token + "\\b.*");
   }
 
-  private static Judgement judge(long seed, List<HistoryEvent> events) {
+  private static Judgement check(long seed, List<HistoryEvent> events) {
     return HistoryChecker.check(SimulatedRun.header(seed), events);
   }
 
@@ -170,8 +172,8 @@ class ForgedHistoryTest {
         .collect(Collectors.toSet());
   }
 
-  /** What is said and shown of each violation; of one rule, or of all. */
-  private static List<String> named(Judgement judgement, @Nullable Rule rule) {
+  /** Returns the message and evidence of each violation of a rule, or of all rules if null. */
+  private static List<String> reports(Judgement judgement, @Nullable Rule rule) {
     return judgement.verdict().violations().stream()
         .filter(violation -> rule == null || violation.rule() == rule)
         .map(violation -> violation.what() + "\n" + violation.evidence())

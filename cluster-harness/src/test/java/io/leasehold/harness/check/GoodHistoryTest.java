@@ -7,12 +7,12 @@ import java.io.StringWriter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A run that keeps every promise is not accused of anything, and gives every rule work. */
+/** The checker reports no false positives for a correct simulated cluster. */
 class GoodHistoryTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void isNotAccused(long seed) {
+  void validHistoryHasNoViolations(long seed) {
     Judgement judgement =
         HistoryChecker.check(SimulatedRun.header(seed), SimulatedRun.events(seed, 60, 3));
 

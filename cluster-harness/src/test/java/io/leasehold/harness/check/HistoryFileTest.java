@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A history comes back from its file as it went in, and a file that is none is refused. */
+/** A history survives a round trip through its file, and invalid files are rejected. */
 class HistoryFileTest {
 
   private static final Handle A = new Handle("n1", 2, "ä \"quoted\"", "printer");
@@ -60,7 +60,7 @@ class HistoryFileTest {
   @TempDir Path folder;
 
   @Test
-  void oneOfEachKindComesBack() throws Exception {
+  void everyEventTypeSurvivesARoundTrip() throws Exception {
     Path file = write(HEADER, ONE_OF_EACH);
     List<HistoryEvent> read = new ArrayList<>();
 
@@ -74,7 +74,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void partOfAKilledProcessMayBreakOff() throws Exception {
+  void truncatedLastLineOfAFragmentIsIgnored() throws Exception {
     Path part = folder.resolve("part.jsonl");
     try (HistoryWriter writer = HistoryWriter.fragment(part)) {
       ONE_OF_EACH.forEach(writer::append);
@@ -88,7 +88,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void wholeHistoryMustNotBreakOff() throws Exception {
+  void truncatedHistoryIsRejected() throws Exception {
     Path file = write(HEADER, ONE_OF_EACH);
     Files.writeString(file, "{\"type\":\"sample\",\"han", StandardOpenOption.APPEND);
 
@@ -98,7 +98,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void unknownFormatIsRefused() throws Exception {
+  void unknownFormatIsRejected() throws Exception {
     Path file = folder.resolve("history.jsonl");
     Files.writeString(file, "{\"format\":3,\"seed\":1,\"command\":\"x\",\"nodes\":[]}\n");
 
@@ -108,7 +108,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void otherJsonIsRefusedInOurWords() throws Exception {
+  void invalidContentIsRejectedWithoutParserInternals() throws Exception {
     Path other = Files.writeString(folder.resolve("other"), "{\"drift\":\"x\",\"seed\":{}}\n");
     Path header = Files.writeString(folder.resolve("header"), "{\"format\":1,\"seed\":1}\n");
     Path line = write(HEADER, ONE_OF_EACH);
@@ -126,7 +126,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void anyOtherFileIsRefused() throws Exception {
+  void emptyMissingAndPlainTextFilesAreRejected() throws Exception {
     Path empty = Files.createFile(folder.resolve("empty"));
     Path text = Files.writeString(folder.resolve("text"), "hello\n");
     Path missing = folder.resolve("missing");

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The report is one file that needs nothing else and holds what there is to see. */
+/** The HTML report is self-contained and includes the run's data. */
 class HtmlReportTest {
 
   private static final Pattern DATA =
@@ -28,14 +28,14 @@ class HtmlReportTest {
   @TempDir Path folder;
 
   @Test
-  void needsNothingFromElsewhere() throws Exception {
+  void reportLoadsNoExternalResources() throws Exception {
     String page = report(SimulatedRun.events(1, 20, 2));
 
     assertThat(page).doesNotContain("http://", "https://", "src=", "@import", "/*DATA*/");
   }
 
   @Test
-  void holdsTheHoldsLossesFaultsAndViolations() throws Exception {
+  void reportContainsHoldsFaultsAndViolations() throws Exception {
     List<HistoryEvent> events = SimulatedRun.events(1, 30, 2);
     HistoryEvent.Lost lost =
         (HistoryEvent.Lost)
@@ -55,7 +55,7 @@ class HtmlReportTest {
   }
 
   @Test
-  void namesCannotBreakOutOfTheData() throws Exception {
+  void markupInNamesIsEscaped() throws Exception {
     Handle handle = new Handle("n1", 1, "</script><b>", "\"&<!--");
     List<HistoryEvent> events = new ArrayList<>();
     events.add(Invoke.acquire(1, 1, handle, 1_000, 0));

@@ -14,13 +14,13 @@ final class NodeHistoryTest {
           List.of(at(0, Step.START), at(10, Step.PAUSE), at(20, Step.PAUSE), at(30, Step.RESUME)));
 
   @Test
-  void aPauseOfWhatIsPausedIsNoNewOne() {
+  void overlappingPausesCountOnce() {
     assertThat(PAUSED_TWICE.pausedBetween(5, 40)).isEqualTo(20);
     assertThat(PAUSED_TWICE.runningFor(5, 10)).isEqualTo(35);
   }
 
   @Test
-  void whatIsPausedForEverNeverRunsForLong() {
+  void permanentlyPausedProcessAccumulatesNoRunningTime() {
     NodeHistory paused = new NodeHistory(List.of(at(0, Step.START), at(10, Step.PAUSE)));
 
     assertThat(paused.runningFor(5, 5)).isEqualTo(10);

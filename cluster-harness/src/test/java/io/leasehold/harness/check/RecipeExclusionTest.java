@@ -23,12 +23,14 @@ final class RecipeExclusionTest {
   @CsvSource({"PARTITION, S19", "PERMIT, S20", "WRITER, S21", "SCOPE, S22"})
   void holdersOfOneLeaseFollowInTokenOrder(Recipe recipe, Rule rule) {
     String lease = recipe.lease(0);
-    Verdict valid = first(lease).valid("n2", lease, 8, 201, 300).judged(900).verdict();
+    Verdict valid = first(lease).valid("n2", lease, 8, 201, 300).checkAt(900).verdict();
 
     assertThat(valid.violations()).isEmpty();
     assertThat(valid.rules()).containsEntry(rule, new Verdict.Score(2, 0));
-    assertThat(first(lease).valid("n2", lease, 8, 199, 300).brokenBy(900)).containsExactly(rule);
-    assertThat(first(lease).valid("n2", lease, 6, 201, 300).brokenBy(900)).containsExactly(rule);
+    assertThat(first(lease).valid("n2", lease, 8, 199, 300).violatedRulesAt(900))
+        .containsExactly(rule);
+    assertThat(first(lease).valid("n2", lease, 6, 201, 300).violatedRulesAt(900))
+        .containsExactly(rule);
   }
 
   @ParameterizedTest
@@ -38,13 +40,16 @@ final class RecipeExclusionTest {
     Story story =
         new Story().task(handle, 1, 7, 100, Moment.NOT_ALIVE).task(handle, 1, 7, 200, Moment.ALIVE);
 
-    assertThat(story.brokenBy(900)).containsExactly(rule);
+    assertThat(story.violatedRulesAt(900)).containsExactly(rule);
   }
 
   @Test
   void differentPartitionsOverlapAndAreNotSingletonTasks() {
     Verdict verdict =
-        first(PARTITION.lease(0)).valid("n1", PARTITION.lease(1), 3, 50, 300).judged(900).verdict();
+        first(PARTITION.lease(0))
+            .valid("n1", PARTITION.lease(1), 3, 50, 300)
+            .checkAt(900)
+            .verdict();
 
     assertThat(verdict.violations()).isEmpty();
     assertThat(verdict.totals().taskRuns()).isZero();
@@ -52,11 +57,12 @@ final class RecipeExclusionTest {
 
   @Test
   void thirdPermitMustWaitForOneOfTwo() {
-    assertThat(twoPermits().valid("n3", PERMIT.lease(2), 9, 201, 400).brokenBy(900)).isEmpty();
+    assertThat(twoPermits().valid("n3", PERMIT.lease(2), 9, 201, 400).violatedRulesAt(900))
+        .isEmpty();
     assertThat(
             twoPermits()
                 .valid("n3", PERMIT.lease(2), 9, 199, 400)
-                .judged(900)
+                .checkAt(900)
                 .verdict()
                 .violations())
         .extracting(Violation::rule, Violation::what)
@@ -70,22 +76,24 @@ final class RecipeExclusionTest {
             .valid("n2", READER.lease(0), 6, 150, 300)
             .valid("n3", WRITER.lease(0), 9, 301, 400);
 
-    assertThat(story.brokenBy(900)).isEmpty();
+    assertThat(story.violatedRulesAt(900)).isEmpty();
   }
 
   @Test
   void writerAndReaderMustNotOverlapInEitherOrder() {
-    assertThat(first(READER.lease(0)).valid("n2", WRITER.lease(0), 8, 199, 300).brokenBy(900))
+    assertThat(
+            first(READER.lease(0)).valid("n2", WRITER.lease(0), 8, 199, 300).violatedRulesAt(900))
         .containsExactly(Rule.S21);
-    assertThat(first(WRITER.lease(0)).valid("n2", READER.lease(0), 8, 199, 300).brokenBy(900))
+    assertThat(
+            first(WRITER.lease(0)).valid("n2", READER.lease(0), 8, 199, 300).violatedRulesAt(900))
         .containsExactly(Rule.S21);
   }
 
   @Test
   void singleSampleCountsOnlyIfItLiesWhollyWithinTheOtherGrant() {
-    assertThat(readerSampledOnce(150, 199).brokenBy(900)).containsExactly(Rule.S21);
-    assertThat(readerSampledOnce(150, 201).brokenBy(900)).isEmpty();
-    assertThat(readerSampledOnce(99, 199).brokenBy(900)).isEmpty();
+    assertThat(readerSampledOnce(150, 199).violatedRulesAt(900)).containsExactly(Rule.S21);
+    assertThat(readerSampledOnce(150, 201).violatedRulesAt(900)).isEmpty();
+    assertThat(readerSampledOnce(99, 199).violatedRulesAt(900)).isEmpty();
   }
 
   @Test
@@ -96,7 +104,7 @@ final class RecipeExclusionTest {
             .valid("n2", SCOPE.lease(1), 9, 150, 300)
             .valid("n2", SCOPE.lease(2), 10, 150, 300);
 
-    assertThat(story.judged(900).verdict().violations())
+    assertThat(story.checkAt(900).verdict().violations())
         .extracting(Violation::rule, Violation::lease)
         .containsExactly(tuple(Rule.S22, SCOPE.lease(1)));
   }

@@ -66,7 +66,7 @@ final class RecipeLivenessTest {
 
   @Test
   void interruptedRunIsNotChecked() {
-    assertThat(started().judged(END).verdict().rules())
+    assertThat(started().checkAt(END).verdict().rules())
         .containsEntry(Rule.L4, new Score(0, 0))
         .containsEntry(Rule.L5, new Score(0, 0));
   }
@@ -159,11 +159,11 @@ final class RecipeLivenessTest {
   }
 
   private static Score score(Rule rule, Story story) {
-    return story.drained(END).judged(END + 100).verdict().rules().get(rule);
+    return story.drained(END).checkAt(END + 100).verdict().rules().get(rule);
   }
 
   private static List<String> messages(Rule rule, Story story) {
-    return story.drained(END).judged(END + 100).verdict().violations().stream()
+    return story.drained(END).checkAt(END + 100).verdict().violations().stream()
         .filter(violation -> violation.rule() == rule)
         .map(Violation::what)
         .toList();

@@ -17,16 +17,18 @@ final class RemoteClientRulesTest {
 
   @Test
   void clientFaultExcusesOnlyItsOwnLoss() {
-    assertThat(lossOf(C).fault(500, 1_500, C.node()).brokenBy(3_000)).isEmpty();
-    assertThat(lossOf(B).fault(500, 1_500, C.node()).brokenBy(3_000)).containsExactly(Rule.L2);
-    assertThat(lossOf(A).fault(500, 1_500, C.node()).brokenBy(3_000)).containsExactly(Rule.L2);
-    assertThat(lossOf(A).life(C.node(), 1, 1_500, Step.PAUSE).brokenBy(3_000))
+    assertThat(lossOf(C).fault(500, 1_500, C.node()).violatedRulesAt(3_000)).isEmpty();
+    assertThat(lossOf(B).fault(500, 1_500, C.node()).violatedRulesAt(3_000))
+        .containsExactly(Rule.L2);
+    assertThat(lossOf(A).fault(500, 1_500, C.node()).violatedRulesAt(3_000))
+        .containsExactly(Rule.L2);
+    assertThat(lossOf(A).life(C.node(), 1, 1_500, Step.PAUSE).violatedRulesAt(3_000))
         .containsExactly(Rule.L2);
   }
 
   @Test
   void memberFaultExcusesAClientsLoss() {
-    assertThat(lossOf(C).fault(500, 1_500, A.node()).brokenBy(3_000)).isEmpty();
+    assertThat(lossOf(C).fault(500, 1_500, A.node()).violatedRulesAt(3_000)).isEmpty();
   }
 
   @Test
@@ -36,7 +38,8 @@ final class RemoteClientRulesTest {
       story.refused(new Handle(B.node(), 1, "owner" + owner, B.lease()), 30, 40 + owner);
     }
 
-    assertThat(story.released(A, 100, 110).refused(C, 200, 210).brokenBy(300)).contains(Rule.LIN);
+    assertThat(story.released(A, 100, 110).refused(C, 200, 210).violatedRulesAt(300))
+        .contains(Rule.LIN);
   }
 
   private static Story lossOf(Handle holder) {

@@ -31,16 +31,17 @@ class SafetyRulesTest {
   }
 
   @Test
-  @DisplayName("S1 alive after the next grant had returned")
-  void twoHolders() {
-    assertThat(takeover().alive(A, 7, 2_021).brokenBy(6_000)).contains(Rule.S1);
-    assertThat(takeover().alive(A, 7, 2_019).lost(A, 7, 2_020, Reason.EXPIRED).brokenBy(6_000))
+  @DisplayName("S1 hold alive after the next grant is a violation")
+  void holdAliveAfterTheNextGrantIsAViolation() {
+    assertThat(takeover().alive(A, 7, 2_021).violatedRulesAt(6_000)).contains(Rule.S1);
+    assertThat(
+            takeover().alive(A, 7, 2_019).lost(A, 7, 2_020, Reason.EXPIRED).violatedRulesAt(6_000))
         .doesNotContain(Rule.S1);
   }
 
   @Test
-  @DisplayName("S1 alive after the next holder saw itself alive, though no call had told it yet")
-  void twoHoldersBeforeTheReturn() {
+  @DisplayName("S1 overlap is detected before the next acquire returns")
+  void overlapIsDetectedBeforeTheNextAcquireReturns() {
     Story story =
         new Story()
             .granted(A, 10, 20, 7)
@@ -48,19 +49,20 @@ class SafetyRulesTest {
             .granted(B, 2_000, 2_500, 8)
             .alive(B, 8, 2_100);
 
-    assertThat(story.alive(A, 7, 2_101).brokenBy(2_600)).contains(Rule.S1);
+    assertThat(story.alive(A, 7, 2_101).violatedRulesAt(2_600)).contains(Rule.S1);
   }
 
   @Test
-  @DisplayName("S1 confirmed after the next grant had returned")
-  void confirmedTooLate() {
-    assertThat(takeover().granted(A, 2_030, 2_040, 7).brokenBy(2_050)).contains(Rule.S1);
-    assertThat(takeover().granted(A, 1_900, 2_010, 7).brokenBy(2_050)).doesNotContain(Rule.S1);
+  @DisplayName("S1 confirmation after the next grant is a violation")
+  void confirmationAfterTheNextGrantIsAViolation() {
+    assertThat(takeover().granted(A, 2_030, 2_040, 7).violatedRulesAt(2_050)).contains(Rule.S1);
+    assertThat(takeover().granted(A, 1_900, 2_010, 7).violatedRulesAt(2_050))
+        .doesNotContain(Rule.S1);
   }
 
   @Test
-  @DisplayName("S1 excepts what is documented as unsafe")
-  void unsafeRevocation() {
+  @DisplayName("S1 overlap after an unsafe revocation is allowed")
+  void overlapAfterAnUnsafeRevocationIsAllowed() {
     Story story =
         new Story()
             .granted(A, 10, 20, 7)
@@ -69,47 +71,50 @@ class SafetyRulesTest {
             .alive(A, 7, 140)
             .lost(A, 7, 150, Reason.REVOKED);
 
-    assertThat(story.brokenBy(400)).isEmpty();
+    assertThat(story.violatedRulesAt(400)).isEmpty();
   }
 
   @Test
-  @DisplayName("S2 a later acquire with a smaller token")
-  void smallerToken() {
+  @DisplayName("S2 later acquire with a smaller token is a violation")
+  void laterAcquireWithASmallerTokenIsAViolation() {
     Handle other = new Handle("n2", 1, "b", "scanner");
 
-    assertThat(new Story().granted(A, 10, 20, 7).granted(other, 21, 30, 6).brokenBy(40))
+    assertThat(new Story().granted(A, 10, 20, 7).granted(other, 21, 30, 6).violatedRulesAt(40))
         .containsExactly(Rule.S2);
-    assertThat(new Story().granted(A, 10, 20, 7).granted(other, 19, 30, 6).brokenBy(40)).isEmpty();
+    assertThat(new Story().granted(A, 10, 20, 7).granted(other, 19, 30, 6).violatedRulesAt(40))
+        .isEmpty();
   }
 
   @Test
-  @DisplayName("S3 one token, two holders")
-  void tokenGivenTwice() {
+  @DisplayName("S3 token with two holders is a violation")
+  void tokenWithTwoHoldersIsAViolation() {
     Handle other = new Handle("n2", 1, "b", "scanner");
 
-    assertThat(new Story().granted(A, 10, 20, 7).granted(other, 15, 30, 7).brokenBy(40))
+    assertThat(new Story().granted(A, 10, 20, 7).granted(other, 15, 30, 7).violatedRulesAt(40))
         .contains(Rule.S3);
   }
 
   @Test
-  @DisplayName("S3 a token given again after its release")
-  void tokenGivenAgain() {
+  @DisplayName("S3 token reused after its release is a violation")
+  void tokenReusedAfterItsReleaseIsAViolation() {
     Story released = new Story().granted(A, 10, 20, 7).released(A, 30, 40);
 
-    assertThat(released.granted(A, 50, 60, 7).brokenBy(70)).contains(Rule.S3);
-    assertThat(new Story().granted(A, 10, 20, 7).granted(A, 50, 60, 7).brokenBy(70)).isEmpty();
+    assertThat(released.granted(A, 50, 60, 7).violatedRulesAt(70)).contains(Rule.S3);
+    assertThat(new Story().granted(A, 10, 20, 7).granted(A, 50, 60, 7).violatedRulesAt(70))
+        .isEmpty();
   }
 
   @Test
-  @DisplayName("S3 a token that nobody acquired")
-  void tokenFromNowhere() {
-    assertThat(new Story().refused(A, 10, 20).alive(A, 7, 30).brokenBy(40)).contains(Rule.S3);
-    assertThat(new Story().failed(A, 10, 20, false).alive(A, 7, 15).brokenBy(40)).isEmpty();
+  @DisplayName("S3 token without an acquire is a violation")
+  void tokenWithoutAnAcquireIsAViolation() {
+    assertThat(new Story().refused(A, 10, 20).alive(A, 7, 30).violatedRulesAt(40))
+        .contains(Rule.S3);
+    assertThat(new Story().failed(A, 10, 20, false).alive(A, 7, 15).violatedRulesAt(40)).isEmpty();
   }
 
   @Test
-  @DisplayName("S3 an acquisition with two tokens")
-  void acquisitionWithTwoTokens() {
+  @DisplayName("S3 acquisition with two tokens is a violation")
+  void acquisitionWithTwoTokensIsAViolation() {
     Story story = new Story().granted(A, 10, 20, 5).released(A, 30, 40);
     for (int call = 100; call < 102; call++) {
       long at = nanos(call * 10L);
@@ -118,12 +123,12 @@ class SafetyRulesTest {
           .and(new Return(at + 1, call, Outcome.OK, true, call, 0, "x1", null));
     }
 
-    assertThat(story.brokenBy(3_000)).contains(Rule.S3);
+    assertThat(story.violatedRulesAt(3_000)).contains(Rule.S3);
   }
 
   @Test
-  @DisplayName("S4 a smaller token after a restart")
-  void smallerTokenAfterRestart() {
+  @DisplayName("S4 smaller token after a restart is a violation")
+  void smallerTokenAfterARestartIsAViolation() {
     Story story =
         new Story()
             .granted(A, 10, 20, 7)
@@ -131,12 +136,12 @@ class SafetyRulesTest {
             .life("n2", 2, 40, Life.Step.START)
             .granted(B, 50, 60, 6);
 
-    assertThat(story.brokenBy(70)).contains(Rule.S4).doesNotContain(Rule.S2);
+    assertThat(story.violatedRulesAt(70)).contains(Rule.S4).doesNotContain(Rule.S2);
   }
 
   @Test
-  @DisplayName("S5 taken over before the time to live less the drift")
-  void earlyTakeover() {
+  @DisplayName("S5 takeover before the TTL minus drift is a violation")
+  void takeoverBeforeTheTtlMinusDriftIsAViolation() {
     // 1000 ms / 1.1 after the invocation at 10 ms is 919.09 ms.
     assertThat(
             new Story()
@@ -144,7 +149,7 @@ class SafetyRulesTest {
                 .granted(B, 900, 919, 8)
                 .lost(A, 7, 920, Reason.TAKEN_OVER)
                 .fault(100, 950)
-                .brokenBy(1_100))
+                .violatedRulesAt(1_100))
         .contains(Rule.S5);
     assertThat(
             new Story()
@@ -152,13 +157,13 @@ class SafetyRulesTest {
                 .granted(B, 900, 920, 8)
                 .lost(A, 7, 921, Reason.TAKEN_OVER)
                 .fault(100, 950)
-                .brokenBy(1_100))
+                .violatedRulesAt(1_100))
         .isEmpty();
   }
 
   @Test
-  @DisplayName("S5 counts from the last confirmation, and not after a release was called")
-  void earlyTakeoverAfterConfirm() {
+  @DisplayName("S5 TTL counts from the last confirmation unless released")
+  void ttlCountsFromTheLastConfirmationUnlessReleased() {
     assertThat(
             new Story()
                 .granted(A, 10, 20, 7)
@@ -166,181 +171,202 @@ class SafetyRulesTest {
                 .granted(B, 900, 1_500, 8)
                 .lost(A, 7, 1_501, Reason.TAKEN_OVER)
                 .fault(100, 1_550)
-                .brokenBy(1_700))
+                .violatedRulesAt(1_700))
         .contains(Rule.S5);
     assertThat(
             new Story()
                 .granted(A, 10, 20, 7)
                 .released(A, 100, 300)
                 .granted(B, 150, 200, 8)
-                .brokenBy(400))
+                .violatedRulesAt(400))
         .isEmpty();
   }
 
   @Test
-  @DisplayName("S6 alive again")
-  void aliveAgain() {
+  @DisplayName("S6 becoming alive again is a violation")
+  void becomingAliveAgainIsAViolation() {
     Story story = new Story().granted(A, 10, 20, 7).alive(A, 7, 30).notAlive(A, 40);
 
-    assertThat(story.alive(A, 7, 41).brokenBy(50)).contains(Rule.S6);
+    assertThat(story.alive(A, 7, 41).violatedRulesAt(50)).contains(Rule.S6);
     assertThat(
             new Story()
                 .notAlive(A, 5)
                 .granted(A, 10, 20, 7)
                 .notAlive(A, 19)
                 .alive(A, 7, 41)
-                .brokenBy(50))
+                .violatedRulesAt(50))
         .isEmpty();
   }
 
   @Test
-  @DisplayName("S6 told twice, or alive after it was told")
-  void toldTwice() {
+  @DisplayName("S6 second notification or alive sample after a loss is a violation")
+  void secondNotificationOrAliveSampleAfterALossIsAViolation() {
     Story story =
         new Story().fault(0, 100).granted(A, 10, 20, 7).lost(A, 7, 50, Reason.UNREACHABLE);
 
-    assertThat(story.lost(A, 7, 60, Reason.EXPIRED).brokenBy(200)).containsExactly(Rule.S6);
+    assertThat(story.lost(A, 7, 60, Reason.EXPIRED).violatedRulesAt(200)).containsExactly(Rule.S6);
     assertThat(
             new Story()
                 .fault(0, 100)
                 .granted(A, 10, 20, 7)
                 .lost(A, 7, 50, Reason.UNREACHABLE)
                 .alive(A, 7, 51)
-                .brokenBy(200))
+                .violatedRulesAt(200))
         .containsExactly(Rule.S6);
   }
 
   @Test
-  @DisplayName("S7 alive after release was called")
-  void aliveAfterRelease() {
+  @DisplayName("S7 hold alive after the release call is a violation")
+  void holdAliveAfterTheReleaseCallIsAViolation() {
     Story story = new Story().granted(A, 10, 20, 7).released(A, 50, 90);
 
-    assertThat(story.alive(A, 7, 52).brokenBy(100)).contains(Rule.S7);
-    assertThat(new Story().granted(A, 10, 20, 7).alive(A, 7, 51).released(A, 50, 90).brokenBy(100))
+    assertThat(story.alive(A, 7, 52).violatedRulesAt(100)).contains(Rule.S7);
+    assertThat(
+            new Story()
+                .granted(A, 10, 20, 7)
+                .alive(A, 7, 51)
+                .released(A, 50, 90)
+                .violatedRulesAt(100))
         .isEmpty();
   }
 
   @Test
-  @DisplayName("S8 refused though nobody had it")
-  void refusedForNothing() {
-    assertThat(new Story().refused(A, 10, 20).granted(B, 21, 30, 7).brokenBy(40)).contains(Rule.S8);
-    assertThat(new Story().refused(A, 10, 20).granted(B, 20, 30, 7).brokenBy(40)).isEmpty();
+  @DisplayName("S8 rejection on a free lease is a violation")
+  void rejectionOnAFreeLeaseIsAViolation() {
+    assertThat(new Story().refused(A, 10, 20).granted(B, 21, 30, 7).violatedRulesAt(40))
+        .contains(Rule.S8);
+    assertThat(new Story().refused(A, 10, 20).granted(B, 20, 30, 7).violatedRulesAt(40)).isEmpty();
   }
 
   @Test
-  @DisplayName("S8 one's own hold refuses nobody; an unknown acquire of somebody else may")
-  void refusedForOwnHold() {
-    assertThat(new Story().granted(A, 10, 20, 7).refused(A, 30, 40).brokenBy(50)).contains(Rule.S8);
-    assertThat(new Story().failed(B, 10, 20, false).refused(A, 30, 40).brokenBy(50)).isEmpty();
-    assertThat(new Story().failed(B, 10, 20, true).refused(A, 30, 40).brokenBy(50))
+  @DisplayName("S8 only a possible hold of another owner explains a rejection")
+  void onlyAPossibleHoldOfAnotherOwnerExplainsARejection() {
+    assertThat(new Story().granted(A, 10, 20, 7).refused(A, 30, 40).violatedRulesAt(50))
+        .contains(Rule.S8);
+    assertThat(new Story().failed(B, 10, 20, false).refused(A, 30, 40).violatedRulesAt(50))
+        .isEmpty();
+    assertThat(new Story().failed(B, 10, 20, true).refused(A, 30, 40).violatedRulesAt(50))
         .contains(Rule.S8);
   }
 
   @Test
-  @DisplayName("S9 refused because of a released lease")
-  void refusedAfterRelease() {
+  @DisplayName("S9 rejection after a completed release is a violation")
+  void rejectionAfterACompletedReleaseIsAViolation() {
     Story story = new Story().granted(A, 10, 20, 7).released(A, 30, 40);
 
-    assertThat(story.refused(B, 41, 50).brokenBy(60)).contains(Rule.S9);
+    assertThat(story.refused(B, 41, 50).violatedRulesAt(60)).contains(Rule.S9);
     assertThat(
-            new Story().granted(A, 10, 20, 7).released(A, 30, 40).refused(B, 39, 50).brokenBy(60))
+            new Story()
+                .granted(A, 10, 20, 7)
+                .released(A, 30, 40)
+                .refused(B, 39, 50)
+                .violatedRulesAt(60))
         .isEmpty();
   }
 
   @Test
-  @DisplayName("S9 a waiter's refusal counts from the end of its wait")
-  void waiterRefusedAfterRelease() {
+  @DisplayName("S9 rejection of a waiter is checked at the end of its wait")
+  void rejectionOfAWaiterIsCheckedAtTheEndOfItsWait() {
     Story story = new Story().granted(A, 10, 20, 7).released(A, 30, 40);
 
-    assertThat(story.refused(B, 35, 140, 100).brokenBy(150)).contains(Rule.S9);
+    assertThat(story.refused(B, 35, 140, 100).violatedRulesAt(150)).contains(Rule.S9);
   }
 
   @Test
-  @DisplayName("S11 replicas that differ at one index")
-  void replicasDiffer() {
+  @DisplayName("S11 different digests at the same index are a violation")
+  void differentDigestsAtTheSameIndexAreAViolation() {
     Digest first = replica("n1", 1, 50, 0, 0, "aa");
 
-    assertThat(new Story().and(first).and(replica("n2", 2, 50, 0, 0, "ab")).brokenBy(10))
+    assertThat(new Story().and(first).and(replica("n2", 2, 50, 0, 0, "ab")).violatedRulesAt(10))
         .containsExactly(Rule.S11);
-    assertThat(new Story().and(first).and(replica("n1", 2, 50, 0, 0, "ab")).brokenBy(10))
+    assertThat(new Story().and(first).and(replica("n1", 2, 50, 0, 0, "ab")).violatedRulesAt(10))
         .containsExactly(Rule.S11);
     assertThat(
             new Story()
                 .and(first)
                 .and(replica("n2", 2, 50, 0, 0, "aa"))
                 .and(replica("n2", 3, 51, 0, 0, "ab"))
-                .brokenBy(10))
+                .violatedRulesAt(10))
         .isEmpty();
   }
 
   @Test
-  @DisplayName("S12 lease time that falls along the log, whoever shows it")
-  void leaseTimeFalls() {
+  @DisplayName("S12 lease time decreasing along the log is a violation")
+  void leaseTimeDecreasingAlongTheLogIsAViolation() {
     Digest later = replica("n1", 1_000, 51, 500, 0, "ab");
 
-    assertThat(new Story().and(later).and(replica("n2", 1_001, 50, 501, 0, "aa")).brokenBy(2_000))
+    assertThat(
+            new Story()
+                .and(later)
+                .and(replica("n2", 1_001, 50, 501, 0, "aa"))
+                .violatedRulesAt(2_000))
         .containsExactly(Rule.S12);
-    assertThat(new Story().and(later).and(replica("n2", 1_001, 50, 500, 0, "aa")).brokenBy(2_000))
+    assertThat(
+            new Story()
+                .and(later)
+                .and(replica("n2", 1_001, 50, 500, 0, "aa"))
+                .violatedRulesAt(2_000))
         .isEmpty();
   }
 
   @Test
-  @DisplayName("S12 lease time that goes faster than a clock may")
-  void leaseTimeRuns() {
-    assertThat(new Story().and(replica("n1", 1_000, 50, 1_101, 0, "aa")).brokenBy(2_000))
+  @DisplayName("S12 lease time exceeding the drift bound is a violation")
+  void leaseTimeExceedingTheDriftBoundIsAViolation() {
+    assertThat(new Story().and(replica("n1", 1_000, 50, 1_101, 0, "aa")).violatedRulesAt(2_000))
         .containsExactly(Rule.S12);
-    assertThat(new Story().and(replica("n1", 1_000, 50, 1_100, 0, "aa")).brokenBy(2_000)).isEmpty();
+    assertThat(new Story().and(replica("n1", 1_000, 50, 1_100, 0, "aa")).violatedRulesAt(2_000))
+        .isEmpty();
   }
 
   @Test
-  @DisplayName("S14 an acknowledged grant that a replica has forgotten")
-  void grantForgotten() {
+  @DisplayName("S14 acknowledged grant missing from a replica is a violation")
+  void acknowledgedGrantMissingFromAReplicaIsAViolation() {
     Story held = new Story().granted(A, 10, 20, 7);
-    assertThat(held.and(replica("n2", 1_021, 50, 0, 6, "aa")).brokenBy(2_000))
+    assertThat(held.and(replica("n2", 1_021, 50, 0, 6, "aa")).violatedRulesAt(2_000))
         .containsExactly(Rule.S14);
     assertThat(
             new Story()
                 .granted(A, 10, 20, 7)
                 .and(replica("n2", 1_021, 50, 0, 7, "aa"))
-                .brokenBy(2_000))
+                .violatedRulesAt(2_000))
         .isEmpty();
   }
 
   @Test
-  @DisplayName("S14 gives a replica calm time to learn of a grant")
-  void grantNotYetKnown() {
+  @DisplayName("S14 replica gets time without faults to apply a grant")
+  void replicaGetsTimeWithoutFaultsToApplyAGrant() {
     assertThat(
             new Story()
                 .granted(A, 10, 20, 7)
                 .and(replica("n2", 1_020, 50, 0, 6, "aa"))
-                .brokenBy(2_000))
+                .violatedRulesAt(2_000))
         .isEmpty();
     assertThat(
             new Story()
                 .fault(100, 600)
                 .granted(A, 10, 20, 7)
                 .and(replica("n2", 1_520, 50, 0, 6, "aa"))
-                .brokenBy(2_000))
+                .violatedRulesAt(2_000))
         .isEmpty();
     assertThat(
             new Story()
                 .fault(100, 600)
                 .granted(A, 10, 20, 7)
                 .and(replica("n2", 1_521, 50, 0, 6, "aa"))
-                .brokenBy(2_000))
+                .violatedRulesAt(2_000))
         .containsExactly(Rule.S14);
   }
 
   @Test
-  @DisplayName("S14 gives a replica that has just started calm time to catch up")
-  void grantNotYetKnownAgain() {
+  @DisplayName("S14 restarted replica gets time to catch up")
+  void restartedReplicaGetsTimeToCatchUp() {
     assertThat(
             new Story()
                 .granted(A, 10, 20, 7)
                 .life("n2", 1, 1_100, Life.Step.START)
                 .life("n2", 1, 1_110, Life.Step.READY)
                 .and(replica("n2", 2_110, 50, 0, 6, "aa"))
-                .brokenBy(3_000))
+                .violatedRulesAt(3_000))
         .isEmpty();
     assertThat(
             new Story()
@@ -348,7 +374,7 @@ class SafetyRulesTest {
                 .life("n2", 1, 1_100, Life.Step.START)
                 .life("n2", 1, 1_110, Life.Step.READY)
                 .and(replica("n2", 2_111, 50, 0, 6, "aa"))
-                .brokenBy(3_000))
+                .violatedRulesAt(3_000))
         .containsExactly(Rule.S14);
   }
 
@@ -358,13 +384,13 @@ class SafetyRulesTest {
   }
 
   @Test
-  @DisplayName("S17 an older token accepted after a newer one, or a write lost")
-  void guardedResource() {
-    assertThat(new Story().and(write(7, 1)).and(write(6, 2)).brokenBy(10))
+  @DisplayName("S17 accepted stale token or lost write is a violation")
+  void acceptedStaleTokenOrLostWriteIsAViolation() {
+    assertThat(new Story().and(write(7, 1)).and(write(6, 2)).violatedRulesAt(10))
         .containsExactly(Rule.S17);
-    assertThat(new Story().and(write(7, 1)).and(write(7, 1)).brokenBy(10))
+    assertThat(new Story().and(write(7, 1)).and(write(7, 1)).violatedRulesAt(10))
         .containsExactly(Rule.S17);
-    assertThat(new Story().and(write(6, 1)).and(write(7, 2)).brokenBy(10)).isEmpty();
+    assertThat(new Story().and(write(6, 1)).and(write(7, 2)).violatedRulesAt(10)).isEmpty();
   }
 
   private static Guarded write(long token, long count) {
@@ -372,10 +398,14 @@ class SafetyRulesTest {
   }
 
   @Test
-  @DisplayName("H1 returned twice, or before it was invoked")
-  void malformed() {
-    assertThat(new Story().granted(A, 10, 20, 7).and(Return.granted(nanos(25), 1, 7)).brokenBy(30))
+  @DisplayName("H1 duplicate return or return before invocation is a violation")
+  void duplicateReturnOrReturnBeforeInvocationIsAViolation() {
+    assertThat(
+            new Story()
+                .granted(A, 10, 20, 7)
+                .and(Return.granted(nanos(25), 1, 7))
+                .violatedRulesAt(30))
         .containsExactly(Rule.H1);
-    assertThat(new Story().granted(A, 30, 20, 7).brokenBy(40)).contains(Rule.H1);
+    assertThat(new Story().granted(A, 30, 20, 7).violatedRulesAt(40)).contains(Rule.H1);
   }
 }

@@ -21,9 +21,9 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A toy cluster that keeps every promise, in steps of a millisecond: the source of good histories
- * with kills, pauses, partitions and revocations in them. Its store is one object without Raft; a
- * connected node is renewed at every step.
+ * A minimal correct cluster, simulated in steps of 1 ms, which generates valid histories with
+ * kills, pauses, partitions and revocations. Its store is one object without Raft; a connected
+ * node's session is renewed at every step.
  */
 final class SimulatedRun {
 
@@ -58,7 +58,7 @@ final class SimulatedRun {
         seed, "simulated", List.of("n1", "n2", "n3"), HistoryHeader.Parameters.defaults());
   }
 
-  /** A run with faults in its middle part and a calm end. */
+  /** A run with faults in its middle part and none at the end. */
   static List<HistoryEvent> events(long seed, int seconds, int leases) {
     SimulatedRun run = new SimulatedRun(seed, seconds, leases);
     run.run();
@@ -71,7 +71,7 @@ final class SimulatedRun {
     int faultsOver = steps - 12_000;
     for (now = 1; now < steps; now++) {
       if (now % 1_500 == 0 && now < faultsOver - 4_000) {
-        harm(nodes.get(random.nextInt(nodes.size())));
+        injectFault(nodes.get(random.nextInt(nodes.size())));
       }
       if (now == faultsOver) {
         events.add(new Mark(at(), Mark.What.FAULTS_OVER));
@@ -86,15 +86,15 @@ final class SimulatedRun {
     events.add(new Mark(at(), Mark.What.END));
   }
 
-  private void harm(Node node) {
-    if (!node.isFine()) {
+  private void injectFault(Node node) {
+    if (!node.isHealthy()) {
       return;
     }
     int length = 200 + random.nextInt(3_000);
     switch (random.nextInt(3)) {
       case 0 -> node.kill(length);
       case 1 -> node.pause(length);
-      default -> node.cut(length);
+      default -> node.partition(length);
     }
   }
 
@@ -102,7 +102,7 @@ final class SimulatedRun {
     Node through = nodes.get(random.nextInt(nodes.size()));
     Client victim = through.clients.get(0);
     Stored stored = stored(victim.handle().lease());
-    if (stored.holder == null || !through.isFine()) {
+    if (stored.holder == null || !through.isHealthy()) {
       return;
     }
     Handle operator = new Handle(through.name, through.run, "operator", victim.handle().lease());
@@ -126,7 +126,7 @@ final class SimulatedRun {
     return stored;
   }
 
-  /** An instant of this step, later than every one before. */
+  /** Returns a strictly increasing timestamp within the current step. */
   private long at() {
     lastAt = Math.max(lastAt + 2, STEP * now);
     return lastAt;
@@ -135,11 +135,11 @@ final class SimulatedRun {
   private final class Node {
     private final String name;
     private final List<Client> clients = new ArrayList<>();
-    private final List<Runnable> owed = new ArrayList<>();
+    private final List<Runnable> pendingCleanup = new ArrayList<>();
     private int run = 1;
     private int downUntil;
     private int pausedUntil;
-    private int cutUntil;
+    private int partitionedUntil;
     private final Map<Integer, Integer> renewedAt = new HashMap<>();
     private int lastApply;
     private int fault;
@@ -157,10 +157,10 @@ final class SimulatedRun {
     }
 
     boolean isConnected() {
-      return isUp() && cutUntil == 0;
+      return isUp() && partitionedUntil == 0;
     }
 
-    boolean isFine() {
+    boolean isHealthy() {
       return isConnected();
     }
 
@@ -173,7 +173,7 @@ final class SimulatedRun {
       life(Life.Step.KILL);
       fault("kill", false);
       downUntil = now + length;
-      owed.clear();
+      pendingCleanup.clear();
       clients.forEach(Client::die);
       run++;
     }
@@ -184,9 +184,9 @@ final class SimulatedRun {
       pausedUntil = now + length;
     }
 
-    void cut(int length) {
+    void partition(int length) {
       fault("partition", true);
-      cutUntil = now + length;
+      partitionedUntil = now + length;
     }
 
     private void fault(String kind, boolean begins) {
@@ -205,17 +205,17 @@ final class SimulatedRun {
         pausedUntil = 0;
         life(Life.Step.RESUME);
         fault("pause", false);
-        clients.forEach(Client::notice);
+        clients.forEach(Client::checkDeadline);
       }
-      if (cutUntil == now) {
-        cutUntil = 0;
+      if (partitionedUntil == now) {
+        partitionedUntil = 0;
         fault("partition", false);
-        clients.forEach(Client::notice);
+        clients.forEach(Client::checkDeadline);
       }
       if (isConnected()) {
         renewedAt.put(run, now);
-        owed.forEach(Runnable::run);
-        owed.clear();
+        pendingCleanup.forEach(Runnable::run);
+        pendingCleanup.clear();
       }
     }
 
@@ -234,13 +234,13 @@ final class SimulatedRun {
     private final Deque<Claim> queue = new ArrayDeque<>();
     private @Nullable Claim holder;
     private long token;
-    private int ranOutAt;
+    private int expiresAt;
     private boolean revoked;
 
     void step() {
       if (holder != null) {
-        ranOutAt = revoked ? ranOutAt : holder.renewedAt() + TTL;
-        if (now >= ranOutAt) {
+        expiresAt = revoked ? expiresAt : holder.renewedAt() + TTL;
+        if (now >= expiresAt) {
           free();
         }
       }
@@ -249,7 +249,7 @@ final class SimulatedRun {
     void grant(Claim claim) {
       holder = claim;
       token = ++lastToken;
-      ranOutAt = claim.renewedAt() + TTL;
+      expiresAt = claim.renewedAt() + TTL;
       revoked = false;
     }
 
@@ -264,14 +264,14 @@ final class SimulatedRun {
       }
     }
 
-    void giveBack(long expected) {
+    void releaseIfCurrent(long expected) {
       if (holder != null && token == expected) {
         free();
       }
     }
   }
 
-  /** A client in one start of its node: what the store knows a holder or waiter as. */
+  /** The store's identity of a holder or waiter: a client and its node's start count. */
   private record Claim(Client client, int run) {
     int renewedAt() {
       return client.node.renewedAt(run);
@@ -327,7 +327,7 @@ final class SimulatedRun {
       if (!node.isUp()) {
         return;
       }
-      notice();
+      checkDeadline();
       if (now % SAMPLE_EVERY == 0) {
         long before = at();
         boolean alive = isHolding();
@@ -340,11 +340,11 @@ final class SimulatedRun {
       }
     }
 
-    /** The local deadline, before anything else can be asked. */
-    void notice() {
+    /** Enforces the local deadline. Must run before the client's other actions. */
+    void checkDeadline() {
       if (isHolding() && now - node.renewedAt(node.run) >= TTL * 4 / 5) {
         lose(Reason.UNREACHABLE);
-        oweBack(token);
+        releaseOnReconnect(token);
       }
     }
 
@@ -355,9 +355,9 @@ final class SimulatedRun {
 
     private void act() {
       switch (state) {
-        case IDLE -> ask();
+        case IDLE -> acquire();
         case ACQUIRING -> reachStore();
-        case ANSWERED -> answer();
+        case ANSWERED -> respond();
         case HOLDING -> release();
         case RELEASING -> freeInStore();
         case UNANSWERED -> {
@@ -368,7 +368,7 @@ final class SimulatedRun {
       }
     }
 
-    private void ask() {
+    private void acquire() {
       call = ++calls;
       int wait = random.nextInt(3) == 0 ? 200 + random.nextInt(2_000) : 0;
       waitUntil = wait == 0 ? 0 : now + wait;
@@ -408,7 +408,7 @@ final class SimulatedRun {
           become(State.ANSWERED, now + 1);
         } else {
           Claim claim = claim();
-          node.owed.add(() -> leave(stored, claim));
+          node.pendingCleanup.add(() -> leave(stored, claim));
           become(State.UNANSWERED, now + 100);
         }
       }
@@ -421,10 +421,10 @@ final class SimulatedRun {
       }
     }
 
-    private void answer() {
+    private void respond() {
       if (!node.isConnected()) {
         if (granted) {
-          oweBack(token);
+          releaseOnReconnect(token);
         }
         become(State.UNANSWERED, now + 500);
         return;
@@ -447,17 +447,17 @@ final class SimulatedRun {
 
     private void freeInStore() {
       if (!node.isConnected()) {
-        oweBack(token);
+        releaseOnReconnect(token);
         become(State.UNANSWERED, now + 500);
         return;
       }
-      stored(lease).giveBack(token);
+      stored(lease).releaseIfCurrent(token);
       events.add(Return.answered(at(), call, true).handedAt(handedAt));
       idle();
     }
 
-    private void oweBack(long expected) {
-      node.owed.add(() -> stored(lease).giveBack(expected));
+    private void releaseOnReconnect(long expected) {
+      node.pendingCleanup.add(() -> stored(lease).releaseIfCurrent(expected));
     }
 
     private void idle() {

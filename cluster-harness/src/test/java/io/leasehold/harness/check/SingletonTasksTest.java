@@ -26,7 +26,7 @@ class SingletonTasksTest {
         .task(A, 1, 7, 700, Moment.ALIVE);
   }
 
-  /** A is cut off, and B's task 2 runs with token 8 from 2020 ms. */
+  /** A is partitioned, and B's task 2 runs with token 8 from 2020 ms. */
   private static Story takeover() {
     return firstTask()
         .fault(100, 5_000)
@@ -37,8 +37,8 @@ class SingletonTasksTest {
   }
 
   @Test
-  @DisplayName("S18 keeps a task that ends before its release, and the next node's")
-  void handOver() {
+  @DisplayName("S18 consecutive tasks that end before their releases are allowed")
+  void consecutiveTasksThatEndBeforeTheirReleasesAreAllowed() {
     Story story =
         firstTask()
             .task(A, 1, 7, 710, Moment.CANCEL)
@@ -51,15 +51,15 @@ class SingletonTasksTest {
             .task(B, 2, 8, 750, Moment.END)
             .released(B, 751, 760);
 
-    Verdict verdict = story.judged(800).verdict();
+    Verdict verdict = story.checkAt(800).verdict();
 
     assertThat(verdict.violations()).isEmpty();
     assertThat(verdict.rules().get(Rule.S18)).isEqualTo(new Verdict.Score(2, 0));
   }
 
   @Test
-  @DisplayName("S18 keeps an old task that lingers without being alive")
-  void oldTaskLingers() {
+  @DisplayName("S18 old task may keep running if it is not alive")
+  void oldTaskMayKeepRunningIfItIsNotAlive() {
     Story story =
         takeover()
             .lost(A, 7, 2_010, Reason.EXPIRED)
@@ -67,28 +67,28 @@ class SingletonTasksTest {
             .task(A, 1, 7, 2_200, Moment.NOT_ALIVE)
             .task(A, 1, 7, 2_400, Moment.END);
 
-    assertThat(story.brokenBy(6_000)).isEmpty();
+    assertThat(story.violatedRulesAt(6_000)).isEmpty();
   }
 
   @Test
-  @DisplayName("S18 an old task is alive after the next one was")
-  void twoTasksAreAliveAtOnce() {
+  @DisplayName("S18 two tasks alive at once are a violation")
+  void twoTasksAliveAtOnceAreAViolation() {
     Story before = takeover().task(A, 1, 7, 2_029, Moment.ALIVE).lost(A, 7, 2_030, Reason.EXPIRED);
     Story after = takeover().task(A, 1, 7, 2_031, Moment.ALIVE).lost(A, 7, 2_032, Reason.EXPIRED);
 
-    assertThat(before.brokenBy(6_000)).isEmpty();
-    assertThat(after.brokenBy(6_000)).containsExactly(Rule.S18);
+    assertThat(before.violatedRulesAt(6_000)).isEmpty();
+    assertThat(after.violatedRulesAt(6_000)).containsExactly(Rule.S18);
   }
 
   @Test
-  @DisplayName("S18 shows the steps of both tasks")
-  void stepsOfBothTasksAreShown() {
+  @DisplayName("S18 overlap report shows the steps of both tasks")
+  void overlapReportShowsTheStepsOfBothTasks() {
     StringWriter out = new StringWriter();
 
     takeover()
         .task(A, 1, 7, 2_031, Moment.ALIVE)
         .lost(A, 7, 2_032, Reason.EXPIRED)
-        .judged(6_000)
+        .checkAt(6_000)
         .print(new PrintWriter(out));
 
     assertThat(out.toString())
@@ -100,15 +100,15 @@ class SingletonTasksTest {
   }
 
   @Test
-  @DisplayName("S18 a task is alive only after one with a later token was")
-  void tokensDoNotGrow() {
+  @DisplayName("S18 later task with a smaller token is a violation")
+  void laterTaskWithASmallerTokenIsAViolation() {
     Story story =
         firstTask()
             .task(A, 1, 7, 730, Moment.END)
             .task(B, 2, 6, 750, Moment.START)
             .task(B, 2, 6, 760, Moment.ALIVE);
 
-    assertThat(story.judged(800).verdict().violations())
+    assertThat(story.checkAt(800).verdict().violations())
         .singleElement()
         .satisfies(
             violation -> {
@@ -119,20 +119,20 @@ class SingletonTasksTest {
   }
 
   @Test
-  @DisplayName("S18 one token for two tasks")
-  void twoTasksHaveOneToken() {
+  @DisplayName("S18 two tasks with one token are a violation")
+  void twoTasksWithOneTokenAreAViolation() {
     Story story =
         firstTask()
             .task(A, 1, 7, 730, Moment.END)
             .task(A, 2, 7, 750, Moment.START)
             .task(A, 2, 7, 760, Moment.ALIVE);
 
-    assertThat(story.brokenBy(800)).containsExactly(Rule.S18);
+    assertThat(story.violatedRulesAt(800)).containsExactly(Rule.S18);
   }
 
   @Test
-  @DisplayName("S18 two tasks run in one process, the old one without being alive")
-  void twoTasksRunInOneProcess() {
+  @DisplayName("S18 overlap in one process is a violation even if the old task is not alive")
+  void overlapInOneProcessIsAViolationEvenIfTheOldTaskIsNotAlive() {
     Story story =
         firstTask()
             .lost(A, 7, 1_900, Reason.EXPIRED)
@@ -141,33 +141,34 @@ class SingletonTasksTest {
             .task(A, 2, 8, 2_020, Moment.START)
             .task(A, 2, 8, 2_100, Moment.ALIVE);
 
-    assertThat(story.task(A, 1, 7, 2_010, Moment.END).brokenBy(6_000)).isEmpty();
-    assertThat(story.task(A, 1, 7, 2_030, Moment.NOT_ALIVE).brokenBy(6_000))
+    assertThat(story.task(A, 1, 7, 2_010, Moment.END).violatedRulesAt(6_000)).isEmpty();
+    assertThat(story.task(A, 1, 7, 2_030, Moment.NOT_ALIVE).violatedRulesAt(6_000))
         .containsExactly(Rule.S18);
   }
 
   @Test
-  @DisplayName("S18 alive after it was told to end, or after a no")
-  void aliveAgain() {
-    assertThat(firstTask().task(A, 1, 7, 699, Moment.CANCEL).brokenBy(800))
+  @DisplayName("S18 becoming alive again is a violation")
+  void becomingAliveAgainIsAViolation() {
+    assertThat(firstTask().task(A, 1, 7, 699, Moment.CANCEL).violatedRulesAt(800))
         .containsExactly(Rule.S18);
-    assertThat(firstTask().task(A, 1, 7, 699, Moment.NOT_ALIVE).brokenBy(800))
+    assertThat(firstTask().task(A, 1, 7, 699, Moment.NOT_ALIVE).violatedRulesAt(800))
         .containsExactly(Rule.S18);
-    assertThat(firstTask().task(A, 1, 7, 701, Moment.CANCEL).brokenBy(800)).isEmpty();
+    assertThat(firstTask().task(A, 1, 7, 701, Moment.CANCEL).violatedRulesAt(800)).isEmpty();
   }
 
   @Test
-  @DisplayName("S18 the lease is released while the task runs")
-  void releasedTooEarly() {
+  @DisplayName("S18 release while the task runs is a violation")
+  void releaseWhileTheTaskRunsIsAViolation() {
     Story story = firstTask().task(A, 1, 7, 710, Moment.CANCEL).released(A, 720, 725);
 
-    assertThat(story.task(A, 1, 7, 720, Moment.END).brokenBy(800)).isEmpty();
-    assertThat(story.task(A, 1, 7, 722, Moment.NOT_ALIVE).brokenBy(800)).containsExactly(Rule.S18);
+    assertThat(story.task(A, 1, 7, 720, Moment.END).violatedRulesAt(800)).isEmpty();
+    assertThat(story.task(A, 1, 7, 722, Moment.NOT_ALIVE).violatedRulesAt(800))
+        .containsExactly(Rule.S18);
   }
 
   @Test
-  @DisplayName("faults are counted that strike the node of a task that runs")
-  void faultsOnTheTasksNodeAreCounted() {
+  @DisplayName("faults on the node of a running task are counted")
+  void faultsOnTheNodeOfARunningTaskAreCounted() {
     Story story =
         firstTask()
             .and(fault(1, 650, "pause", "n1"))
@@ -176,13 +177,13 @@ class SingletonTasksTest {
             .task(A, 1, 7, 710, Moment.END)
             .and(fault(4, 720, "kill", "n1"));
 
-    Verdict.Totals totals = story.judged(800).verdict().totals();
+    Verdict.Totals totals = story.checkAt(800).verdict().totals();
 
     assertThat(totals.taskRuns()).isEqualTo(1);
     assertThat(totals.struckTasks()).isEqualTo(Map.of("kill", 1L, "pause", 1L));
   }
 
   private static Fault fault(int id, long at, String kind, String node) {
-    return new Fault(Story.nanos(at), id, true, kind, List.of(node), Map.of(), false, true, "told");
+    return new Fault(Story.nanos(at), id, true, kind, List.of(node), Map.of(), false, true, "test");
   }
 }

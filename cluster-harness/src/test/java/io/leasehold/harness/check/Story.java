@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A history told by hand, in milliseconds, about the lease {@code printer}. Drift is a tenth, an
- * answer takes at most a second, a handler 100 ms, settling no time, recovery 10 s.
+ * Builds a test history for the lease {@code printer}, with times in milliseconds. The bounds are
+ * 10% drift, 1 s for a response, 100 ms for a loss handler, no settle time and 10 s for recovery.
  */
 final class Story {
 
@@ -40,12 +40,12 @@ final class Story {
   /** Above the task numbers that tests choose. */
   private long grants = 1_000;
 
-  /** Acquired at once. */
+  /** Adds an acquire that is granted without waiting. */
   Story granted(Handle by, long from, long to, long token) {
     return granted(by, from, to, token, 0);
   }
 
-  /** Acquired from the queue; handed over a millisecond after the call. */
+  /** Adds a granted acquire with a maximum wait, submitted 1 ms after its invocation. */
   Story granted(Handle by, long from, long to, long token, long wait) {
     events.add(Invoke.acquire(nanos(from), ++calls, by, nanos(TTL), nanos(wait)));
     events.add(Return.granted(nanos(to), calls, token).handedAt(nanos(from + 1)));
@@ -62,14 +62,14 @@ final class Story {
     return this;
   }
 
-  /** An acquire whose outcome nobody knows, or that certainly failed. */
+  /** Adds an acquire that definitely failed or has an unknown outcome. */
   Story failed(Handle by, long from, long to, boolean certainly) {
     events.add(Invoke.acquire(nanos(from), ++calls, by, nanos(TTL), 0));
-    events.add(Return.failed(nanos(to), calls, certainly, "told so"));
+    events.add(Return.failed(nanos(to), calls, certainly, "test failure"));
     return this;
   }
 
-  /** Released; called within a millisecond. */
+  /** Adds a release, submitted 1 ms after its invocation. */
   Story released(Handle by, long from, long to) {
     events.add(Invoke.release(nanos(from), ++calls, by));
     events.add(Return.answered(nanos(to), calls, true).handedAt(nanos(from + 1)));
@@ -118,10 +118,10 @@ final class Story {
     int id = ++faults;
     events.add(
         new Fault(
-            nanos(from), id, true, "partition", List.of(targets), Map.of(), true, true, "told"));
+            nanos(from), id, true, "partition", List.of(targets), Map.of(), true, true, "test"));
     events.add(
         new Fault(
-            nanos(to), id, false, "partition", List.of(targets), Map.of(), true, true, "told"));
+            nanos(to), id, false, "partition", List.of(targets), Map.of(), true, true, "test"));
     return this;
   }
 
@@ -144,7 +144,7 @@ final class Story {
     return this;
   }
 
-  /** A task's moment. */
+  /** Adds a task event. */
   Story task(Handle by, long task, long token, long at, Task.Moment moment) {
     events.add(new Task(nanos(at), nanos(at) + 1, task, by, token, moment));
     return this;
@@ -168,21 +168,21 @@ final class Story {
     return this;
   }
 
-  /** Ends the record and names the rules that it breaks. */
-  Set<Rule> brokenBy(long end) {
+  /** Ends the history and returns the rules that it violates. */
+  Set<Rule> violatedRulesAt(long end) {
     Set<Rule> broken = EnumSet.noneOf(Rule.class);
-    judged(end).verdict().violations().forEach(violation -> broken.add(violation.rule()));
+    checkAt(end).verdict().violations().forEach(violation -> broken.add(violation.rule()));
     return broken;
   }
 
-  /** Ends the record and has it judged. */
-  Judgement judged(long end) {
+  /** Ends the history and checks it. */
+  Judgement checkAt(long end) {
     events.add(new Mark(nanos(end), Mark.What.END));
     HistoryHeader.Parameters parameters =
         new HistoryHeader.Parameters(0.1, 0, nanos(1_000), nanos(100), nanos(10_000));
     HistoryHeader header =
         new HistoryHeader(
-            HistoryHeader.FORMAT, 1, "told", "", List.of("n1", "n2", "n3"), parameters, notes);
+            HistoryHeader.FORMAT, 1, "test", "", List.of("n1", "n2", "n3"), parameters, notes);
     return HistoryChecker.check(header, events);
   }
 

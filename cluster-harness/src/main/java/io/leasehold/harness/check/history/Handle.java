@@ -3,11 +3,11 @@ package io.leasehold.harness.check.history;
 import static java.util.Objects.requireNonNull;
 
 /**
- * One holder's view of one lease: what {@code Lease} is in a process.
+ * Identifies a {@code Lease} object: one holder's view of one lease.
  *
- * @param node the node it lives on
- * @param run which start of that node, from 1; every start is a session of its own
- * @param owner the owner it acts for
+ * @param node the holder's node
+ * @param run the node's start count, from 1; each start has a new session
+ * @param owner the owner's name
  * @param lease the lease's name
  */
 public record Handle(String node, int run, String owner, String lease) {

@@ -13,14 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * One line of a history.
  *
- * <p><b>Time.</b> Stamps are nanoseconds on one monotonic clock that all processes of the run share
- * (nodes in a time namespace of their own have had its offset subtracted), counted from the start
- * of the run. Where an instant is not known exactly, the earliest and the latest it can have been
- * stand there: a call's invocation is stamped before it and its return after it, so that the true
- * interval always lies within the written one. A process that stamps for another one widens the
- * interval in the same way, and every rule stays sound.
+ * <p><b>Timestamps</b> are nanoseconds since the start of the run, on one monotonic clock; the
+ * offsets of time namespaces have been subtracted. An inexact instant is recorded as its lower and
+ * upper bounds. An invocation is timestamped before the call and a return after it, so the recorded
+ * interval contains the true one. A process that records for another widens the interval in the
+ * same way, which keeps every rule sound.
  *
- * <p><b>Tokens</b> are positive; 0 stands for none or unknown.
+ * <p><b>Tokens</b> are positive; 0 means none or unknown.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
@@ -41,7 +40,7 @@ public sealed interface HistoryEvent {
   /** The instant that orders this line among the others. */
   long at();
 
-  /** What a client may ask for. */
+  /** The operations that a client can invoke. */
   enum Operation {
     ACQUIRE,
     RELEASE,
@@ -50,25 +49,25 @@ public sealed interface HistoryEvent {
 
   /** How a call ended. */
   enum Outcome {
-    /** It was answered. */
+    /** The call got a response. */
     OK,
-    /** It certainly had no effect. */
+    /** The call definitely had no effect. */
     FAIL,
-    /** Nobody knows whether it had an effect. */
+    /** The call may or may not have taken effect. */
     INFO
   }
 
   /**
-   * A call begins.
+   * The invocation of a call.
    *
-   * @param at stamped before the call
-   * @param call names the call in this history
-   * @param handle whose call it is; for {@link Operation#REVOKE}, through which node and by whom
-   * @param ttlNanos of an acquire
-   * @param waitNanos how long an acquire is ready to queue; 0 for a try
-   * @param reclaim whether an acquire may take over from its own owner's older session
-   * @param token the hold a revoke is aimed at
-   * @param unsafe whether a revoke frees at once
+   * @param at a timestamp taken before the call
+   * @param call the call's ID in this history
+   * @param handle the caller; for {@link Operation#REVOKE}, the operator and its node
+   * @param ttlNanos the TTL of an acquire
+   * @param waitNanos the maximum wait of an acquire; 0 if it does not queue
+   * @param reclaim whether an acquire may take over from an older session of the same owner
+   * @param token the token to revoke
+   * @param unsafe whether a revoke frees the lease immediately
    */
   record Invoke(
       long at,
@@ -90,33 +89,31 @@ public sealed interface HistoryEvent {
       }
     }
 
-    /** An acquire; {@code waitNanos} 0 is a try. */
+    /** Returns the invocation of an acquire, which does not queue if {@code waitNanos} is 0. */
     public static Invoke acquire(long at, long call, Handle by, long ttlNanos, long waitNanos) {
       return new Invoke(at, call, Operation.ACQUIRE, by, ttlNanos, waitNanos, false, 0, false);
     }
 
-    /** A release. */
     public static Invoke release(long at, long call, Handle by) {
       return new Invoke(at, call, Operation.RELEASE, by, 0, 0, false, 0, false);
     }
 
-    /** A safe revocation of a hold, asked for through a node. */
+    /** Returns the invocation of a safe revocation. */
     public static Invoke revoke(long at, long call, Handle by, long token) {
       return new Invoke(at, call, Operation.REVOKE, by, 0, 0, false, token, false);
     }
   }
 
   /**
-   * A call ends.
+   * The return of a call.
    *
-   * @param at stamped after the call
-   * @param call which
-   * @param yes the answer: granted, released, revoked
-   * @param token of the hold an acquire was granted
-   * @param handedAt when the call had certainly been handed over, and would be sent in its turn; 0
-   *     when not known
-   * @param acquisition names the grant's acquisition in the store, where it is known
-   * @param error the failure, in words
+   * @param at a timestamp taken after the call
+   * @param call the call's ID
+   * @param yes whether the lease was granted, released or revoked
+   * @param token the granted token
+   * @param handedAt the time by which the call had been queued for sending; 0 if unknown
+   * @param acquisition the store's ID of the acquisition, if known
+   * @param error the failure message
    */
   record Return(
       long at,
@@ -138,17 +135,17 @@ public sealed interface HistoryEvent {
       return new Return(at, call, Outcome.OK, true, token, 0, null, null);
     }
 
-    /** An answer without a token: refused, released, revoked or not. */
+    /** A response without a token: a rejection, or the result of a release or revocation. */
     public static Return answered(long at, long call, boolean yes) {
       return new Return(at, call, Outcome.OK, yes, 0, 0, null, null);
     }
 
-    /** This return of a call that had been handed over by an instant. */
+    /** Returns a copy with the time by which the call had been queued for sending. */
     public Return handedAt(long instant) {
       return new Return(at, call, outcome, yes, token, instant, acquisition, error);
     }
 
-    /** A call that certainly had no effect, or may have had one. */
+    /** A failure; {@code certainly} means that the call is known to have had no effect. */
     public static Return failed(long at, long call, boolean certainly, String error) {
       return new Return(
           at, call, certainly ? Outcome.FAIL : Outcome.INFO, false, 0, 0, null, error);
@@ -156,14 +153,14 @@ public sealed interface HistoryEvent {
   }
 
   /**
-   * One or more answers of {@code checkAlive()} in a row that were the same.
+   * One or more consecutive equal results of {@code checkAlive()}.
    *
-   * @param token the token that was there before and after each of them; 0 when there was none
-   * @param before stamped before the first
-   * @param after stamped after the first
-   * @param lastBefore stamped before the last
-   * @param lastAfter stamped after the last
-   * @param count how many
+   * @param token the token read before and after each call; 0 when there was none
+   * @param before timestamped before the first
+   * @param after timestamped after the first
+   * @param lastBefore timestamped before the last
+   * @param lastAfter timestamped after the last
+   * @param count the number of calls
    */
   record Sample(
       Handle handle,
@@ -191,17 +188,17 @@ public sealed interface HistoryEvent {
       }
     }
 
-    /** One answer. */
+    /** Returns the sample of a single call. */
     public static Sample of(Handle handle, long token, boolean alive, long before, long after) {
       return new Sample(handle, token, alive, before, after, before, after, 1);
     }
 
-    /** Whether the other answers the same about the same hold. */
+    /** Whether the other sample has the same result for the same hold. */
     public boolean isLike(Sample other) {
       return alive == other.alive && token == other.token && handle.equals(other.handle);
     }
 
-    /** This and a later one that {@link #isLike} it, as one line. */
+    /** Merges this sample with a later one that {@link #isLike} it. */
     public Sample and(Sample later) {
       return new Sample(
           handle,
@@ -221,10 +218,10 @@ public sealed interface HistoryEvent {
   }
 
   /**
-   * A handler was told of a loss.
+   * A call of a loss handler.
    *
-   * @param from the earliest instant at which the handler can have been entered
-   * @param at the latest
+   * @param from the earliest time at which the handler can have been entered
+   * @param at the latest such time
    */
   record Lost(long from, long at, Handle handle, long token, LeaseLost.Reason reason)
       implements HistoryEvent {
@@ -237,33 +234,33 @@ public sealed interface HistoryEvent {
       }
     }
 
-    /** A loss stamped by the process that was told. */
+    /** Returns a loss with an exact timestamp, taken by the notified process. */
     public static Lost of(Handle handle, long at, long token, LeaseLost.Reason reason) {
       return new Lost(at, at, handle, token, reason);
     }
   }
 
   /**
-   * Something in a node's life. {@link Step#KILL}, {@link Step#PAUSE} and {@link Step#CLOSE} are
-   * stamped before they are done, the others after they were seen.
+   * A life-cycle event of a node's process. {@link Step#KILL}, {@link Step#PAUSE} and {@link
+   * Step#CLOSE} are timestamped before the action, the others after they were observed.
    */
   record Life(long at, String node, int run, Step step) implements HistoryEvent {
 
-    /** What. */
+    /** The kind of event. */
     public enum Step {
       /** The process was started. */
       START,
-      /** It answers. */
+      /** The process responds to requests. */
       READY,
-      /** It is killed without a chance to say anything. */
+      /** The process is killed without a graceful shutdown. */
       KILL,
-      /** It was found dead though nobody killed it. */
+      /** The process exited unexpectedly. */
       EXIT,
-      /** It is asked to end in order. */
+      /** A graceful shutdown is requested. */
       CLOSE,
-      /** It is stopped. */
+      /** The process is paused. */
       PAUSE,
-      /** It goes on. */
+      /** The process was resumed. */
       RESUME
     }
 
@@ -274,16 +271,16 @@ public sealed interface HistoryEvent {
   }
 
   /**
-   * A fault begins or ends. One that passes at once (a kill) has a begin and an end as well.
+   * The start or end of a fault. An instantaneous fault, such as a kill, also has both events.
    *
-   * @param id the same at begin and end
-   * @param kind such as {@code pause} or {@code partition}; {@link #STALL} is nobody's doing
-   * @param targets the nodes concerned
+   * @param id the same in both events
+   * @param kind such as {@code pause} or {@code partition}; a {@link #STALL} is only observed
+   * @param targets the affected nodes
    * @param parameters such as the length of a pause
-   * @param disturbs whether it may delay answers and cost leases while it lasts; a step of the wall
-   *     clock may not
-   * @param injected whether it was really done; one that could not be is written down as well
-   * @param means how it was done, or why it was not
+   * @param disturbs whether the fault may delay responses and cause losses while it lasts; false
+   *     for a wall-clock jump
+   * @param injected false if the fault was planned but could not be injected
+   * @param means how the fault was injected, or why it was not
    */
   record Fault(
       long at,
@@ -297,7 +294,7 @@ public sealed interface HistoryEvent {
       String means)
       implements HistoryEvent {
 
-    /** A process did not get to run: seen by itself, and not injected by anybody. */
+    /** The kind that a process records when it detects that it was stalled. */
     public static final String STALL = "stall";
 
     public Fault {
@@ -308,16 +305,16 @@ public sealed interface HistoryEvent {
     }
   }
 
-  /** A mark of the run itself. */
+  /** The boundary between two phases of a run. */
   record Mark(long at, What what) implements HistoryEvent {
 
-    /** What. */
+    /** The kind of event. */
     public enum What {
       /** From here on no fault is active, and none will begin. */
       FAULTS_OVER,
-      /** The workload is told to stop. Since format 2. */
+      /** The workload is asked to stop. Since format 2. */
       DRAIN,
-      /** The record ends. */
+      /** The history ends. */
       END
     }
 
@@ -327,11 +324,11 @@ public sealed interface HistoryEvent {
   }
 
   /**
-   * What a node's watch told.
+   * An event that a node's watch delivered.
    *
-   * @param at when the observer was told, at the latest
+   * @param at the latest possible delivery time
    * @param node the observer's node
-   * @param holder the node of the hold it is about
+   * @param holder the holder's node
    */
   record Watched(
       long at,
@@ -354,10 +351,10 @@ public sealed interface HistoryEvent {
   /**
    * A write to a resource that compares tokens.
    *
-   * @param at stamped after it
-   * @param before stamped before it
-   * @param resource which resource
-   * @param accepted whether the resource took it
+   * @param at timestamped after it
+   * @param before timestamped before it
+   * @param resource the resource's name
+   * @param accepted whether the resource accepted the write
    * @param value the resource's count after an accepted write
    */
   record Guarded(
@@ -378,10 +375,10 @@ public sealed interface HistoryEvent {
   }
 
   /**
-   * What a node's replicated table amounted to after one entry.
+   * A digest of a node's replicated table after one log entry.
    *
-   * @param at stamped after it was read
-   * @param before stamped before it was read
+   * @param at timestamped after it was read
+   * @param before timestamped before it was read
    * @param index of the entry
    * @param leaseTimeNanos the replicated clock after it
    * @param lastToken the greatest token granted by then
@@ -405,28 +402,28 @@ public sealed interface HistoryEvent {
   }
 
   /**
-   * A moment in one run of a singleton's task, or in the use of one grant of a {@link Recipe}.
+   * An event in one run of a singleton's task, or in the use of one grant of a {@link Recipe}.
    *
-   * @param from the earliest instant at which it can have been
-   * @param at the latest
-   * @param task names the run of the task in this history
-   * @param handle what holds the lease that the task runs under
-   * @param token what the task was told as its token
+   * @param from the earliest possible time
+   * @param at the latest possible time
+   * @param task the ID of the task run in this history
+   * @param handle the holder of the lease that the task runs under
+   * @param token the task's fencing token
    */
   record Task(long from, long at, long task, Handle handle, long token, Moment moment)
       implements HistoryEvent {
 
-    /** What. */
+    /** The kind of event. */
     public enum Moment {
-      /** It begins. */
+      /** The task starts. */
       START,
-      /** It asked {@code checkAlive()} and was told yes. */
+      /** {@code checkAlive()} returned true. */
       ALIVE,
-      /** It asked {@code checkAlive()} and was told no. */
+      /** {@code checkAlive()} returned false. */
       NOT_ALIVE,
-      /** It was told to end. */
+      /** The task was cancelled. */
       CANCEL,
-      /** It ends. */
+      /** The task ends. */
       END
     }
 

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The first line of a history: what run this was, and what the judge has to know about it.
+ * The first line of a history, which identifies the run and configures the checker.
  *
  * @param format version of the format; this code writes {@value #FORMAT}, and also reads 1
- * @param seed what the run's choices came from
- * @param command how to run it again
- * @param started wall-clock time of the start, for people
+ * @param seed the run's random seed
+ * @param command the command line that repeats the run
+ * @param started wall-clock time of the start, for display
  * @param nodes the ids of the members and remote clients
- * @param parameters what the rules are measured with
- * @param notes anything else for people, such as the means of fault injection
+ * @param parameters the bounds that the rules use
+ * @param notes further details, such as the means of fault injection
  */
 public record HistoryHeader(
     int format,
@@ -54,16 +54,16 @@ public record HistoryHeader(
   }
 
   /**
-   * What the rules are measured with. Rules of safety use only {@code drift}; the rest belongs to
-   * rules that promise something within a time.
+   * The bounds that the rules use. Rules without a time limit use only {@code drift}.
    *
-   * @param drift how far a node's clock may run from real time, as a part of it
-   * @param settleNanos how long after a fault's end the cluster may take to be itself again: an
-   *     election and the first answers
-   * @param answerNanos how long a call may take while nothing disturbs the cluster, and how long a
-   *     waiter's entry into the queue
-   * @param callbackNanos how long a loss may take from the holder's no to its handler
-   * @param recoveryNanos how long after the last fault every node must have acquired and released
+   * @param drift the maximum relative error of a node's clock rate
+   * @param settleNanos the time allowed after a fault for an election and the first responses
+   * @param answerNanos the time allowed, without faults, for a response or for a waiter to enter
+   *     the queue
+   * @param callbackNanos the time allowed between a not-alive sample and the call of the loss
+   *     handler
+   * @param recoveryNanos the time after the last fault within which every node must acquire and
+   *     release
    */
   public record Parameters(
       @JsonProperty(required = true) double drift,
@@ -82,7 +82,7 @@ public record HistoryHeader(
     }
 
     /**
-     * The default margin's drift of a ninth; 6 s to settle; 3 s for an answer; 1 s for a handler;
+     * The default margin's drift of a ninth; 6 s to settle; 3 s for a response; 1 s for a handler;
      * 30 s to recover.
      */
     public static Parameters defaults() {

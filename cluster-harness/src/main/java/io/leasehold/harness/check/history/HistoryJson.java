@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.cfg.EnumFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 
 /**
- * How a history's lines become JSON and back: absent means 0, false, none; enums in small letters.
+ * The JSON mapping of history lines. An absent field means 0, false or null; enums are lowercase.
  */
 final class HistoryJson {
 

@@ -18,9 +18,9 @@ public final class HistoryReader {
   /**
    * Reads a whole history.
    *
-   * @param events is given each event in the order of the file
+   * @param events receives each event in file order
    * @return the header
-   * @throws UnreadableHistoryException when a line is not what the format says
+   * @throws UnreadableHistoryException when a line is malformed
    */
   public static HistoryHeader read(Path file, Consumer<HistoryEvent> events)
       throws UnreadableHistoryException {
@@ -43,8 +43,8 @@ public final class HistoryReader {
   }
 
   /**
-   * Reads a part that one process wrote. A last line that breaks off is left out: the process was
-   * killed while it wrote it.
+   * Reads the history fragment of one process. Ignores a truncated last line, because the process
+   * may have been killed while writing it.
    */
   public static void readFragment(Path file, Consumer<HistoryEvent> events)
       throws UnreadableHistoryException {
@@ -64,7 +64,9 @@ public final class HistoryReader {
     }
   }
 
-  /** In brackets, when it is ours: what the library says is about classes and constructors. */
+  /**
+   * Returns a validation message in parentheses. Omits Jackson's, which describe Java internals.
+   */
   private static String reason(Exception e) {
     Throwable ours = e instanceof JsonProcessingException ? e.getCause() : e;
     return ours instanceof IllegalArgumentException || ours instanceof IOException

@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Writes a history line by line. A line is with the operating system when {@link #append} returns,
- * so a process that is killed right after has still said it: an invocation that was sent is never
- * missing. Safe for many threads.
+ * Writes a history line by line. Each line has reached the operating system when {@link #append}
+ * returns, so it survives a kill, and the invocation of a sent request is never missing.
+ * Thread-safe.
  */
 public final class HistoryWriter implements AutoCloseable {
 
@@ -32,7 +32,7 @@ public final class HistoryWriter implements AutoCloseable {
     return writer;
   }
 
-  /** Begins a part of a history, without a header, as one process of several writes it. */
+  /** Creates the history fragment of one process, which has no header. */
   public static HistoryWriter fragment(Path file) throws IOException {
     return new HistoryWriter(Files.newOutputStream(file));
   }
@@ -40,7 +40,7 @@ public final class HistoryWriter implements AutoCloseable {
   /**
    * Appends one event.
    *
-   * @throws UncheckedIOException when it cannot be written: the history would be worth nothing
+   * @throws UncheckedIOException if the write fails, because a history with gaps cannot be checked
    */
   public void append(HistoryEvent event) {
     try {

@@ -10,8 +10,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Samples in JSON, by hand: nine lines of ten are samples, and this is five times as fast as the
- * general way. The form is the same as that of all other lines.
+ * A streaming JSON codec for samples, which make up nine lines in ten. It is five times as fast as
+ * data binding and uses the same format.
  */
 final class SampleJson {
 

@@ -1,6 +1,9 @@
 package io.leasehold.harness.check.history;
 
-/** A file is no history, or not one this version can read. The message says where and why. */
+/**
+ * Thrown if a file is not a history that this version can read. The message gives the location and
+ * the cause.
+ */
 public final class UnreadableHistoryException extends Exception {
 
   UnreadableHistoryException(String message) {

@@ -1,6 +1,6 @@
 /**
- * What happened in a run, as it is written down: one JSON object a line, a header first. {@link
- * io.leasehold.harness.check.history.HistoryEvent} is the format.
+ * The history file format: a header and then events, one JSON object per line. {@link
+ * io.leasehold.harness.check.history.HistoryEvent} defines the events.
  */
 @NullMarked
 package io.leasehold.harness.check.history;
