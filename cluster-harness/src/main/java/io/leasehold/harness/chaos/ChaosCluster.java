@@ -18,15 +18,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The nodes of a run and what they stand on: their network, disks and clocks, by the best means
- * that the machine has. Confined to the run's thread, but for {@link #close}.
+ * The nodes of a run with their network, disks and clocks, isolated as well as the host allows.
+ * Confined to the run's thread, except for {@link #close}.
  */
 final class ChaosCluster implements AutoCloseable {
 
   /**
-   * How fast the nodes' clocks go: only their relation matters. None is slower than the system's,
-   * for libfaketime does not know {@code /proc/uptime}, and against that a slow clock looks like
-   * one that had stood still while the machine was suspended.
+   * The nodes' clock rates; only their ratios matter. None is below 1, because libfaketime does not
+   * fake {@code /proc/uptime}, and a clock that lags behind the uptime looks like a host suspend.
    */
   private static final double[] RATES = {1.1, 1.0, 1.05, 1.08, 1.0, 1.02, 1.1, 1.0, 1.05};
 
@@ -37,30 +36,28 @@ final class ChaosCluster implements AutoCloseable {
   private final List<ChaosNode> clients = new ArrayList<>();
   private final Deque<Runnable> cleanUp = new ArrayDeque<>();
 
-  /**
-   * @param work a folder for what nobody wants to keep
-   */
+  /** Creates a cluster that keeps its temporary files in {@code work}. */
   ChaosCluster(ChaosSettings settings, Path work) {
     this.settings = settings;
     this.work = work;
   }
 
   /**
-   * Builds everything; no node is started.
+   * Sets up the network, disks and clocks without starting any node.
    *
-   * @return what does harm to it
+   * @return the fault injector for this cluster
    */
   FaultRunner build(RunLog log) throws IOException {
     List<String> ids = ids("n", settings.nodes());
     List<String> clientIds = ids("c", settings.clients());
     Network network = network(ids, clientIds);
-    atTheEnd(network::close);
+    onClose(network::close);
     Shims shims = Shims.compile(work);
     TimeSpace time = TimeSpace.probe();
     notes.put("network", network.means());
     notes.put("clocks", time.means());
     Path guarded = Files.createDirectories(work.resolve("guarded"));
-    Surroundings around =
+    Surroundings env =
         new Surroundings(settings, work, network, shims, time, log, ProgramCommand.node(), guarded);
     List<Double> rates = rates();
     Optional<Path> images = images();
@@ -68,18 +65,18 @@ final class ChaosCluster implements AutoCloseable {
       Path folder = work.resolve(ids.get(place) + "-disk");
       NodeDisk disk =
           images.isPresent() ? NodeDisk.mount(folder, images.get()) : NodeDisk.folder(folder);
-      atTheEnd(disk::close);
+      onClose(disk::close);
       notes.put("disks", disk.means());
       ChaosNode node =
-          new ChaosNode(new NodeLaunch(ids.get(place), place, rates.get(place), disk, around));
-      atTheEnd(node::destroy);
+          new ChaosNode(new NodeLaunch(ids.get(place), place, rates.get(place), disk, env));
+      onClose(node::destroy);
       members.add(node);
     }
     for (String id : clientIds) {
       // The slowest rate is the dangerous one for a holder: its deadlines come late.
       ChaosNode client =
-          new ChaosNode(new NodeLaunch(id, ids.size() + clients.size(), 1.0, null, around));
-      atTheEnd(client::destroy);
+          new ChaosNode(new NodeLaunch(id, ids.size() + clients.size(), 1.0, null, env));
+      onClose(client::destroy);
       clients.add(client);
       notes.merge(HistoryHeader.CLIENTS_NOTE, id, (others, added) -> others + "," + added);
     }
@@ -112,12 +109,12 @@ final class ChaosCluster implements AutoCloseable {
     return Collections.unmodifiableList(clients);
   }
 
-  /** By what means it was built. */
+  /** Describes the cluster's setup, for the history's header. */
   Map<String, String> notes() {
     return Collections.unmodifiableMap(notes);
   }
 
-  /** Undoes what was built; returns when that is done, whoever has begun it. */
+  /** Tears the cluster down. Returns once that is complete, even if another thread started it. */
   @Override
   public synchronized void close() {
     for (Runnable next = cleanUp.poll(); next != null; next = cleanUp.poll()) {
@@ -125,7 +122,7 @@ final class ChaosCluster implements AutoCloseable {
     }
   }
 
-  /** Where images of disks are kept, in memory if possible; empty when no fault needs them. */
+  /** Creates the directory for disk images, on tmpfs if possible; empty if no fault needs them. */
   private Optional<Path> images() throws IOException {
     if (!settings.kinds().contains(FaultKind.DISK) && !settings.kinds().contains(FaultKind.POWER)) {
       return Optional.empty();
@@ -133,9 +130,9 @@ final class ChaosCluster implements AutoCloseable {
     Path images = Files.createDirectories(work.resolve("images"));
     try {
       Shell.run("mount", "-t", "tmpfs", "tmpfs", images.toString());
-      atTheEnd(() -> Shell.attempt("umount", "-l", images.toString()));
+      onClose(() -> Shell.attempt("umount", "-l", images.toString()));
     } catch (IOException e) {
-      // Then they are where everything else is, and syncing takes longer.
+      // The images stay on the host's file system, where fsync is slower.
     }
     return Optional.of(images);
   }
@@ -157,7 +154,7 @@ final class ChaosCluster implements AutoCloseable {
     }
   }
 
-  /** Which node's clock goes how fast is the seed's choice. */
+  /** Assigns the clock rates to the members in an order that the seed determines. */
   private List<Double> rates() {
     List<Double> rates = new ArrayList<>();
     boolean drifts = settings.kinds().contains(FaultKind.DRIFT) && Shims.faketime().isPresent();
@@ -184,7 +181,7 @@ final class ChaosCluster implements AutoCloseable {
     }
   }
 
-  private synchronized void atTheEnd(Runnable action) {
+  private synchronized void onClose(Runnable action) {
     cleanUp.push(action);
   }
 }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code chaos}: a workload under faults, recorded and judged. */
+/** The {@code chaos} command: runs a workload under faults and checks the recorded history. */
 @Command(
     name = "chaos",
     mixinStandardHelpOptions = true,
@@ -43,10 +43,10 @@ import picocli.CommandLine.Spec;
       "1:A rule was violated or a replacement was missed; the details are printed.",
       "2:The run could not be completed."
     })
-@SuppressWarnings("NullAway.Init") // picocli fills the annotated fields before it calls.
+@SuppressWarnings("NullAway.Init") // picocli injects the annotated fields.
 public final class ChaosCommand implements ExtraCommand {
 
-  /** Some seconds of work, so that members which are away come back by a snapshot. */
+  /** A few seconds of log entries, so that a member that was down catches up from a snapshot. */
   private static final long SNAPSHOT_LOG_BYTES = 256 << 10;
 
   @Spec private CommandSpec spec;
@@ -171,13 +171,13 @@ public final class ChaosCommand implements ExtraCommand {
     }
   }
 
-  /** Runs, and returns the history; of a run that was broken off it only says where that is. */
+  /** Returns the run's history file. If interrupted, prints its path and returns empty. */
   private static Optional<Path> record(
       ChaosSettings settings, ReplacementTally replacements, PrintWriter out)
       throws IOException, UnreadableHistoryException {
     try (ChaosRun run = ChaosRun.open(settings, replacements, System::nanoTime, out)) {
       Path history = run.run();
-      if (!run.isBrokenOff()) {
+      if (!run.isAborted()) {
         return Optional.of(history);
       }
       out.println();
@@ -204,7 +204,7 @@ public final class ChaosCommand implements ExtraCommand {
           leases,
           checkedTtl(),
           SNAPSHOT_LOG_BYTES,
-          again(),
+          rerunCommand(),
           folder == null
               ? Files.createTempDirectory("leasehold-chaos-report-")
               : Files.createDirectories(folder.toAbsolutePath()));
@@ -251,7 +251,7 @@ public final class ChaosCommand implements ExtraCommand {
     return kinds;
   }
 
-  private String again() {
+  private String rerunCommand() {
     return "java -jar cluster-harness/target/cluster-harness.jar chaos --duration %s --seed %s --faults %s --nodes %s --clients %s --leases %s --ttl %s"
             .formatted(duration, seed, String.join(",", faults), nodes, clients, leases, ttl)
         + (balancer ? " --balancer" : "")

@@ -19,26 +19,26 @@ final class ChaosNode {
 
   private static final Duration END_LIMIT = Duration.ofSeconds(6);
 
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+  private static final Duration RESPONSE_LIMIT = Duration.ofSeconds(2);
   private static final int HEAP_ATTEMPTS = 15;
 
   private final String id;
   private final NodeLaunch launch;
-  private final Surroundings around;
+  private final Surroundings env;
   private final Rejoin rejoin;
   private final Deque<NodeRecording> recordings = new ArrayDeque<>();
   private int run;
   private @Nullable Worker worker;
   private boolean paused;
   private boolean heapExhausted;
-  private boolean wanted;
+  private boolean shouldRun;
   private boolean ready;
 
   ChaosNode(NodeLaunch launch) throws IOException {
     this.id = launch.id();
     this.launch = launch;
-    this.around = launch.around();
-    this.rejoin = new Rejoin(this, around);
+    this.env = launch.env();
+    this.rejoin = new Rejoin(this, env);
     Files.createDirectories(launch.control());
   }
 
@@ -59,7 +59,7 @@ final class ChaosNode {
   }
 
   Path logFile() {
-    return around.settings().folder().resolve(id + ".log");
+    return env.settings().folder().resolve(id + ".log");
   }
 
   List<HistoryMerge.Part> parts() {
@@ -70,41 +70,41 @@ final class ChaosNode {
     return rejoin;
   }
 
-  /** Whether it is up and able to respond. */
+  /** Whether the process is up and able to respond. */
   boolean isRunning() {
     return worker != null && worker.isAlive() && !paused && !heapExhausted;
   }
 
-  /** Whether it is running and has started its store, as a member or not. */
+  /** Whether the process is running and has started its store, as a member or not. */
   boolean isServingCommands() {
-    return worker != null && isRunning() && worker.hasSaid("ready");
+    return worker != null && isRunning() && worker.hasSent("ready");
   }
 
-  /** Whether it is there to be killed. */
+  /** Whether the process exists, even if it is paused. */
   boolean isAlive() {
     return worker != null && worker.isAlive();
   }
 
-  /** Starts its process, once the one before has ended; returns before it is ready. */
+  /** Starts a new process once the previous one has exited. Does not wait until it is ready. */
   void start() throws IOException {
     if (worker != null && !worker.endsWithin(END_LIMIT)) {
       kill();
       worker.endsWithin(END_LIMIT);
     }
-    if (rejoin.isPending() && worker != null && worker.hasSaid("dismissed")) {
+    if (rejoin.isPending() && worker != null && worker.hasSent("dismissed")) {
       // It received the start of its addition, which a new leader then discarded.
-      around.log().say("%s was dismissed during its addition; emptying it again", id);
+      env.log().say("%s was dismissed during its addition; emptying it again", id);
       rejoin.begin();
     }
     run++;
     ready = false;
-    wanted = true;
+    shouldRun = true;
     heapExhausted = false;
     paused = false;
-    Path part = around.work().resolve(id + "-" + run + ".part.jsonl");
-    around.log().life(id, run, Step.START);
-    long startedAt = around.log().now();
-    worker = Worker.start(launch.command(run, part), logFile(), around.log()::now);
+    Path part = env.work().resolve(id + "-" + run + ".part.jsonl");
+    env.log().life(id, run, Step.START);
+    long startedAt = env.log().now();
+    worker = Worker.start(launch.command(run, part), logFile(), env.log()::now);
     recordings.add(new NodeRecording(launch, run, worker, part, startedAt));
   }
 
@@ -113,21 +113,21 @@ final class ChaosNode {
    *
    * @return whether it exited unexpectedly
    */
-  boolean look() throws IOException {
-    if (worker == null || !wanted) {
+  boolean poll() throws IOException {
+    if (worker == null || !shouldRun) {
       return false;
     }
     if (!worker.isAlive()) {
-      wanted = false;
+      shouldRun = false;
       ready = false;
       // Uses the time of the exit, because filling a disk can delay this poll by seconds.
-      around.log().lifeAt(worker.endedAt(), id, run, Step.EXIT);
+      env.log().lifeAt(worker.endedAt(), id, run, Step.EXIT);
       return true;
     }
-    if (!ready && worker.hasSaid("ready") && rejoin.pollMembership() && isBootstrapped()) {
+    if (!ready && worker.hasSent("ready") && rejoin.pollMembership() && isBootstrapped()) {
       ready = true;
-      around.log().life(id, run, Step.READY);
-      learnClock();
+      env.log().life(id, run, Step.READY);
+      calibrateClock();
     }
     return false;
   }
@@ -143,41 +143,40 @@ final class ChaosNode {
     return status.size() > 1 && !status.get(1).equals("-");
   }
 
-  /** Kills it, and deletes all that it has on disk. */
+  /** Kills the process and deletes its data directory. */
   void wipe() throws IOException {
     kill();
-    vanish();
+    killAndWait();
     rejoin.begin();
   }
 
-  /** Whether it is up, ready and not paused. */
   boolean isReady() {
     return ready && isRunning();
   }
 
-  /** Compares its clock with ours; harmless to do again. */
-  void learnClock() throws IOException {
+  /** Calibrates the process' clock against the harness' clock. May be called repeatedly. */
+  void calibrateClock() throws IOException {
     recordings.getLast().calibrate();
   }
 
   void kill() throws IOException {
-    wanted = false;
+    shouldRun = false;
     ready = false;
-    around.log().life(id, run, Step.KILL);
+    env.log().life(id, run, Step.KILL);
     running().kill();
     paused = false;
   }
 
-  /** Pauses it permanently, so that it writes no more; {@link #vanish} has to follow. */
+  /** Pauses the process permanently to stop its writes. Call {@link #killAndWait} afterwards. */
   void freeze() throws IOException {
-    wanted = false;
+    shouldRun = false;
     ready = false;
-    around.log().life(id, run, Step.KILL);
+    env.log().life(id, run, Step.KILL);
     running().freeze();
   }
 
-  /** Ends what was frozen, and waits until it is gone. */
-  void vanish() throws IOException {
+  /** Kills the process and waits for its exit. */
+  void killAndWait() throws IOException {
     running().kill();
     paused = false;
     if (!running().endsWithin(END_LIMIT)) {
@@ -186,7 +185,7 @@ final class ChaosNode {
   }
 
   void pause() throws IOException {
-    around.log().life(id, run, Step.PAUSE);
+    env.log().life(id, run, Step.PAUSE);
     running().signal("STOP");
     paused = true;
   }
@@ -195,34 +194,33 @@ final class ChaosNode {
     if (paused) {
       running().signal("CONT");
       paused = false;
-      around.log().life(id, run, Step.RESUME);
+      env.log().life(id, run, Step.RESUME);
     }
   }
 
   /** Starts a graceful shutdown. */
   void close() throws IOException {
-    wanted = false;
-    around.log().life(id, run, Step.CLOSE);
+    shouldRun = false;
+    env.log().life(id, run, Step.CLOSE);
     ready = false;
     running().tell("close");
   }
 
-  /** Waits for the end of a process that was told to close. */
+  /** Waits for the process to exit; returns false on timeout. */
   boolean endsWithin(Duration limit) {
     return worker == null || worker.endsWithin(limit);
   }
 
   /**
-   * Its role, the leader it knows, its term, its applied index, whether it is a member, and whether
-   * it runs the singleton's task; empty when it does not answer. A remote client reports its member
-   * and the task.
+   * Returns a member's role, known leader, term, applied index, membership and singleton state;
+   * empty if it does not respond. A remote client reports its member and its singleton state.
    */
   List<String> status() {
     if (!isServingCommands()) {
       return List.of();
     }
     try {
-      return List.of(running().ask("status", ANSWER_LIMIT).split(" "));
+      return List.of(running().ask("status", RESPONSE_LIMIT).split(" "));
     } catch (IOException e) {
       return List.of();
     }
@@ -237,12 +235,12 @@ final class ChaosNode {
     return running().ask(word, limit);
   }
 
-  /** Has its workload keep the heap full for a time; {@link #awaitHeap} has to follow. */
+  /**
+   * Makes the workload keep the heap full for the given time. Call {@link #awaitHeap} afterwards.
+   */
   void exhaustHeap(Duration length) throws IOException {
     heapExhausted = true;
-    around
-        .log()
-        .life(id, run, Step.PAUSE); // The workload, with its loss handlers, waits meanwhile.
+    env.log().life(id, run, Step.PAUSE); // The workload, with its loss handlers, waits meanwhile.
     tell("heap " + length.toMillis());
   }
 
@@ -257,7 +255,7 @@ final class ChaosNode {
       attempts--;
     }
     if (isReady()) {
-      around.log().life(id, run, Step.RESUME);
+      env.log().life(id, run, Step.RESUME);
     }
   }
 
@@ -265,9 +263,9 @@ final class ChaosNode {
     running().tell(word);
   }
 
-  /** Makes sure that nothing of it is left running. */
+  /** Kills the process without recording an event. */
   void destroy() {
-    wanted = false;
+    shouldRun = false;
     if (worker != null) {
       worker.kill();
     }

@@ -23,19 +23,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * A run under faults, from building its surroundings to the history it leaves. Confined to the
- * thread that opens it. When the process is told to end, by Ctrl-C say, the run is broken off: what
- * was recorded so far becomes its history.
+ * One chaos run, from the cluster's setup to the merged history. Confined to the thread that opens
+ * it. A JVM shutdown, such as by Ctrl-C, aborts the run and keeps the history recorded so far.
  */
 final class ChaosRun implements AutoCloseable {
 
   private static final Duration START_LIMIT = Duration.ofSeconds(90);
   private static final Duration RECOVER_LIMIT = Duration.ofSeconds(60);
   private static final Duration RESTART_PAUSE = Duration.ofMillis(1_500);
-  private static final Duration BREAK_OFF_LIMIT = Duration.ofMinutes(1);
+  private static final Duration ABORT_LIMIT = Duration.ofMinutes(1);
   private static final Duration STEP = Duration.ofMillis(50);
-  private static final Duration PUT_OFF = Duration.ofMillis(500);
-  private static final Duration PUT_OFF_LIMIT = Duration.ofSeconds(15);
+  private static final Duration POSTPONE_STEP = Duration.ofMillis(500);
+  private static final Duration POSTPONE_LIMIT = Duration.ofSeconds(15);
 
   private final ChaosSettings settings;
   private final ReplacementTally replacements;
@@ -45,23 +44,21 @@ final class ChaosRun implements AutoCloseable {
   private final ChaosCluster cluster;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final CountDownLatch closed = new CountDownLatch(1);
-  private final Thread hook = new Thread(this::breakOff, "chaos-break-off");
-  private final PriorityQueue<Due> due = new PriorityQueue<>(Comparator.comparing(Due::at));
+  private final Thread hook = new Thread(this::abort, "chaos-break-off");
+  private final PriorityQueue<Scheduled> due =
+      new PriorityQueue<>(Comparator.comparing(Scheduled::at));
 
   /** Runs in every step of the run's loop. */
   private Action watch = () -> {};
 
-  /** Something to be done at a time since the start of the faults' clock. */
-  private record Due(Duration at, Action action) {}
+  /** A scheduled action; {@code at} is relative to the start of the fault plan. */
+  private record Scheduled(Duration at, Action action) {}
 
   @FunctionalInterface
   private interface Action {
     void run() throws IOException;
   }
 
-  /**
-   * @param folder for what nobody wants to keep
-   */
   private ChaosRun(
       ChaosSettings settings,
       ReplacementTally replacements,
@@ -87,9 +84,9 @@ final class ChaosRun implements AutoCloseable {
   }
 
   /**
-   * Runs, and leaves the history; that of a run that was broken off ends where it was.
+   * Executes the run and returns its history file, which is partial if the run was aborted.
    *
-   * @throws IOException when the run could not be made
+   * @throws IOException if the run could not be completed
    */
   Path run() throws IOException, UnreadableHistoryException {
     Path ofHarness = folder.path().resolve("harness.part.jsonl");
@@ -100,25 +97,25 @@ final class ChaosRun implements AutoCloseable {
         if (settings.kinds().contains(FaultKind.LARGE_SESSION)) {
           largeSession(log, faults);
         }
-        harm(log, faults);
+        injectFaults(log, faults);
         finish(log);
         log.mark(Mark.What.END);
       } catch (IOException e) {
-        if (!isBrokenOff()) {
+        if (!isAborted()) {
           throw e;
         }
-        cluster.close(); // Nobody writes any more once this has returned.
+        cluster.close(); // Stops all writers before their histories are merged.
       }
       return merge(log, ofHarness);
     }
   }
 
-  /** Whether the process was told to end before the run had. */
-  boolean isBrokenOff() {
+  /** Whether a JVM shutdown has aborted the run. */
+  boolean isAborted() {
     return stopped.getCount() == 0;
   }
 
-  /** Leaves nothing behind but the history and the logs. */
+  /** Stops the cluster and deletes its temporary files. Keeps the history and the logs. */
   @Override
   public void close() {
     cluster.close();
@@ -127,12 +124,12 @@ final class ChaosRun implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      // The process ends already, and the hook has waited for this.
+      // The JVM is already shutting down, and the hook was waiting for this close.
     }
   }
 
-  /** Called while the process ends, which waits for this to return. */
-  private void breakOff() {
+  /** The shutdown hook. Delays the JVM's exit until the partial history is written. */
+  private void abort() {
     stopped.countDown();
     if (closed.getCount() > 0) {
       out.println("stopping");
@@ -140,8 +137,7 @@ final class ChaosRun implements AutoCloseable {
     }
     cluster.close();
     try {
-      boolean unusedAsNothingElseHelps =
-          closed.await(BREAK_OFF_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+      boolean unused = closed.await(ABORT_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -154,18 +150,18 @@ final class ChaosRun implements AutoCloseable {
     long limit = log.now() + START_LIMIT.toNanos();
     while (!allAreReady()) {
       for (ChaosNode node : cluster.nodes()) {
-        if (node.look()) {
+        if (node.poll()) {
           throw new IOException(
               node.id() + " did not start; see " + settings.folder().resolve(node.id() + ".log"));
         }
       }
-      if (log.now() > limit || passes(STEP)) {
+      if (log.now() > limit || awaitAbort(STEP)) {
         throw new IOException("the cluster did not start within " + START_LIMIT.toSeconds() + " s");
       }
     }
     log.say("%s nodes and %s clients are ready", settings.nodes(), settings.clients());
     while (leader().isEmpty()) {
-      if (log.now() > limit || passes(STEP)) {
+      if (log.now() > limit || awaitAbort(STEP)) {
         throw new IOException("no leader within " + START_LIMIT.toSeconds() + " s");
       }
     }
@@ -190,12 +186,12 @@ final class ChaosRun implements AutoCloseable {
     }
   }
 
-  private void harm(RunLog log, FaultRunner faults) throws IOException {
+  private void injectFaults(RunLog log, FaultRunner faults) throws IOException {
     FaultPlan plan =
         FaultPlan.of(settings.seed(), settings.duration(), settings.kinds(), settings.nodes());
     long begin = log.now();
     for (Planned fault : plan.faults()) {
-      due.add(new Due(fault.at(), () -> begin(fault, faults, log, begin, plan.end())));
+      due.add(new Scheduled(fault.at(), () -> begin(fault, faults, log, begin, plan.end())));
     }
     if (settings.autoReplace()) {
       ReplacementWatch wipes = new ReplacementWatch(cluster.members(), replacements, log);
@@ -209,7 +205,7 @@ final class ChaosRun implements AutoCloseable {
     log.mark(Mark.What.FAULTS_OVER);
     log.say("fault injection finished");
     RecipeRecovery recipes = RecipeRecovery.begin(cluster.nodes());
-    Duration calm = FaultPlan.calmAtTheEnd(settings.duration());
+    Duration calm = FaultPlan.finalFaultFreePeriod(settings.duration());
     workUntil(log, begin, Duration.ofNanos(log.now() - begin).plus(calm));
     if (!await(
         log, begin, RECOVER_LIMIT.plus(settings.ttl().multipliedBy(2)), recipes::isComplete)) {
@@ -220,13 +216,13 @@ final class ChaosRun implements AutoCloseable {
   private void killDuringReplacement(
       ReplacementWatch wipes, FaultRunner faults, RunLog log, long begin, Duration end)
       throws IOException {
-    Optional<Planned> kill = wipes.look(faults.isIdle(), Duration.ofNanos(log.now() - begin));
+    Optional<Planned> kill = wipes.poll(faults.isIdle(), Duration.ofNanos(log.now() - begin));
     if (kill.isPresent()) {
       begin(kill.get(), faults, log, begin, end);
     }
   }
 
-  /** Begins a fault; one for which nobody is fit, as while all are down, is put off for a while. */
+  /** Injects a fault, or postpones it for a limited time while it has no eligible target. */
   private void begin(Planned fault, FaultRunner faults, RunLog log, long begin, Duration end)
       throws IOException {
     Duration now = Duration.ofNanos(log.now() - begin);
@@ -239,15 +235,15 @@ final class ChaosRun implements AutoCloseable {
           "fault injection had ended");
       return;
     }
-    boolean putOff =
-        !faults.isSomebodyFitFor(fault)
-            && now.compareTo(fault.at().plus(PUT_OFF_LIMIT)) < 0
-            && now.plus(PUT_OFF).compareTo(end) < 0;
-    if (putOff) {
-      due.add(new Due(now.plus(PUT_OFF), () -> begin(fault, faults, log, begin, end)));
+    boolean postpone =
+        !faults.hasEligibleTarget(fault)
+            && now.compareTo(fault.at().plus(POSTPONE_LIMIT)) < 0
+            && now.plus(POSTPONE_STEP).compareTo(end) < 0;
+    if (postpone) {
+      due.add(new Scheduled(now.plus(POSTPONE_STEP), () -> begin(fault, faults, log, begin, end)));
     } else {
       faults.begin(fault);
-      due.add(new Due(now.plus(fault.length()), () -> faults.end(fault)));
+      due.add(new Scheduled(now.plus(fault.length()), () -> faults.end(fault)));
     }
   }
 
@@ -264,51 +260,51 @@ final class ChaosRun implements AutoCloseable {
     return true;
   }
 
-  /** Does what is due and looks after the nodes until a time since {@code begin}. */
+  /** Runs scheduled actions and supervises the nodes until {@code end} after {@code begin}. */
   private void workUntil(RunLog log, long begin, Duration end) throws IOException {
     while (true) {
       Duration now = Duration.ofNanos(log.now() - begin);
       if (now.compareTo(end) >= 0) {
         return;
       }
-      Due next = due.peek();
+      Scheduled next = due.peek();
       if (next != null && next.at().compareTo(now) <= 0) {
         due.remove().action().run();
         continue;
       }
       for (ChaosNode node : cluster.nodes()) {
-        if (node.look()) {
+        if (node.poll()) {
           log.say("%s exited unexpectedly; restarting it", node.id());
-          due.add(new Due(now.plus(RESTART_PAUSE), node::start));
+          due.add(new Scheduled(now.plus(RESTART_PAUSE), node::start));
         }
         if (!settings.autoReplace() || replacements.needsOperator()) {
           node.rejoin().requestIfDue(cluster.members());
         }
       }
       watch.run();
-      if (passes(STEP)) {
+      if (awaitAbort(STEP)) {
         throw new IOException("interrupted");
       }
     }
   }
 
-  /** Lets a moment pass; true when the run is to be broken off. */
-  private boolean passes(Duration moment) {
+  /** Sleeps for the given time; returns true, possibly sooner, if the run is aborted. */
+  private boolean awaitAbort(Duration timeout) {
     try {
-      return stopped.await(moment.toMillis(), TimeUnit.MILLISECONDS);
+      return stopped.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return true;
     }
   }
 
-  /** Gives everything back, closes all nodes in order, and sees them end. */
+  /** Releases all leases, shuts the nodes down gracefully and waits for their exit. */
   private void finish(RunLog log) throws IOException {
     long begin = log.now();
     log.mark(Mark.What.DRAIN);
     for (ChaosNode node : cluster.nodes()) {
       if (node.isReady()) {
-        node.learnClock();
+        node.calibrateClock();
         node.tell("drain");
       }
     }

@@ -7,14 +7,14 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * What a run under faults is to be.
+ * The settings of a chaos run.
  *
  * @param balancer whether clients reach the members only through a TCP balancer
  * @param discovery whether clients may use the addresses that members advertise
  * @param autoReplace whether the leader replaces wiped members
  * @param tls whether the Raft, client and HTTP ports use TLS
- * @param command how to run it again, for the history
- * @param folder where everything of the run goes; the history and the report stay there
+ * @param command the command line that repeats the run, for the history
+ * @param folder the output directory for the history, the report and the logs
  */
 record ChaosSettings(
     long seed,

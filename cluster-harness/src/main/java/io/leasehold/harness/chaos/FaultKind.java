@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The kinds of harm that can be done. */
+/** The kinds of fault that a chaos run can inject. */
 enum FaultKind {
   KILL("a process is killed with SIGKILL and restarted"),
   PAUSE("a process is paused for 1, 12 or (in long runs) 70 s"),

@@ -11,33 +11,32 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What harm is done when, decided from a seed before anything starts; only the victim of some kinds
- * (whoever leads, holds, or runs the singleton's task) is found out at the time. Faults come in
- * flurries, so that they overlap, with calm between, so that promises about time have something to
- * be judged by; and the run ends with calm.
+ * The fault schedule, derived from a seed before the run starts. Only targets that depend on a role
+ * (leader, holder, or the singleton's node) are resolved at injection time. Faults come in bursts,
+ * so that they overlap. A fault-free period follows each burst, so that time bounds can be checked.
  *
- * @param faults in the order of their beginnings
- * @param end from when on no fault is active
+ * @param faults sorted by start time
+ * @param end the time after which no fault is active
  */
 record FaultPlan(List<Planned> faults, Duration end) {
 
   private static final Duration FIRST = Duration.ofSeconds(5);
-  private static final int FLURRY = 6;
+  private static final int BURST_SIZE = 6;
   private static final String AT = "at";
   private static final String TASK = "task";
 
-  /** Every other one of these is done to the node that runs the singleton's task. */
+  /** About half of these faults target the node that runs the singleton's task. */
   private static final Set<FaultKind> AIMED =
       EnumSet.of(FaultKind.KILL, FaultKind.PAUSE, FaultKind.PARTITION, FaultKind.RESTART);
 
   /**
-   * One fault.
+   * One scheduled fault.
    *
-   * @param at when it begins, since the start of the run
-   * @param length how long it lasts
-   * @param victim which node, by its place modulo the number of candidates; kinds that look for
-   *     theirs ignore it
-   * @param parameters what else there is to choose
+   * @param at the start time, relative to the start of the plan
+   * @param length the duration
+   * @param victim the target's index, modulo the number of candidates; a target selected by role
+   *     takes precedence
+   * @param parameters options specific to the kind
    */
   record Planned(
       FaultKind kind, Duration at, Duration length, int victim, Map<String, String> parameters) {
@@ -49,8 +48,8 @@ record FaultPlan(List<Planned> faults, Duration end) {
       return parameters.getOrDefault(name, "");
     }
 
-    /** Whether it is to be done to the node on which the singleton's task runs, if there is one. */
-    boolean isAimedAtTheTask() {
+    /** Whether the fault targets the node that runs the singleton's task, if there is one. */
+    boolean targetsSingleton() {
       return parameter(AT).equals(TASK);
     }
 
@@ -65,22 +64,22 @@ record FaultPlan(List<Planned> faults, Duration end) {
 
   /**
    * The plan for a seed; it contains the {@linkplain FaultKind#isPlanned planned} kinds only.
-   * Client faults fall within the flurries of member faults, so they change neither those nor the
-   * calm between them.
+   * Client faults fall within the bursts of member faults, so they change neither those nor the
+   * fault-free periods between them.
    */
   static FaultPlan of(long seed, Duration duration, Set<FaultKind> kinds, int nodes) {
     List<FaultKind> planned = kinds.stream().filter(FaultKind::isPlanned).sorted().toList();
     List<FaultKind> ofMembers = planned.stream().filter(kind -> !kind.targetsClient()).toList();
     List<FaultKind> ofClients = planned.stream().filter(FaultKind::targetsClient).toList();
-    Choice clients =
-        new Choice(new Random(seed).nextLong(), duration, ofClients, Integer.MAX_VALUE);
+    Generator clients =
+        new Generator(new Random(seed).nextLong(), duration, ofClients, Integer.MAX_VALUE);
     return ofMembers.isEmpty()
         ? clients.plan()
-        : clients.addTo(new Choice(seed, duration, ofMembers, nodes).plan());
+        : clients.addTo(new Generator(seed, duration, ofMembers, nodes).plan());
   }
 
-  /** How long the calm at the end of a run is. */
-  static Duration calmAtTheEnd(Duration duration) {
+  /** Returns the length of the fault-free period at the end of a run. */
+  static Duration finalFaultFreePeriod(Duration duration) {
     return min(Duration.ofSeconds(25), duration.dividedBy(3));
   }
 
@@ -88,7 +87,7 @@ record FaultPlan(List<Planned> faults, Duration end) {
     return one.compareTo(other) < 0 ? one : other;
   }
 
-  private static final class Choice {
+  private static final class Generator {
     private final Random random;
     private final Random aim;
     private final Duration duration;
@@ -96,7 +95,7 @@ record FaultPlan(List<Planned> faults, Duration end) {
     private final int nodes;
     private final List<FaultKind> deck = new ArrayList<>();
 
-    Choice(long seed, Duration duration, List<FaultKind> kinds, int nodes) {
+    Generator(long seed, Duration duration, List<FaultKind> kinds, int nodes) {
       this.random = new Random(seed);
       this.aim = new Random(~seed);
       this.duration = duration;
@@ -105,13 +104,13 @@ record FaultPlan(List<Planned> faults, Duration end) {
     }
 
     FaultPlan plan() {
-      Duration end = duration.minus(calmAtTheEnd(duration));
+      Duration end = duration.minus(finalFaultFreePeriod(duration));
       List<Planned> faults = new ArrayList<>();
       Duration at = FIRST;
       while (!kinds.isEmpty() && at.compareTo(end) < 0) {
         Planned fault = fault(at, end.minus(at));
         faults.add(fault);
-        boolean calmNext = faults.size() % FLURRY == 0;
+        boolean calmNext = faults.size() % BURST_SIZE == 0;
         at =
             calmNext
                 ? latestEnd(faults).plusMillis(7_000 + random.nextInt(3_000))
@@ -120,14 +119,14 @@ record FaultPlan(List<Planned> faults, Duration end) {
       return new FaultPlan(faults, end);
     }
 
-    /** Adds one fault of each kind to every flurry of a plan. */
+    /** Adds one fault of each kind to every burst of a plan. */
     FaultPlan addTo(FaultPlan plan) {
       List<Planned> faults = new ArrayList<>(plan.faults());
       int count = faults.size();
-      for (int first = 0; first < count; first += FLURRY) {
-        List<Planned> flurry = plan.faults().subList(first, Math.min(first + FLURRY, count));
-        Duration from = flurry.get(0).at();
-        Duration until = latestEnd(flurry);
+      for (int first = 0; first < count; first += BURST_SIZE) {
+        List<Planned> burst = plan.faults().subList(first, Math.min(first + BURST_SIZE, count));
+        Duration from = burst.get(0).at();
+        Duration until = latestEnd(burst);
         for (int i = 0; i < kinds.size(); i++) {
           Duration at = from.plus(until.minus(from).multipliedBy(i).dividedBy(kinds.size() + 1));
           faults.add(fault(at, until.minus(at)));
@@ -141,7 +140,7 @@ record FaultPlan(List<Planned> faults, Duration end) {
       return faults.stream().map(Planned::until).max(Duration::compareTo).orElse(FIRST);
     }
 
-    /** Each kind comes once before any comes again, so that a short run meets many. */
+    /** Draws kinds without replacement, so that a short run covers many. */
     private FaultKind next() {
       if (deck.isEmpty()) {
         deck.addAll(kinds);

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Does the harm that a plan asks for, and undoes it. A fault that is not possible here, or not at
- * this moment, is written down as not injected. Confined to the run's thread.
+ * Injects and reverts planned faults. A fault that is impossible on this host or at this moment is
+ * recorded as not injected. Confined to the run's thread.
  */
 final class FaultRunner {
 
@@ -32,19 +32,18 @@ final class FaultRunner {
   FaultRunner(
       List<ChaosNode> nodes, List<ChaosNode> clients, Network network, Shims shims, RunLog log) {
     this.nodes = List.copyOf(nodes);
-    this.eligible = new FaultTargets(nodes, clients, this::isHarmed);
+    this.eligible = new FaultTargets(nodes, clients, this::hasActiveFault);
     this.network = network;
     this.shims = shims;
     this.log = log;
   }
 
-  /** A number for a fault, here or elsewhere in the run. */
+  /** Returns a fault ID that is unique within the run. */
   int nextId() {
     return ++lastId;
   }
 
-  /** Whether there is a node that it can be done to just now. */
-  boolean isSomebodyFitFor(Planned fault) {
+  boolean hasEligibleTarget(Planned fault) {
     return eligible.existFor(fault);
   }
 
@@ -64,12 +63,12 @@ final class FaultRunner {
       }
       if (isProcessFault(fault.kind())) {
         log.begins(id, fault.kind(), targets, fault.parameters(), disturbs, means(fault.kind()));
-        Undo undo = harmProcesses(fault, victims);
+        Undo undo = injectProcessFault(fault, victims);
         active.put(fault, new Active(id, targets, undo));
       } else {
-        // Known to be done only once it is; but whatever it delays comes after its beginning.
+        // Record the fault once it is injected, with a timestamp that precedes its effects.
         long before = log.now();
-        Undo undo = harmSurroundings(fault, victims.get(0));
+        Undo undo = injectEnvironmentFault(fault, victims.get(0));
         log.beginsAt(
             before, id, fault.kind(), targets, fault.parameters(), disturbs, means(fault.kind()));
         active.put(fault, new Active(id, targets, undo));
@@ -113,7 +112,7 @@ final class FaultRunner {
     return Optional.of(holder);
   }
 
-  /** Undoes whatever is still being done. */
+  /** Reverts all active faults. */
   void endAll() throws IOException {
     for (Planned fault : new ArrayList<>(active.keySet())) {
       end(fault);
@@ -125,8 +124,8 @@ final class FaultRunner {
     return active.isEmpty();
   }
 
-  private boolean isHarmed(ChaosNode node) {
-    return active.values().stream().anyMatch(harm -> harm.targets().contains(node.id()));
+  private boolean hasActiveFault(ChaosNode node) {
+    return active.values().stream().anyMatch(fault -> fault.targets().contains(node.id()));
   }
 
   private static boolean isProcessFault(FaultKind kind) {
@@ -151,9 +150,9 @@ final class FaultRunner {
   }
 
   /**
-   * Whether a fault excuses delays and losses for as long as it lasts. A wall clock that jumps
-   * excuses nothing; the end and the start of single processes are excused by themselves, not the
-   * time between, in which the others have to go on.
+   * Whether the checker tolerates delays and losses for the fault's whole duration. A wall-clock
+   * jump excuses nothing. When a single process restarts, only its exit and startup are excused;
+   * the others must keep working while it is down.
    */
   private static boolean disturbs(Planned fault) {
     return switch (fault.kind()) {
@@ -165,7 +164,7 @@ final class FaultRunner {
     };
   }
 
-  private Undo harmProcesses(Planned fault, List<ChaosNode> victims) throws IOException {
+  private Undo injectProcessFault(Planned fault, List<ChaosNode> victims) throws IOException {
     ChaosNode victim = victims.get(0);
     switch (fault.kind()) {
       case PAUSE, CLIENT_PAUSE -> {
@@ -192,7 +191,7 @@ final class FaultRunner {
     };
   }
 
-  /** All lose it in one instant: nobody writes any more before the first copy is made. */
+  /** Freezes all targets before copying any disk, so that they lose power simultaneously. */
   private static void losePower(List<ChaosNode> victims) throws IOException {
     for (ChaosNode node : victims) {
       node.freeze();
@@ -201,12 +200,12 @@ final class FaultRunner {
       node.disk().copy();
     }
     for (ChaosNode node : victims) {
-      node.vanish();
-      node.disk().goOnWithCopy();
+      node.killAndWait();
+      node.disk().mountCopy();
     }
   }
 
-  private Undo harmSurroundings(Planned fault, ChaosNode victim)
+  private Undo injectEnvironmentFault(Planned fault, ChaosNode victim)
       throws IOException, FaultNotPossibleException {
     return switch (fault.kind()) {
       case PARTITION, HOLDER, LEADER, CLIENT_PARTITION ->
@@ -227,11 +226,11 @@ final class FaultRunner {
         yield () -> shift(victim, "0");
       }
       case FSYNC -> {
-        shims.disturbSync(victim.control(), fault.parameter("mode"));
+        shims.setFsyncFault(victim.control(), fault.parameter("mode"));
         yield () -> {
           sync(victim, "");
           if (fault.parameter("mode").equals("eio")) {
-            startAgain(victim);
+            restart(victim);
           }
         };
       }
@@ -239,18 +238,18 @@ final class FaultRunner {
         Undo emptied = victim.disk().fill();
         yield () -> {
           emptied.undo();
-          startAgain(victim);
+          restart(victim);
         };
       }
       default -> throw new IllegalStateException(fault.kind() + " is done to processes");
     };
   }
 
-  /** Done at once or not at all: nothing is left to be undone. */
-  private static Undo transfer(ChaosNode heir) throws FaultNotPossibleException {
+  /** Transfers leadership to the node. There is nothing to revert. */
+  private static Undo transfer(ChaosNode target) throws FaultNotPossibleException {
     String outcome;
     try {
-      outcome = heir.ask("transfer", TRANSFER_LIMIT);
+      outcome = target.ask("transfer", TRANSFER_LIMIT);
     } catch (IOException e) {
       outcome = String.valueOf(e.getMessage());
     }
@@ -260,8 +259,8 @@ final class FaultRunner {
     return () -> {};
   }
 
-  /** A node whose disk has failed it leaves its group, and says that it is to be started again. */
-  private static void startAgain(ChaosNode victim) throws IOException {
+  /** Restarts the node, because a member stops participating after a disk failure. */
+  private static void restart(ChaosNode victim) throws IOException {
     if (victim.isReady()) {
       victim.kill();
       victim.start();
@@ -278,7 +277,7 @@ final class FaultRunner {
 
   private void sync(ChaosNode victim, String mode) throws IOException {
     try {
-      shims.disturbSync(victim.control(), mode);
+      shims.setFsyncFault(victim.control(), mode);
     } catch (FaultNotPossibleException e) {
       throw new IOException(e);
     }

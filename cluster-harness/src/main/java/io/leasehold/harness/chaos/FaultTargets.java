@@ -10,20 +10,21 @@ final class FaultTargets {
 
   private final List<ChaosNode> members;
   private final List<ChaosNode> clients;
-  private final Predicate<ChaosNode> harmed;
+  private final Predicate<ChaosNode> hasActiveFault;
 
   /**
    * @param harmed whether a process is the target of an active fault
    */
-  FaultTargets(List<ChaosNode> members, List<ChaosNode> clients, Predicate<ChaosNode> harmed) {
+  FaultTargets(
+      List<ChaosNode> members, List<ChaosNode> clients, Predicate<ChaosNode> hasActiveFault) {
     this.members = List.copyOf(members);
     this.clients = List.copyOf(clients);
-    this.harmed = harmed;
+    this.hasActiveFault = hasActiveFault;
   }
 
   /** Whether the fault has an eligible target now. */
   boolean existFor(Planned fault) {
-    boolean lacksTask = fault.isAimedAtTheTask() && singleton(members).isEmpty();
+    boolean lacksTask = fault.targetsSingleton() && singleton(members).isEmpty();
     return !lacksTask && !of(fault).isEmpty();
   }
 
@@ -37,21 +38,22 @@ final class FaultTargets {
               ? members.stream().filter(ChaosNode::isAlive).toList()
               : chosenOr(chosen, ChaosNode::isAlive);
       case KILL, CLIENT_KILL -> chosenOr(chosen, ChaosNode::isAlive);
-      // What two members have forgotten together may have been acknowledged by them alone.
+      // Wiping two members at once could lose entries that only those two had acknowledged.
       case WIPE ->
           members.stream().anyMatch(member -> member.rejoin().isPending())
               ? List.of()
               : chosenOr(chosen, ChaosNode::isReady);
-      // It takes somebody to hand over, and one that something else is done to cannot take over.
+      // A transfer needs a leader, and a target without an active fault.
       case TRANSFER ->
           members.stream().noneMatch(ChaosNode::leads)
               ? List.of()
-              : chosenOr(chosen, node -> node.isReady() && !node.leads() && !harmed.test(node));
+              : chosenOr(
+                  chosen, node -> node.isReady() && !node.leads() && !hasActiveFault.test(node));
       case PAUSE, RESTART, HEAP, CLIENT_PAUSE, CLIENT_PARTITION, CLIENT_LINK ->
           chosenOr(chosen, ChaosNode::isReady);
-      // Where nobody leads just now, the next to lead may be the one that was chosen.
+      // Without a leader, use the planned node, which may become the next one.
       case LEADER -> List.of(members.stream().filter(ChaosNode::leads).findFirst().orElse(chosen));
-      // All nodes hold leases nearly all the time; one that does not lead shows more.
+      // All nodes hold leases nearly all the time; a follower is the more revealing target.
       case HOLDER, LARGE_SESSION -> chosenOr(chosen, node -> node.isReady() && !node.leads());
       case PARTITION, SLOW, DELAY, LOSSY, WALL, DRIFT, FSYNC, DISK -> List.of(chosen);
     };
@@ -71,15 +73,17 @@ final class FaultTargets {
     boolean ofClient = fault.kind().targetsClient();
     List<ChaosNode> candidates = ofClient ? clients : members;
     ChaosNode named = candidates.get(fault.victim() % candidates.size());
-    return ofClient || fault.isAimedAtTheTask() ? singleton(candidates).orElse(named) : named;
+    return ofClient || fault.targetsSingleton() ? singleton(candidates).orElse(named) : named;
   }
 
   private static Optional<ChaosNode> singleton(List<ChaosNode> candidates) {
     return candidates.stream().filter(node -> node.status().contains("task")).findFirst();
   }
 
-  private List<ChaosNode> chosenOr(ChaosNode chosen, Predicate<ChaosNode> fit) {
+  private List<ChaosNode> chosenOr(ChaosNode chosen, Predicate<ChaosNode> eligible) {
     List<ChaosNode> candidates = clients.contains(chosen) ? clients : members;
-    return fit.test(chosen) ? List.of(chosen) : candidates.stream().filter(fit).limit(1).toList();
+    return eligible.test(chosen)
+        ? List.of(chosen)
+        : candidates.stream().filter(eligible).limit(1).toList();
   }
 }

@@ -24,12 +24,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Makes one history of what each process wrote on its own clock: every stamp becomes one of the
- * harness' clock, counted from the start of the run, and widened by what is not known of the clock.
+ * Merges the histories of all processes. Each timestamp is converted to the harness' clock, made
+ * relative to the start of the run, and widened by the clock's calibration error.
  */
 final class HistoryMerge {
 
-  /** What one process wrote, and its clock. */
+  /** One process' history file and clock. */
   record Part(Path file, NodeClock clock) {}
 
   private final long start;
@@ -40,16 +40,16 @@ final class HistoryMerge {
   }
 
   /**
-   * Writes the whole history, in the order of time.
+   * Writes the merged history in time order.
    *
-   * @param start the reading of the harness' clock that the history counts from
+   * @param start the harness' clock reading that becomes time 0
    */
   static void write(Path file, HistoryHeader header, long start, List<Part> parts)
       throws IOException, UnreadableHistoryException {
     HistoryMerge merge = new HistoryMerge(start);
     for (Part part : parts) {
       if (!Files.exists(part.file())) {
-        continue; // Killed before it had anything to say.
+        continue; // The process was killed before it created the file.
       }
       HistoryReader.readFragment(part.file(), event -> merge.add(part.clock(), event));
     }
@@ -160,10 +160,10 @@ final class HistoryMerge {
   }
 
   private long early(NodeClock clock, long stamp) {
-    return clock.toOurs(stamp) - clock.errorNanos() - start;
+    return clock.toHarnessTime(stamp) - clock.errorNanos() - start;
   }
 
   private long late(NodeClock clock, long stamp) {
-    return clock.toOurs(stamp) + clock.errorNanos() - start;
+    return clock.toHarnessTime(stamp) + clock.errorNanos() - start;
   }
 }

@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All nodes on this machine's loopback, with a relay of ours in each link: what needs no rights. A
- * relay passes on bytes, not packets, so it can be slow, silent or closed but loses nothing.
+ * A loopback network with a TCP relay in each link, which needs no privileges. Relays forward
+ * bytes, so they can delay, stall or reset a connection but cannot drop packets.
  */
 final class LoopbackNetwork implements Network {
 
@@ -32,7 +32,7 @@ final class LoopbackNetwork implements Network {
   private @Nullable Balancer balancer;
   private int disturbances;
 
-  /** From who connects to who is connected to. */
+  /** A directed link from the connecting node to the listening node. */
   private record Link(String from, String to, int port) {
     boolean touches(String node) {
       return from.equals(node) || to.equals(node);
@@ -44,10 +44,10 @@ final class LoopbackNetwork implements Network {
   }
 
   /**
-   * Opens it.
+   * Opens the network.
    *
    * @param balanced whether clients reach the members only through a {@link Balancer}
-   * @param why there is no better one
+   * @param why the reason why network namespaces are not used
    */
   static LoopbackNetwork open(
       List<String> nodes, List<String> clients, boolean balanced, String why) throws IOException {
@@ -173,14 +173,16 @@ final class LoopbackNetwork implements Network {
         (link, relay) -> {
           if (affected.test(link)) {
             relay.impose(
-                key, LinkCondition.parse(reset ? "refuse" : "stall " + way(link, node, direction)));
+                key,
+                LinkCondition.parse(
+                    reset ? "refuse" : "stall " + linkDirection(link, node, direction)));
           }
         });
     return () -> relays.values().forEach(relay -> relay.lift(key));
   }
 
-  /** In which direction a link is silent while a node hears nothing, or is not heard. */
-  private static String way(Link link, String node, String direction) {
+  /** Converts a direction relative to the node (in, out) to one relative to the link. */
+  private static String linkDirection(Link link, String node, String direction) {
     if (direction.equals("both")) {
       return "both";
     }

@@ -11,10 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Each node in a network namespace of its own, all joined by a bridge in one more; partitions are
- * rules of iptables. Where links are to be late, connections are led through a relay at the bridge,
- * for the kernel's own means (netem) is missing on many machines. Needs root, {@code ip} and {@code
- * iptables}.
+ * Puts each node in its own network namespace, connected by a bridge in another. Partitions are
+ * iptables rules. Delays redirect connections through a relay at the bridge, because many hosts
+ * lack netem. Needs root, {@code ip} and {@code iptables}.
  */
 final class NamespaceNetwork implements Network {
 
@@ -36,7 +35,7 @@ final class NamespaceNetwork implements Network {
   private @Nullable Worker relays;
   private int disturbances;
 
-  /** From who connects to who is connected to. */
+  /** A directed link from the connecting node to the listening node. */
   private record Link(String from, String to, int port) {
     boolean touches(String node) {
       return from.equals(node) || to.equals(node);
@@ -50,12 +49,12 @@ final class NamespaceNetwork implements Network {
   }
 
   /**
-   * Builds it.
+   * Creates the namespaces and starts the relays.
    *
-   * @param relay the program that keeps the relays
-   * @param log where that writes what it has to say
-   * @param run tells this run's namespaces from all others on the machine
-   * @throws IOException with the command that this machine or user does not allow
+   * @param run makes the namespaces' names unique on the host
+   * @param relay the command of the relay process
+   * @param log the log file of the relay process
+   * @throws IOException if the host rejects a command; the message names it
    */
   static NamespaceNetwork open(
       long run, List<String> members, List<String> clients, ProgramCommand relay, Path log)
@@ -232,9 +231,9 @@ final class NamespaceNetwork implements Network {
     List<List<String>> rules = new ArrayList<>();
     for (Link link : touched) {
       started.tell("%s impose %s %s".formatted(links.indexOf(link), key, how));
-      rules.add(led(link, "nat", "DNAT", "--to-destination", HUB + ":" + relayPort(link)));
-      // Connections that were there before are not led anywhere: they have to be made anew.
-      rules.add(led(link, "filter", "REJECT", "--reject-with", "tcp-reset"));
+      rules.add(outputRule(link, "nat", "DNAT", "--to-destination", HUB + ":" + relayPort(link)));
+      // DNAT does not affect existing connections, so reset them to force a reconnect.
+      rules.add(outputRule(link, "filter", "REJECT", "--reject-with", "tcp-reset"));
     }
     Undo direct = insert(rules);
     return () -> {
@@ -246,7 +245,7 @@ final class NamespaceNetwork implements Network {
     };
   }
 
-  private List<String> led(Link link, String table, String... target) {
+  private List<String> outputRule(Link link, String table, String... target) {
     List<String> rule =
         new ArrayList<>(
             List.of(

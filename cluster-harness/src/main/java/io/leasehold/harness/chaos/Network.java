@@ -5,13 +5,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** How the nodes of a run reach each other, and how that is disturbed. Confined to one thread. */
+/** The network between the nodes of a run, with fault injection. Confined to one thread. */
 interface Network extends AutoCloseable {
 
-  /** One sentence for the report on what this network is. */
+  /** Describes this network, for the report. */
   String means();
 
-  /** The members as a node is to know them. */
+  /** The members' Raft addresses as the given node reaches them. */
   List<Member> members(String node);
 
   /** The address on which a member serves remote clients. */
@@ -34,16 +34,16 @@ interface Network extends AutoCloseable {
   /** Whether clients can use the advertised addresses without bypassing the faults. */
   boolean allowsDiscovery();
 
-  /** What a node's program has to be started with to be in its place. */
+  /** The command prefix that starts a node's process in this network. */
   List<String> prefix(String node);
 
   /**
-   * Cuts a node off from all others.
+   * Partitions a node from all others.
    *
-   * @param direction {@code both}, {@code in} (it hears nothing) or {@code out} (it is not heard)
-   * @param reset whether connections are refused at once, rather than packets lost
-   * @return undoes it
-   * @throws FaultNotPossibleException when this network cannot do that
+   * @param direction the traffic to block: {@code both}, {@code in} or {@code out}
+   * @param reset whether to reset connections instead of dropping packets
+   * @return an action that heals the partition
+   * @throws FaultNotPossibleException if this network does not support the fault
    */
   Undo cut(String node, String direction, boolean reset)
       throws IOException, FaultNotPossibleException;
@@ -51,24 +51,23 @@ interface Network extends AutoCloseable {
   /** Like {@link #cut}, but partitions a remote client from one member only. */
   Undo cutLink(String client, String member, String direction, boolean reset) throws IOException;
 
-  /** Lets a node's packets through at a rate such as {@code 256kbit} only. */
+  /** Limits a node's bandwidth to a rate such as {@code 256kbit}. */
   Undo slow(String node, String rate) throws IOException, FaultNotPossibleException;
 
   /**
-   * Lets everything from and to a node pass late, or not until it is undone; its connections are
-   * half closed then.
+   * Delays or stalls all traffic of a node. Reverting the fault half-closes its connections.
    *
    * @param how {@code delay MILLIS} or {@code stall both}
    */
   Undo delay(String node, String how) throws IOException, FaultNotPossibleException;
 
-  /** Loses a part of the packets that a node is sent. */
+  /** Drops a node's incoming packets with the given probability. */
   Undo lose(String node, String probability) throws IOException, FaultNotPossibleException;
 
   @Override
   void close();
 
-  /** Undoes a disturbance. */
+  /** Reverts a fault. */
   @FunctionalInterface
   interface Undo {
     void undo() throws IOException;

@@ -1,14 +1,14 @@
 package io.leasehold.harness.chaos;
 
 /**
- * Translates one process' clock into the harness'. A node in a time namespace counts from another
- * moment, and one whose clock was made to drift counts at another rate; both are known. What is not
- * known exactly is when such a clock began: each reading of it between two readings of the harness'
- * narrows that down, and what is left widens every stamp.
+ * Converts a process' timestamps to the harness' clock. The offset of a time namespace and the rate
+ * of a drifting clock are known, but the origin of a drifting clock is not. Each reading taken
+ * between two readings of the harness' clock narrows it down, and the remaining error widens every
+ * timestamp.
  */
 final class NodeClock {
 
-  /** More than a reading's own inaccuracy. */
+  /** An upper bound on the inaccuracy of one clock reading. */
   private static final long SLACK_NANOS = 20_000;
 
   private final double rate;
@@ -17,7 +17,7 @@ final class NodeClock {
   private double least = Double.NEGATIVE_INFINITY;
   private double most = Double.POSITIVE_INFINITY;
 
-  /** Where the clock is known exactly: it runs like ours, ahead by so many nanoseconds. */
+  /** Returns an exact clock with the harness' rate and the given offset. */
   static NodeClock ahead(long nanos) {
     NodeClock clock = new NodeClock(1, nanos, 0);
     clock.least = 0;
@@ -26,10 +26,10 @@ final class NodeClock {
   }
 
   /**
-   * A clock of a known rate.
+   * Creates an uncalibrated clock with a known rate.
    *
-   * @param nodeOrigin a reading of it, to count from
-   * @param origin a reading of ours at about the same time
+   * @param nodeOrigin a reference reading of the node's clock
+   * @param origin a reading of the harness' clock at about the same time
    */
   NodeClock(double rate, long nodeOrigin, long origin) {
     this.rate = rate;
@@ -37,26 +37,26 @@ final class NodeClock {
     this.origin = origin;
   }
 
-  /** The node read {@code node} on its clock, between {@code before} and {@code after} on ours. */
+  /** Adds a reading of the node's clock, taken between two readings of the harness' clock. */
   void observe(long before, long node, long after) {
     double elapsed = (node - nodeOrigin) / rate;
     least = Math.max(least, before - origin - elapsed);
     most = Math.min(most, after - origin - elapsed);
   }
 
-  /** Whether all readings fit one clock of the rate. */
+  /** Whether all readings are consistent with the expected rate. */
   boolean isConsistent() {
     return least <= most + 2 * SLACK_NANOS;
   }
 
-  /** How far a translated stamp may be off, either way. */
+  /** The maximum error of a converted timestamp, in either direction. */
   long errorNanos() {
     boolean exact = rate == 1 && least == 0 && most == 0;
     return exact ? 0 : (long) Math.ceil(Math.abs(most - least) / 2) + SLACK_NANOS;
   }
 
-  /** Our reading at the moment of a reading of the node's. */
-  long toOurs(long node) {
+  /** Converts a node's timestamp to the harness' clock. */
+  long toHarnessTime(long node) {
     return origin + Math.round((node - nodeOrigin) / rate + (least + most) / 2);
   }
 }

@@ -7,12 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Where a node keeps its state: a small file system of its own, so that it can be filled without
- * harm to anybody else, and cut off from its power; a plain folder where that cannot be mounted.
+ * A node's storage: a small dedicated file system, so that disk-full and power-loss faults affect
+ * no other node. Falls back to a plain directory if mounting fails.
  *
- * <p>Power is lost by going on with a copy of what has reached the image below the file system. All
- * else was in memory only: the journal is told to commit when asked to, by sync, and hardly ever by
- * itself. Confined to the run's thread.
+ * <p>Power loss is simulated by remounting a copy of the disk image, which lacks writes that were
+ * only cached. The journal's commit interval is so long that it rarely commits without an fsync.
+ * Confined to the run's thread.
  */
 final class NodeDisk implements AutoCloseable {
 
@@ -21,27 +21,26 @@ final class NodeDisk implements AutoCloseable {
   private final Path folder;
   private final Path images;
   private final boolean mounted;
-  private final String whyNot;
+  private final String unavailableReason;
   private int image;
   private boolean filled;
 
-  private NodeDisk(Path folder, Path images, boolean mounted, String whyNot) {
+  private NodeDisk(Path folder, Path images, boolean mounted, String unavailableReason) {
     this.folder = folder;
     this.images = images;
     this.mounted = mounted;
-    this.whyNot = whyNot;
+    this.unavailableReason = unavailableReason;
   }
 
-  /** A plain folder. */
   static NodeDisk folder(Path folder) throws IOException {
     Files.createDirectories(folder);
     return new NodeDisk(folder, folder, false, "plain data directories");
   }
 
   /**
-   * A file system of its own if that is possible.
+   * Mounts a dedicated file system, or falls back to a plain directory.
    *
-   * @param images where its image is kept
+   * @param images the directory for the disk image
    */
   static NodeDisk mount(Path folder, Path images) throws IOException {
     Files.createDirectories(folder);
@@ -69,12 +68,12 @@ final class NodeDisk implements AutoCloseable {
     return folder.resolve("state");
   }
 
-  /** One sentence for the report on what this disk is. */
+  /** Describes this disk, for the report. */
   String means() {
-    return mounted ? "a small ext4 file system per node" : whyNot;
+    return mounted ? "a small ext4 file system per node" : unavailableReason;
   }
 
-  /** Leaves no room; undone by making room again. */
+  /** Fills the disk and returns an action that frees the space. */
   Undo fill() throws IOException, FaultNotPossibleException {
     requireMounted();
     filled = true;
@@ -96,25 +95,25 @@ final class NodeDisk implements AutoCloseable {
         out.write(zeros);
       }
     } catch (IOException e) {
-      // Full, as it should be.
+      // Expected: the disk is full.
     }
   }
 
   void requireMounted() throws FaultNotPossibleException {
     if (!mounted) {
-      throw new FaultNotPossibleException(whyNot);
+      throw new FaultNotPossibleException(unavailableReason);
     }
   }
 
-  /** Copies what has reached the disk, while nobody writes. */
+  /** Copies the disk image. The node must be frozen. */
   void copy() throws IOException {
     Path from = image();
     image++;
     Shell.run("cp", "--sparse=always", from.toString(), image().toString());
   }
 
-  /** Goes on with the copy: what was in memory only is lost. */
-  void goOnWithCopy() throws IOException {
+  /** Mounts the copy in place of the original, which discards unsynced writes. */
+  void mountCopy() throws IOException {
     Shell.run("umount", "-l", folder.toString());
     Files.delete(images.resolve(folder.getFileName() + "-" + (image - 1) + ".img"));
     mountImage();

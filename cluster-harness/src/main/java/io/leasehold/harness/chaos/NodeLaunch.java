@@ -14,35 +14,35 @@ import org.jspecify.annotations.Nullable;
  * @param rate the speed of its clock
  * @param disk null for a remote client
  */
-record NodeLaunch(String id, int place, double rate, @Nullable NodeDisk disk, Surroundings around) {
+record NodeLaunch(String id, int place, double rate, @Nullable NodeDisk disk, Surroundings env) {
 
   /** The directory whose files control the preloaded library. */
   Path control() {
-    return around.work().resolve(id + "-control");
+    return env.work().resolve(id + "-control");
   }
 
   /** The command for one start, which records its history in {@code part}. */
   List<String> command(int run, Path part) {
-    List<String> command = new ArrayList<>(around.network().prefix(id));
-    command.addAll(around.time().prefix(place, run));
-    Map<String, String> environment = around.shims().environment(control(), rate);
+    List<String> command = new ArrayList<>(env.network().prefix(id));
+    command.addAll(env.time().prefix(place, run));
+    Map<String, String> environment = env.shims().environment(control(), rate);
     if (!environment.isEmpty()) {
       command.add("env");
       environment.forEach((name, value) -> command.add(name + "=" + value));
     }
-    command.addAll(around.program().words());
+    command.addAll(env.program().words());
     command.addAll(
         List.of(
             "--id", id,
             "--run", String.valueOf(run),
             "--position", String.valueOf(place + 1),
             "--history", part.toString(),
-            "--guarded", around.guarded().toString(),
-            "--leases", String.valueOf(around.settings().leases()),
-            "--ttl-millis", String.valueOf(around.settings().ttl().toMillis()),
-            "--seed", String.valueOf(around.settings().seed() * 1_000 + place * 100L + run)));
-    if (around.settings().tls()) {
-      command.add("--certificates=" + around.work());
+            "--guarded", env.guarded().toString(),
+            "--leases", String.valueOf(env.settings().leases()),
+            "--ttl-millis", String.valueOf(env.settings().ttl().toMillis()),
+            "--seed", String.valueOf(env.settings().seed() * 1_000 + place * 100L + run)));
+    if (env.settings().tls()) {
+      command.add("--certificates=" + env.work());
     }
     command.addAll(disk == null ? clientOptions() : memberOptions(disk.state()));
     return command;
@@ -50,23 +50,23 @@ record NodeLaunch(String id, int place, double rate, @Nullable NodeDisk disk, Su
 
   private List<String> clientOptions() {
     return List.of(
-        "--members=" + Member.textOf(around.network().seeds(id)),
-        "--http-backends=" + Member.textOf(around.network().httpBackends(id)),
-        "--discovery=" + (around.settings().discovery() && around.network().allowsDiscovery()));
+        "--members=" + Member.textOf(env.network().seeds(id)),
+        "--http-backends=" + Member.textOf(env.network().httpBackends(id)),
+        "--discovery=" + (env.settings().discovery() && env.network().allowsDiscovery()));
   }
 
   private List<String> memberOptions(Path directory) {
     List<String> options = new ArrayList<>();
-    options.add("--members=" + Member.textOf(around.network().members(id)));
+    options.add("--members=" + Member.textOf(env.network().members(id)));
     options.add("--dir=" + directory);
-    options.add("--snapshot-log-bytes=" + around.settings().snapshotLogBytes());
-    if (around.settings().autoReplace()) {
+    options.add("--snapshot-log-bytes=" + env.settings().snapshotLogBytes());
+    if (env.settings().autoReplace()) {
       options.add("--auto-replace-millis=" + ReplacementTally.DELAY.toMillis());
     }
-    if (around.settings().clients() > 0) {
-      options.add("--client-port=" + around.network().clientPort(id).port());
-      options.add("--http=" + around.network().httpPort(id).address());
-      around.network().advertisedAddress(id).ifPresent(at -> options.add("--advertised=" + at));
+    if (env.settings().clients() > 0) {
+      options.add("--client-port=" + env.network().clientPort(id).port());
+      options.add("--http=" + env.network().httpPort(id).address());
+      env.network().advertisedAddress(id).ifPresent(at -> options.add("--advertised=" + at));
     }
     return options;
   }

@@ -26,12 +26,12 @@ final class NodeRecording {
     this.worker = worker;
     this.file = file;
     this.startedAt = startedAt;
-    this.clock = NodeClock.ahead(node.around().time().aheadNanos(node.place(), run));
+    this.clock = NodeClock.ahead(node.env().time().aheadNanos(node.place(), run));
   }
 
   /** Compares the process' clock with the harness'. Each call narrows the error. */
   void calibrate() throws IOException {
-    RunLog log = node.around().log();
+    RunLog log = node.env().log();
     for (int i = 0; i < READINGS; i++) {
       long before = log.now();
       long theirs;
@@ -49,7 +49,7 @@ final class NodeRecording {
 
   private void observe(long before, long theirs, long after) throws IOException {
     if (node.rate() == 1) {
-      long ours = clock.toOurs(theirs);
+      long ours = clock.toHarnessTime(theirs);
       if (ours < before || ours > after) {
         throw new IOException(
             "the clock of %s differs from its expected value by %s ns"

@@ -6,9 +6,9 @@ import io.leasehold.harness.process.Program;
 import java.util.List;
 
 /**
- * How a process of a run is started.
+ * The command that starts a child process.
  *
- * @param words the command up to, not including, its arguments
+ * @param words the command line without the program's arguments
  */
 record ProgramCommand(List<String> words) {
 
@@ -16,12 +16,12 @@ record ProgramCommand(List<String> words) {
     words = List.copyOf(words);
   }
 
-  /** One node of a run. */
+  /** The command of a member or remote client. */
   static ProgramCommand node() {
     return ofThisProcess(WorkloadMain.class, 256);
   }
 
-  /** What delays the links of a run. */
+  /** The command of the relay process, which delays network links. */
   static ProgramCommand relay() {
     return ofThisProcess(RelayMain.class, 64);
   }

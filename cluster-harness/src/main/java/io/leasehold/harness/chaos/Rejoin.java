@@ -12,13 +12,13 @@ final class Rejoin {
   private static final Duration RESPONSE_LIMIT = Duration.ofSeconds(2);
 
   private final ChaosNode node;
-  private final Surroundings around;
+  private final Surroundings env;
   private boolean pending;
   private long requestedAt;
 
-  Rejoin(ChaosNode node, Surroundings around) {
+  Rejoin(ChaosNode node, Surroundings env) {
     this.node = node;
-    this.around = around;
+    this.env = env;
   }
 
   /** Deletes the data directory of the stopped member. */
@@ -35,7 +35,7 @@ final class Rejoin {
   boolean pollMembership() {
     if (pending && node.status().contains("member") && isAdditionCommitted()) {
       pending = false;
-      around.log().say("%s is a member again", node.id());
+      env.log().say("%s is a member again", node.id());
     }
     return !pending;
   }
@@ -51,7 +51,7 @@ final class Rejoin {
 
   /** Asks a ready member to add the wiped one, unless a request was sent recently. */
   void requestIfDue(List<ChaosNode> members) throws IOException {
-    long now = around.log().now();
+    long now = env.log().now();
     if (!pending || !node.isRunning() || now - requestedAt < RETRY_PAUSE.toNanos()) {
       return;
     }
@@ -59,7 +59,7 @@ final class Rejoin {
     for (ChaosNode other : members) {
       if (other.isReady()) {
         Member added =
-            around.network().members(other.id()).stream()
+            env.network().members(other.id()).stream()
                 .filter(member -> member.id().equals(node.id()))
                 .findFirst()
                 .orElseThrow();

@@ -41,7 +41,7 @@ final class ReplacementWatch {
    * @param at the time since the start of the fault plan
    * @return a kill to inject immediately, if a leader has just started a replacement
    */
-  Optional<Planned> look(boolean faultless, Duration at) throws IOException {
+  Optional<Planned> poll(boolean faultless, Duration at) throws IOException {
     ChaosNode outside = wiped;
     if (outside == null) {
       followNextWipe();

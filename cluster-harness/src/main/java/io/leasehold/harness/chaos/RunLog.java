@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Writes down what the harness itself does, on its clock, and tells whoever looks on. */
+/** Records the harness' own actions in the history and prints progress messages. */
 final class RunLog implements AutoCloseable {
 
   private final HistoryWriter writer;
@@ -27,7 +27,7 @@ final class RunLog implements AutoCloseable {
     this.out = out;
   }
 
-  /** The instant that the history counts from. */
+  /** The clock reading that is time 0 in the history. */
   long start() {
     return start;
   }
@@ -71,7 +71,7 @@ final class RunLog implements AutoCloseable {
     say("%s %s ended", kind.word(), String.join(",", targets));
   }
 
-  /** A fault that could not be done is written down like one that was. */
+  /** Records a fault that could not be injected, with the reason. */
   void notInjected(
       int id, FaultKind kind, List<String> targets, Map<String, String> parameters, String why) {
     writer.append(new Fault(now(), id, true, kind.word(), targets, parameters, false, false, why));

@@ -5,14 +5,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs small programs of the system. */
+/** Runs short system commands. */
 final class Shell {
 
   private static final long LIMIT_SECONDS = 20;
 
   private Shell() {}
 
-  /** Runs a program to its end; fails with what it said when it does not succeed. */
+  /** Runs a command to completion. On failure, throws with the first line of its output. */
   static void run(String... command) throws IOException {
     run(List.of(command));
   }
@@ -20,7 +20,7 @@ final class Shell {
   static void run(List<String> command) throws IOException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     process.getOutputStream().close();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     try {
       if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly();
@@ -32,12 +32,12 @@ final class Shell {
       throw new IOException(String.join(" ", command) + ": interrupted", e);
     }
     if (process.exitValue() != 0) {
-      String firstLine = said.strip().lines().findFirst().orElse("exit " + process.exitValue());
+      String firstLine = output.strip().lines().findFirst().orElse("exit " + process.exitValue());
       throw new IOException(String.join(" ", command) + ": " + firstLine);
     }
   }
 
-  /** Runs a program of which it does not matter whether it succeeds, as when cleaning up. */
+  /** Runs a command and ignores its failure, for cleanup. */
   static void attempt(String... command) {
     try {
       run(List.of(command));

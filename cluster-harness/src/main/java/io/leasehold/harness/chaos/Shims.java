@@ -12,10 +12,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Libraries loaded before all others into a node's process, which stand between it and the system:
- * they let the wall clock jump and sync fail or stall, as told by small files, and the clock run at
- * another rate. Need a C compiler, and libfaketime for the rate; where one is missing, what it
- * would do is not possible.
+ * Libraries that are preloaded into a node's process with LD_PRELOAD. One shifts the wall clock and
+ * fails or delays fsync, as control files specify; it needs a C compiler. The other, libfaketime,
+ * changes the clock rate. If a library is unavailable, its faults are not injected.
  */
 final class Shims {
 
@@ -26,14 +25,14 @@ final class Shims {
           Path.of("/usr/lib64/faketime/libfaketimeMT.so.1"));
 
   private final Optional<Path> sharedObject;
-  private final String whyNot;
+  private final String unavailableReason;
 
-  private Shims(Optional<Path> sharedObject, String whyNot) {
+  private Shims(Optional<Path> sharedObject, String unavailableReason) {
     this.sharedObject = sharedObject;
-    this.whyNot = whyNot;
+    this.unavailableReason = unavailableReason;
   }
 
-  /** Compiles what can be compiled. */
+  /** Compiles shim.c. If that fails, the result is not {@linkplain #isAvailable available}. */
   static Shims compile(Path folder) {
     try (InputStream source = Shims.class.getResourceAsStream("shim.c")) {
       if (source == null) {
@@ -54,8 +53,8 @@ final class Shims {
     return FAKETIME.stream().filter(Files::isReadable).findFirst();
   }
 
-  /** Whether the wall clock and the disk can be disturbed. */
-  boolean isThere() {
+  /** Whether wall-clock and fsync faults can be injected. */
+  boolean isAvailable() {
     return sharedObject.isPresent();
   }
 
@@ -80,19 +79,20 @@ final class Shims {
     return environment;
   }
 
-  /** Shifts a node's wall clock by so many seconds from now on. */
+  /** Sets the offset of a node's wall clock, in seconds. */
   void shiftWall(Path control, String seconds) throws IOException, FaultNotPossibleException {
-    tell(control.resolve("wall"), seconds);
+    writeControlFile(control.resolve("wall"), seconds);
   }
 
-  /** Makes a node's sync {@code eio} or {@code delay MILLIS}; empty for as it was. */
-  void disturbSync(Path control, String mode) throws IOException, FaultNotPossibleException {
-    tell(control.resolve("sync"), mode);
+  /** Sets a node's fsync fault: {@code eio}, {@code delay MILLIS}, or empty for none. */
+  void setFsyncFault(Path control, String mode) throws IOException, FaultNotPossibleException {
+    writeControlFile(control.resolve("sync"), mode);
   }
 
-  private void tell(Path file, String text) throws IOException, FaultNotPossibleException {
+  private void writeControlFile(Path file, String text)
+      throws IOException, FaultNotPossibleException {
     if (sharedObject.isEmpty()) {
-      throw new FaultNotPossibleException(whyNot);
+      throw new FaultNotPossibleException(unavailableReason);
     }
     Path next = file.resolveSibling(file.getFileName() + ".next");
     Files.writeString(next, text + "\n");

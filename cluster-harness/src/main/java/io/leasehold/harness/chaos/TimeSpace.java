@@ -5,31 +5,33 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Gives every start of every node a monotonic clock of its own origin, by time namespaces, so that
- * any comparison of two nodes' clocks shows. Where that is not possible all share one. Immutable.
+ * Uses time namespaces to give every node process a different monotonic clock origin, which exposes
+ * code that compares the clocks of two nodes. Without time namespaces, all nodes share one clock.
+ * Immutable.
  */
 final class TimeSpace {
 
   private static final long NANOS = 1_000_000_000L;
 
-  /** For root, and for others, who need a user namespace first. */
-  private static final List<List<String>> WAYS =
+  /** The commands to try: one for root, and one for other users, who need a user namespace. */
+  private static final List<List<String>> LAUNCHERS =
       List.of(List.of("unshare", "-T"), List.of("unshare", "--user", "--map-root-user", "-T"));
 
-  private final List<String> way;
+  private final List<String> launcher;
   private final String means;
 
-  private TimeSpace(List<String> way, String means) {
-    this.way = List.copyOf(way);
+  private TimeSpace(List<String> launcher, String means) {
+    this.launcher = List.copyOf(launcher);
     this.means = means;
   }
 
   static TimeSpace probe() {
     String why = "";
-    for (List<String> way : WAYS) {
+    for (List<String> launcher : LAUNCHERS) {
       try {
-        Shell.run(command(way, "1000", "--fork", "true"));
-        return new TimeSpace(way, "time namespaces: a different clock origin on every node start");
+        Shell.run(command(launcher, "1000", "--fork", "true"));
+        return new TimeSpace(
+            launcher, "time namespaces: a different clock origin on every node start");
       } catch (IOException e) {
         why = String.valueOf(e.getMessage());
       }
@@ -37,8 +39,8 @@ final class TimeSpace {
     return new TimeSpace(List.of(), "all nodes share one clock: " + why);
   }
 
-  private static List<String> command(List<String> way, String ahead, String... more) {
-    List<String> command = new ArrayList<>(way);
+  private static List<String> command(List<String> launcher, String ahead, String... more) {
+    List<String> command = new ArrayList<>(launcher);
     command.addAll(List.of("--monotonic", ahead, "--boottime", ahead));
     command.addAll(List.of(more));
     return command;
@@ -48,15 +50,15 @@ final class TimeSpace {
     return means;
   }
 
-  /** How far a start's clock is ahead of ours. */
+  /** The offset of a process' clock from the harness' clock. */
   long aheadNanos(int place, int run) {
-    return way.isEmpty() ? 0 : aheadSeconds(place, run) * NANOS;
+    return launcher.isEmpty() ? 0 : aheadSeconds(place, run) * NANOS;
   }
 
-  /** What a node's program has to be started with to have such a clock. */
+  /** The command prefix that starts a process in its time namespace. */
   List<String> prefix(int place, int run) {
     String ahead = String.valueOf(aheadSeconds(place, run));
-    return way.isEmpty() ? List.of() : command(way, ahead, "--fork", "--kill-child");
+    return launcher.isEmpty() ? List.of() : command(launcher, ahead, "--fork", "--kill-child");
   }
 
   private static long aheadSeconds(int place, int run) {

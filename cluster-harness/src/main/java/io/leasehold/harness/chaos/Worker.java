@@ -16,17 +16,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
-/**
- * One start of a node's process, seen from outside: asks it, signals it, and hears of its end. Safe
- * for many threads.
- */
+/** A child process: sends it commands and signals, and observes its exit. Thread-safe. */
 final class Worker {
 
   private static final Duration EXIT_LIMIT = Duration.ofSeconds(2);
 
   private final Process process;
-  private final Writer questions;
-  private final Map<String, CompletableFuture<String>> answers = new ConcurrentHashMap<>();
+  private final Writer requests;
+  private final Map<String, CompletableFuture<String>> responses = new ConcurrentHashMap<>();
 
   private final LongSupplier clock;
   private final CompletableFuture<Long> ended;
@@ -36,14 +33,14 @@ final class Worker {
     this.process = process;
     this.clock = clock;
     this.ended = process.onExit().thenApply(gone -> clock.getAsLong());
-    this.questions = process.outputWriter(StandardCharsets.UTF_8);
+    this.requests = process.outputWriter(StandardCharsets.UTF_8);
   }
 
   /**
-   * Starts it.
+   * Starts the process.
    *
-   * @param log where it writes what is not an answer
-   * @param clock ours
+   * @param log the file that receives its standard error
+   * @param clock the harness' clock
    */
   static Worker start(List<String> command, Path log, LongSupplier clock) throws IOException {
     Process process =
@@ -67,59 +64,57 @@ final class Worker {
           if (word.equals("hello")) {
             greet(rest.split(" "));
           } else {
-            answer(word).complete(rest);
+            response(word).complete(rest);
           }
         }
       }
     } catch (IOException e) {
-      // It has ended; whoever waits for an answer gets none.
+      // The process has exited; pending requests get no response.
     }
   }
 
   private void greet(String[] words) {
     hello = Optional.of(new Hello(Long.parseLong(words[1]), clock.getAsLong()));
-    answer("hello").complete(words[0]);
+    response("hello").complete(words[0]);
   }
 
   /**
-   * What it said first, before it recorded anything.
+   * The process' first message, sent before it records any event.
    *
-   * @param theirs a reading of its clock
-   * @param heardAt a later one of ours
+   * @param theirs a reading of the process' clock
+   * @param heardAt the harness' time when the message arrived
    */
   record Hello(long theirs, long heardAt) {}
 
-  /** Returns when it came to life by its own clock; empty before it has said so. */
+  /** Returns the process' first message; empty until it arrives. */
   Optional<Hello> hello() {
     return hello;
   }
 
-  private CompletableFuture<String> answer(String word) {
-    return answers.computeIfAbsent(word, unasked -> new CompletableFuture<>());
+  private CompletableFuture<String> response(String word) {
+    return responses.computeIfAbsent(word, key -> new CompletableFuture<>());
   }
 
-  /**
-   * Waits for something the process says by itself: {@code hello}, {@code ready}, {@code closed}.
-   */
+  /** Waits for a notification: {@code hello}, {@code ready} or {@code closed}. */
   String await(String word, Duration limit) throws IOException {
-    return get(answer(word), word, limit);
+    return get(response(word), word, limit);
   }
 
-  /** Asks and waits for the answer. One question of a kind at a time. */
+  /** Sends a request and waits for the response. Only one request of each kind may be pending. */
   String ask(String word, Duration limit) throws IOException {
-    CompletableFuture<String> answer = new CompletableFuture<>();
-    answers.put(word, answer);
+    CompletableFuture<String> response = new CompletableFuture<>();
+    responses.put(word, response);
     tell(word);
-    var unused = ended.thenRun(() -> answer.completeExceptionally(new IOException("exited")));
-    return get(answer, word, limit);
+    var unused = ended.thenRun(() -> response.completeExceptionally(new IOException("exited")));
+    return get(response, word, limit);
   }
 
-  /** Whether it has said a word, or given an answer. */
-  boolean hasSaid(String word) {
-    return answer(word).isDone();
+  /** Whether the given notification or response has arrived. */
+  boolean hasSent(String word) {
+    return response(word).isDone();
   }
 
-  /** Waits for its end. */
+  /** Waits for the process to exit; returns false on timeout. */
   boolean endsWithin(Duration limit) {
     try {
       return process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
@@ -131,10 +126,10 @@ final class Worker {
 
   /** Sends a command; has no effect if the process has exited. */
   void tell(String word) throws IOException {
-    synchronized (questions) {
+    synchronized (requests) {
       try {
-        questions.write(word + "\n");
-        questions.flush();
+        requests.write(word + "\n");
+        requests.flush();
       } catch (IOException e) {
         throwUnlessExited(e);
       }
@@ -148,10 +143,10 @@ final class Worker {
     }
   }
 
-  private static String get(CompletableFuture<String> answer, String word, Duration limit)
+  private static String get(CompletableFuture<String> response, String word, Duration limit)
       throws IOException {
     try {
-      return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      return response.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while waiting for " + word, e);
@@ -160,7 +155,7 @@ final class Worker {
     }
   }
 
-  /** Sends a signal to the node itself, not to the programs it was started through. */
+  /** Sends a signal to the node's JVM, not to wrappers such as {@code unshare}. */
   void signal(String name) throws IOException {
     try {
       Shell.run("kill", "-" + name, await("hello", Duration.ofSeconds(10)));
@@ -169,19 +164,19 @@ final class Worker {
     }
   }
 
-  /** Stops the node where it is; one that has not come to life is killed. */
+  /** Pauses the process, or kills it if it has not yet reported its PID. */
   void freeze() throws IOException {
-    if (hasSaid("hello")) {
+    if (hasSent("hello")) {
       signal("STOP");
     } else {
       kill();
     }
   }
 
-  /** Kills the node, also before it has come to life, and whatever it was started through. */
+  /** Kills the node's JVM and its wrappers, even during startup. */
   void kill() {
-    if (hasSaid("hello")) {
-      Shell.attempt("kill", "-KILL", answer("hello").getNow(""));
+    if (hasSent("hello")) {
+      Shell.attempt("kill", "-KILL", response("hello").getNow(""));
     }
     process.descendants().forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly();
@@ -191,7 +186,7 @@ final class Worker {
     return process.isAlive();
   }
 
-  /** Returns when it ended, by our clock; waits for that. */
+  /** Waits for the process to exit and returns the exit time on the harness' clock. */
   long endedAt() {
     return ended.join();
   }

@@ -1,8 +1,8 @@
 /**
- * Runs a workload on real processes while doing harm to them, records it, and has the record
- * judged. {@link io.leasehold.harness.chaos.FaultPlan} decides from a seed, {@link
- * io.leasehold.harness.chaos.FaultRunner} does harm, {@link
- * io.leasehold.harness.check.HistoryChecker} judges.
+ * Runs a workload on real processes under injected faults, and checks the recorded history. {@link
+ * io.leasehold.harness.chaos.FaultPlan} derives the faults from a seed, {@link
+ * io.leasehold.harness.chaos.FaultRunner} injects them, {@link
+ * io.leasehold.harness.check.HistoryChecker} checks the history.
  */
 @NullMarked
 package io.leasehold.harness.chaos;

@@ -1,4 +1,4 @@
-<!-- A node of a run under faults: its standard output is for answers, so it logs to the other one. -->
+<!-- A chaos node logs to standard error, because standard output carries its responses. -->
 <configuration>
   <appender name="err" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>

@@ -1,9 +1,9 @@
 /*
- * Stands between a node and its system during a run under faults (LD_PRELOAD).
+ * Intercepts a node's clock and fsync calls during a chaos run (LD_PRELOAD).
  *
  * The file named by SHIM_WALL holds seconds by which the wall clock is shifted; the monotonic
  * clocks are left alone. The file named by SHIM_SYNC holds "eio" (sync fails) or "delay N" (sync
- * takes N ms longer). Both are read anew at most every 50 ms, so a run can change them at any time.
+ * takes N ms longer). Both are reread at most every 50 ms, so a run can change them at any time.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -68,7 +68,7 @@ int gettimeofday(struct timeval *restrict time, void *restrict zone) {
   return result;
 }
 
-/* 0: go on, with the delay already passed; -1: fail. */
+/* Applies any injected delay. Returns 0 to proceed, or -1 to fail the call. */
 static int before_sync(void) {
   char text[64];
   if (!read_file("SHIM_SYNC", text, sizeof text)) return 0;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** A run that is told to end keeps what it has recorded, says where, and leaves nothing else. */
+/** A terminated run keeps its partial history, prints the path and deletes its temporary files. */
 @Tag("chaos")
 @Isolated
 class ChaosBreakOffIT {
@@ -27,16 +27,16 @@ class ChaosBreakOffIT {
   @TempDir Path folder;
 
   @Test
-  void whatWasRecordedUntilThenCanBeJudged() throws Exception {
+  void terminatedRunLeavesACheckablePartialHistory() throws Exception {
     Path report = folder.resolve("report");
     Path temporary = Files.createDirectory(folder.resolve("tmp"));
-    List<String> said = new ArrayList<>();
+    List<String> output = new ArrayList<>();
 
     Process chaos = start(report, temporary);
     try (BufferedReader out = chaos.inputReader(StandardCharsets.UTF_8)) {
-      // Ends with the output, whatever happens: the rest is what the assertions are about.
+      // Read until EOF, because the assertions need the output that follows the signal.
       for (String line = out.readLine(); line != null; line = out.readLine()) {
-        said.add(line);
+        output.add(line);
         if (line.contains("  kill n") && !line.endsWith("ended") && hasConnected(report)) {
           chaos.toHandle().destroy(); // Process.destroy would close its output, too.
         }
@@ -46,10 +46,10 @@ class ChaosBreakOffIT {
       chaos.destroyForcibly();
     }
 
-    assertThat(said)
+    assertThat(output)
         .contains("history  " + report.resolve("history.jsonl"), "logs     " + report)
         .anyMatch(line -> line.startsWith("interrupted: run check"));
-    assertThat(said).anyMatch(line -> line.contains("clients are behind a balancer"));
+    assertThat(output).anyMatch(line -> line.contains("clients are behind a balancer"));
     assertThat(hasConnected(report)).isTrue();
     assertThat(report.resolve("n1.log")).exists();
     Verdict verdict = HistoryChecker.check(report.resolve("history.jsonl")).verdict();

@@ -7,19 +7,19 @@ import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Bad input ends with code 2 and says what is wrong, before anything is started. */
+/** Invalid arguments cause exit code 2 and an error message before any process is started. */
 class ChaosCommandTest {
 
   private final StringWriter err = new StringWriter();
 
   @Test
-  void unknownFaultIsRefusedWithTheKnownOnes() {
+  void unknownFaultIsRejectedWithAListOfValidFaults() {
     assertThat(run("--faults", "kill,earthquake")).isEqualTo(2);
     assertThat(err.toString()).contains("earthquake").contains("restart-all");
   }
 
   @Test
-  void badDurationIsRefused() {
+  void invalidDurationIsRejected() {
     assertThat(run("--duration", "soon")).isEqualTo(2);
     assertThat(run("--duration", "5s")).isEqualTo(2);
     assertThat(err.toString())
@@ -28,7 +28,7 @@ class ChaosCommandTest {
   }
 
   @Test
-  void badNumbersAreRefused() {
+  void invalidNumbersAreRejected() {
     assertThat(run("--nodes", "0")).isEqualTo(2);
     assertThat(run("--leases", "0")).isEqualTo(2);
     assertThat(run("--ttl", "10ms")).isEqualTo(2);

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
 
 /**
- * A short run under faults on real processes keeps every promise. It does what can be done on the
- * machine; what cannot is said in its output, not passed over.
+ * A short chaos run on real processes violates no rule. Faults that the host does not support are
+ * reported in the output.
  */
 @Tag("chaos")
 @Isolated
@@ -31,7 +31,7 @@ class ChaosSmokeIT {
   @TempDir Path folder;
 
   @Test
-  void shortRunUnderFaultsKeepsEveryPromise() throws Exception {
+  void shortRunUnderFaultsViolatesNoRule() throws Exception {
     StringWriter out = new StringWriter();
     CommandLine command = new CommandLine(new ChaosCommand());
     command.setOut(new PrintWriter(out, true));
@@ -47,7 +47,7 @@ class ChaosSmokeIT {
     assertThat(judgement.verdict().totals().granted()).isPositive();
     assertThat(judgement.verdict().totals().injectedFaults()).isPositive();
     assertThat(judgement.verdict().rules())
-        .as("replicas were compared, their time and tokens judged, and the singleton's tasks")
+        .as("replica digests, lease time, durability and singleton tasks were checked")
         .allSatisfy(
             (rule, score) -> {
               if (Set.of(Rule.S11, Rule.S12, Rule.S14, Rule.S18).contains(rule)) {

@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A plan is the seed's alone, and gives a run enough harm and enough calm. */
+/** A plan is deterministic, and has enough faults and enough fault-free time. */
 class FaultPlanTest {
 
   private static final Set<FaultKind> ALL = EnumSet.allOf(FaultKind.class);
   private static final Duration TWO_MINUTES = Duration.ofMinutes(2);
 
   @Test
-  void isTheSeedsAlone() {
+  void seedDeterminesThePlan() {
     FaultPlan plan = FaultPlan.of(7, TWO_MINUTES, ALL, 3);
 
     assertThat(FaultPlan.of(7, TWO_MINUTES, ALL, 3)).isEqualTo(plan);
@@ -38,7 +38,7 @@ class FaultPlanTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-  void endsWithCalm(long seed) {
+  void planEndsWithAFaultFreePeriod(long seed) {
     FaultPlan plan = FaultPlan.of(seed, TWO_MINUTES, ALL, 3);
 
     assertThat(plan.end()).isEqualTo(Duration.ofSeconds(95));
@@ -60,7 +60,7 @@ class FaultPlanTest {
   }
 
   @Test
-  void doesOnlyWhatWasAskedFor() {
+  void planContainsOnlyRequestedKinds() {
     Set<FaultKind> asked = EnumSet.of(FaultKind.KILL, FaultKind.PAUSE);
 
     assertThat(FaultPlan.of(1, TWO_MINUTES, asked, 3).faults())
@@ -71,18 +71,18 @@ class FaultPlanTest {
   }
 
   @Test
-  void aboutHalfOfTheKillsPausesAndPartitionsAreAimedAtTheTask() {
+  void aboutHalfOfKillsPausesAndPartitionsTargetTheSingleton() {
     Set<FaultKind> asked = EnumSet.of(FaultKind.KILL, FaultKind.PAUSE, FaultKind.PARTITION);
     List<Planned> faults = FaultPlan.of(7, Duration.ofMinutes(10), asked, 3).faults();
     int third = faults.size() / 3;
 
-    assertThat(faults).filteredOn(Planned::isAimedAtTheTask).hasSizeBetween(third, 2 * third);
+    assertThat(faults).filteredOn(Planned::targetsSingleton).hasSizeBetween(third, 2 * third);
     assertThat(FaultPlan.of(7, TWO_MINUTES, EnumSet.of(FaultKind.WALL), 3).faults())
-        .noneMatch(Planned::isAimedAtTheTask);
+        .noneMatch(Planned::targetsSingleton);
   }
 
   @Test
-  void pausesAreLongOnlyWhereThereIsRoom() {
+  void onlyLongRunsHaveLongPauses() {
     Set<FaultKind> pauses = EnumSet.of(FaultKind.PAUSE);
 
     assertThat(FaultPlan.of(1, Duration.ofMinutes(30), pauses, 3).faults())
@@ -93,7 +93,7 @@ class FaultPlanTest {
   }
 
   @Test
-  void everyKindHasAWord() {
+  void everyKindHasAParsableNameAndADescription() {
     for (FaultKind kind : FaultKind.values()) {
       assertThat(FaultKind.of(kind.word())).contains(kind);
       assertThat(kind.meaning()).isNotBlank();

@@ -32,7 +32,7 @@ class HistoryMergeTest {
   @TempDir Path folder;
 
   @Test
-  void partsAreInOneOrderOnOneClock() throws Exception {
+  void fragmentsAreMergedInHarnessTimeOrder() throws Exception {
     NodeClock ahead = NodeClock.ahead(1_000_000);
     Part node =
         new Part(
@@ -49,7 +49,7 @@ class HistoryMergeTest {
   }
 
   @Test
-  void whatIsNotKnownOfAClockWidensItsStamps() throws Exception {
+  void clockErrorWidensRecordedIntervals() throws Exception {
     NodeClock drifting = new NodeClock(1, 0, 0);
     drifting.observe(0, 100_000, 200_000);
     long error = drifting.errorNanos();
@@ -71,7 +71,7 @@ class HistoryMergeTest {
   }
 
   @Test
-  void partThatWasNeverBegunIsNoMatter() throws Exception {
+  void missingFragmentIsIgnored() throws Exception {
     assertThat(merged(0, new Part(folder.resolve("none"), NodeClock.ahead(0)))).isEmpty();
   }
 

@@ -32,7 +32,7 @@ final class ReplacementTallyTest {
   }
 
   @Test
-  void limitExcusesNothingWithoutAnEarlierReplacement() {
+  void rateLimitedFirstReplacementCountsAsMissed() {
     tally.wiped("n3", 0);
     tally.logged(LIMITED, 0);
 

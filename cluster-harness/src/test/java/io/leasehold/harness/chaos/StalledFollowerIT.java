@@ -28,9 +28,9 @@ final class StalledFollowerIT {
   @TempDir private Path directory;
 
   @Test
-  void everyMemberNamesTheStalledDiskAndNoFailureIsTolerated() throws Exception {
+  void stalledDiskIsReportedByEveryMemberAndFailureToleranceIsZero() throws Exception {
     Shims shims = Shims.compile(directory);
-    assumeTrue(shims.isThere(), "needs a C compiler");
+    assumeTrue(shims.isAvailable(), "needs a C compiler");
     List<NodePlan> plans = LocalCluster.plan(directory, 3, NodePlan.SMALL_JVM);
     Process process = start(plans.get(2), shims);
     try (LocalCluster others = LocalCluster.start(plans.subList(0, 2))) {
@@ -39,7 +39,7 @@ final class StalledFollowerIT {
       eventually(() -> assertThat(leader.transfer("n1").join().leader()).isEqualTo("n1"));
       eventually(() -> assertHealthy(leader));
 
-      shims.disturbSync(directory, "delay 6000");
+      shims.setFsyncFault(directory, "delay 6000");
 
       assertThat(leader.failureTolerance().join().orElseThrow()).isLessThan(1);
       eventually(
@@ -55,7 +55,7 @@ final class StalledFollowerIT {
         eventually(() -> assertGauges(others.client(id), 0));
       }
 
-      shims.disturbSync(directory, "");
+      shims.setFsyncFault(directory, "");
 
       eventually(() -> assertHealthy(leader));
     } finally {

@@ -15,7 +15,7 @@ final class WorkerTest {
   @TempDir Path folder;
 
   @Test
-  void questionToAnExitedProcessFailsWithoutWaiting() throws Exception {
+  void requestToAnExitedProcessFailsImmediately() throws Exception {
     Worker worker = Worker.start(List.of("true"), folder.resolve("log"), () -> 0);
     assertThat(worker.endsWithin(Duration.ofSeconds(10))).isTrue();
 
@@ -25,9 +25,9 @@ final class WorkerTest {
         .withMessage("exited");
   }
 
-  /** It is a loss untold only where somebody lived who could have told it. */
+  /** A late exit time would make the checker expect loss notifications from a dead process. */
   @Test
-  void itsEndIsWhenItCameAndNotWhenItWasLookedAt() throws Exception {
+  void exitTimeIsRecordedAtExitNotWhenQueried() throws Exception {
     AtomicLong clock = new AtomicLong(5);
     Worker worker =
         Worker.start(List.of("sh", "-c", "read line"), folder.resolve("log"), clock::get);

@@ -3,12 +3,13 @@ package io.leasehold.harness.chaos.relay;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a link does to what goes through it. Forward is from who connects to who is connected to.
+ * The faults that apply to a link's traffic. Forward is from the connecting side to the listening
+ * side.
  *
- * @param delayNanos how much later everything arrives
- * @param forwardStalled whether nothing arrives forward, until it is over
+ * @param delayNanos the added latency
+ * @param forwardStalled whether forward traffic is held until the condition is lifted
  * @param refused whether connections are reset
- * @param bytesPerSecond how much gets through, each way
+ * @param bytesPerSecond the bandwidth in each direction
  */
 public record LinkCondition(
     long delayNanos,
@@ -17,13 +18,13 @@ public record LinkCondition(
     boolean refused,
     long bytesPerSecond) {
 
-  /** Lets everything through. */
+  /** A link without faults. */
   public static final LinkCondition GOOD =
       new LinkCondition(0, false, false, false, Long.MAX_VALUE);
 
   /**
-   * Reads one: {@code delay MILLIS}, {@code stall forward}, {@code stall backward}, {@code stall
-   * both}, {@code refuse}, {@code rate BYTES}.
+   * Parses a condition: {@code delay MILLIS}, {@code stall forward}, {@code stall backward}, {@code
+   * stall both}, {@code refuse}, {@code rate BYTES}.
    */
   public static LinkCondition parse(String text) {
     String[] words = text.split(" ");
@@ -45,7 +46,7 @@ public record LinkCondition(
     };
   }
 
-  /** Both at once. */
+  /** Combines the faults of both conditions. */
   LinkCondition and(LinkCondition other) {
     return new LinkCondition(
         delayNanos + other.delayNanos,

@@ -20,16 +20,16 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * One link: takes connections and passes on what comes, both ways, under all conditions that are
- * imposed on it just then. Safe for many threads.
+ * A TCP proxy for one link, which applies the currently imposed {@link LinkCondition}s.
+ * Thread-safe.
  */
 public final class Relay implements AutoCloseable {
 
   private static final int CHUNK = 16 << 10;
   private static final int CONNECT_LIMIT_MILLIS = 3_000;
 
-  /** As much as a long, fat link holds; then the sender has to wait. */
-  private static final int BYTES_UNDER_WAY_MAX = 1 << 20;
+  /** The bandwidth-delay product of a fast long-distance link. Beyond it, the sender blocks. */
+  private static final int BYTES_IN_FLIGHT_MAX = 1 << 20;
 
   private final ServerSocket listening;
   private final Supplier<InetSocketAddress> targets;
@@ -44,7 +44,7 @@ public final class Relay implements AutoCloseable {
     this.targets = targets;
   }
 
-  /** Opens a link. */
+  /** Opens a relay that listens on {@code at} and forwards to {@code target}. */
   public static Relay open(InetSocketAddress at, InetSocketAddress target) throws IOException {
     return open(at, () -> target);
   }
@@ -66,9 +66,9 @@ public final class Relay implements AutoCloseable {
   }
 
   /**
-   * Imposes a condition, on what is under way as well.
+   * Imposes a condition, which also affects data in flight.
    *
-   * @param key names it, so that it can be lifted
+   * @param key identifies the condition for {@link #lift}
    */
   public void impose(String key, LinkCondition added) {
     change(() -> imposed.put(key, added));
@@ -99,7 +99,7 @@ public final class Relay implements AutoCloseable {
     connections.forEach(Connection::reset);
   }
 
-  /** Closes all connections in one direction: who connected hears nothing more, and may speak. */
+  /** Half-closes all connections: the connecting side reads EOF but can still write. */
   public void halfClose() {
     connections.forEach(Connection::halfClose);
   }
@@ -111,7 +111,7 @@ public final class Relay implements AutoCloseable {
         InetSocketAddress target = targets.get();
         start("relay-connect", () -> connect(near, target));
       } catch (IOException e) {
-        // Closed, or one connection less.
+        // The relay was closed, or a single accept failed.
       }
     }
   }
@@ -148,10 +148,10 @@ public final class Relay implements AutoCloseable {
     try {
       listening.close();
     } catch (IOException e) {
-      // Nobody connects any more either way.
+      // The socket accepts no more connections either way.
     }
     drop();
-    change(() -> {}); // wakes who waits, to find the connection gone
+    change(() -> {}); // Wakes waiting threads, so that they see the closed connections.
   }
 
   private static void start(String name, Runnable task) {
@@ -178,7 +178,7 @@ public final class Relay implements AutoCloseable {
       try {
         near.shutdownOutput();
       } catch (IOException e) {
-        // It has ended by itself.
+        // The socket is already closed.
       }
     }
 
@@ -189,28 +189,28 @@ public final class Relay implements AutoCloseable {
           socket.setSoLinger(true, 0);
           socket.close();
         } catch (IOException e) {
-          // It has ended by itself.
+          // The socket is already closed.
         }
       }
       change(() -> {});
     }
 
-    boolean isOver() {
+    boolean isClosed() {
       return near.isClosed() || far.isClosed();
     }
   }
 
-  /** Bytes that came at a moment; none for the end. */
-  private record Chunk(ByteBuffer bytes, long cameNanos) {}
+  /** Received bytes with their arrival time. An empty chunk marks EOF. */
+  private record Chunk(ByteBuffer bytes, long arrivalNanos) {}
 
-  /** One direction of one connection: what reads, what is under way, and what writes. */
+  /** One direction of a connection: a reader thread, a queue and a writer thread. */
   private final class Direction {
     private final Connection connection;
     private final Socket from;
     private final Socket to;
     private final boolean forward;
-    private final Deque<Chunk> underWay = new ArrayDeque<>();
-    private long bytesUnderWay;
+    private final Deque<Chunk> inFlight = new ArrayDeque<>();
+    private long bytesInFlight;
     private long freeNanos = System.nanoTime();
 
     Direction(Connection connection, Socket from, Socket to, boolean forward) {
@@ -243,11 +243,11 @@ public final class Relay implements AutoCloseable {
     private void put(Chunk chunk) {
       lock.lock();
       try {
-        while (bytesUnderWay > BYTES_UNDER_WAY_MAX && !connection.isOver()) {
+        while (bytesInFlight > BYTES_IN_FLIGHT_MAX && !connection.isClosed()) {
           changed.awaitUninterruptibly();
         }
-        underWay.add(chunk);
-        bytesUnderWay += chunk.bytes().remaining();
+        inFlight.add(chunk);
+        bytesInFlight += chunk.bytes().remaining();
         changed.signalAll();
       } finally {
         lock.unlock();
@@ -273,22 +273,22 @@ public final class Relay implements AutoCloseable {
       lock.lock();
       try {
         while (true) {
-          if (connection.isOver()) {
+          if (connection.isClosed()) {
             throw new IOException("reset");
           }
-          Chunk next = underWay.peek();
+          Chunk next = inFlight.peek();
           if (next == null || condition.isStalled(forward)) {
             changed.await();
             continue;
           }
           long now = System.nanoTime();
-          long due = Math.max(next.cameNanos() + condition.delayNanos() - now, freeNanos - now);
+          long due = Math.max(next.arrivalNanos() + condition.delayNanos() - now, freeNanos - now);
           if (due > 0) {
             long unused = changed.awaitNanos(due);
             continue;
           }
-          underWay.remove();
-          bytesUnderWay -= next.bytes().remaining();
+          inFlight.remove();
+          bytesInFlight -= next.bytes().remaining();
           freeNanos =
               now + TimeUnit.SECONDS.toNanos(next.bytes().remaining()) / condition.bytesPerSecond();
           changed.signalAll();

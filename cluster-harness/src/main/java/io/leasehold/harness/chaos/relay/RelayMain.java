@@ -10,19 +10,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The program that keeps a run's links where the harness itself cannot be: in a network namespace.
- * Each argument is a link, {@code LISTEN_HOST LISTEN_PORT TARGET_HOST TARGET_PORT}; each line on
- * standard input is about one, counted from 0: {@code LINK impose KEY CONDITION}, {@code LINK lift
- * KEY}, {@code LINK half-close}, {@code LINK drop}. It ends when its input does.
+ * Runs the relays inside a network namespace, which the harness' process cannot enter. Each
+ * argument is a link, {@code LISTEN_HOST LISTEN_PORT TARGET_HOST TARGET_PORT}; each line on
+ * standard input is a command for one link, numbered from 0: {@code LINK impose KEY CONDITION},
+ * {@code LINK lift KEY}, {@code LINK half-close}, {@code LINK drop}. Exits when standard input is
+ * closed.
  */
 public final class RelayMain {
 
   private RelayMain() {}
 
-  /** Runs until whoever started it is gone. */
+  /** Runs until standard input is closed. */
   public static void main(String[] arguments) throws IOException {
-    PrintStream answers = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-    answers.println("@hello " + ProcessHandle.current().pid() + " " + System.nanoTime());
+    PrintStream responses = new PrintStream(System.out, true, StandardCharsets.UTF_8);
+    responses.println("@hello " + ProcessHandle.current().pid() + " " + System.nanoTime());
     List<Relay> relays = new ArrayList<>();
     for (String argument : arguments) {
       String[] words = argument.split(" ");
@@ -31,7 +32,7 @@ public final class RelayMain {
               new InetSocketAddress(words[0], Integer.parseInt(words[1])),
               new InetSocketAddress(words[2], Integer.parseInt(words[3]))));
     }
-    answers.println("@ready");
+    responses.println("@ready");
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {

@@ -1,6 +1,6 @@
 /**
- * Links between nodes that can be made slow, silent or half closed: the means where the system's
- * own are missing. {@link io.leasehold.harness.chaos.relay.Relay} is one link.
+ * TCP proxies that delay, stall or half-close the links between nodes without kernel support.
+ * {@link io.leasehold.harness.chaos.relay.Relay} is one link.
  */
 @NullMarked
 package io.leasehold.harness.chaos.relay;

@@ -14,9 +14,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resource that the leases guard: for each lease a count in a file, with the token of the last
- * write, which refuses older tokens. All processes share the folder; a write that finds another one
- * at work is left out, for that process may be paused. Confined to the workload's thread.
+ * The fenced resource: one file per lease with a counter and the token of the last write. Writes
+ * with older tokens are rejected. All processes share the directory. A write is skipped if the file
+ * is locked, because the locking process may be paused. Confined to the workload's thread.
  */
 final class GuardedCounter {
 
@@ -42,8 +42,8 @@ final class GuardedCounter {
     try (FileChannel channel =
         FileChannel.open(
             file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      try (@Nullable FileLock alone = channel.tryLock()) {
-        if (alone == null) {
+      try (@Nullable FileLock lock = channel.tryLock()) {
+        if (lock == null) {
           return;
         }
         ByteBuffer content = ByteBuffer.allocate(BYTES);

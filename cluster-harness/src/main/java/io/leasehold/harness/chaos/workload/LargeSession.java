@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 /**
  * Grows one node's session beyond the size of a message, then forces its reconciliation with a
  * burst of hand-overs from another node. These leases are not recorded. The recorded ones share
- * their session, so the checker sees any harm done to it. Confined to one thread.
+ * their session, so the checker sees any failure of that session. Confined to one thread.
  */
 final class LargeSession {
 

@@ -18,16 +18,16 @@ final class MemberRole implements Role {
   private final String id;
   private final RaftLeases leases;
   private final LargeSession large;
-  private final PrintStream answers;
+  private final PrintStream responses;
   private CompletableFuture<Boolean> committed = CompletableFuture.completedFuture(false);
 
   MemberRole(
-      String id, RaftLeases leases, ReplicaWatch replica, WorkTimer timer, PrintStream answers) {
+      String id, RaftLeases leases, ReplicaWatch replica, WorkTimer timer, PrintStream responses) {
     this.id = id;
     this.leases = leases;
     this.large = new LargeSession(leases);
-    this.answers = answers;
-    new WorkTimer("replica").repeat(REPLICA_PAUSE, replica::look);
+    this.responses = responses;
+    new WorkTimer("replica").repeat(REPLICA_PAUSE, replica::poll);
     timer.repeat(HEALTH_PAUSE, () -> endIfFailed(leases.status()));
   }
 
@@ -57,13 +57,13 @@ final class MemberRole implements Role {
                 .transferLeadership(id)
                 .whenComplete(
                     (done, failure) ->
-                        answers.println("@transfer " + (failure == null ? done : failure)));
+                        responses.println("@transfer " + (failure == null ? done : failure)));
       }
-      case "committed" -> answers.println("@committed " + isAdditionCommitted());
-      case "block" -> answers.println("@block " + large.block());
-      case "grow" -> answers.println("@grow " + large.grow());
+      case "committed" -> responses.println("@committed " + isAdditionCommitted());
+      case "block" -> responses.println("@block " + large.block());
+      case "grow" -> responses.println("@grow " + large.grow());
       case "unblock" -> large.unblock();
-      case "held" -> answers.println("@held " + large.held());
+      case "held" -> responses.println("@held " + large.held());
       default -> {
         if (command.startsWith(ADD)) {
           var unused = leases.addMember(Member.parse(command.substring(ADD.length())));
@@ -98,9 +98,9 @@ final class MemberRole implements Role {
         .ifPresent(
             why -> {
               if (status.dismissed()) {
-                answers.println("@dismissed");
+                responses.println("@dismissed");
               }
-              answers.println("@failed " + why.replace('\n', ' '));
+              responses.println("@failed " + why.replace('\n', ' '));
               Runtime.getRuntime().halt(WorkloadCommand.STORE_FAILED);
             });
   }

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.Random;
 
 /**
- * What the clients, the singleton and the recipes choose, from a seed. Confined to one thread.
+ * The seeded random choices of the clients, the singleton and the recipes. Confined to one thread.
  *
- * <p>Most holds are short, so that there is much to judge; one in ten lasts for several times to
- * live, so that faults meet a holder that relies on its renewals.
+ * <p>Most holds are short, to produce many operations. One in ten lasts up to three TTLs, so that
+ * faults hit holders that depend on renewals.
  */
 final class Mix {
 
@@ -17,7 +17,7 @@ final class Mix {
     this.random = new Random(seed);
   }
 
-  /** How long to stay in the queue: two of five acquires wait. */
+  /** The maximum wait of an acquire; two in five acquires wait. */
   Duration wait(Duration ttl) {
     return random.nextInt(5) < 2
         ? Duration.ofMillis(50 + random.nextInt((int) ttl.toMillis()))
@@ -40,7 +40,7 @@ final class Mix {
         : Duration.ofMillis(1 + random.nextInt(25));
   }
 
-  /** After a loss the holder comes back at once, or nearly. */
+  /** After a loss, the client retries almost immediately. */
   Duration thinkAfterLoss() {
     return Duration.ofMillis(random.nextInt(20));
   }
@@ -69,7 +69,7 @@ final class Mix {
     return Duration.ofMillis(1_000 + random.nextInt(4_000));
   }
 
-  /** One task in three is meant to go on for longer than its lease would without renewals. */
+  /** One task in three outlasts the TTL, so it depends on renewals. */
   Duration task(Duration ttl) {
     return random.nextInt(3) == 0
         ? ttl.plusMillis(random.nextInt((int) ttl.toMillis() * 2))
@@ -84,7 +84,9 @@ final class Mix {
     return random.nextInt(3) == 0;
   }
 
-  /** Half of the tasks end at once when they are told to; the others use up to a third of a ttl. */
+  /**
+   * Half of the tasks stop immediately when cancelled; the others take up to a third of the TTL.
+   */
   Duration linger(Duration ttl) {
     return random.nextBoolean()
         ? Duration.ZERO

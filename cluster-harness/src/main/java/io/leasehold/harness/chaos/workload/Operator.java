@@ -16,8 +16,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches everything that happens as an observer, and now and then revokes a lease as an operator.
- * Confined to the workload's timer.
+ * Records lease events from a watch, and occasionally revokes a lease. Confined to the workload's
+ * timer.
  */
 final class Operator {
 
@@ -48,7 +48,7 @@ final class Operator {
   }
 
   void start() {
-    var unused = inspector.watchAll(this::observe); // For as long as the process lives.
+    var unused = inspector.watchAll(this::observe); // Stays subscribed until the process exits.
     later();
   }
 
@@ -112,10 +112,10 @@ final class Operator {
     var unused =
         inspector
             .revoke(lease, token, "revoked by the chaos workload")
-            .whenComplete((done, failure) -> recorder.write(answer(call, done, failure)));
+            .whenComplete((done, failure) -> recorder.write(returnEvent(call, done, failure)));
   }
 
-  private Return answer(long call, @Nullable Boolean done, @Nullable Throwable failure) {
+  private Return returnEvent(long call, @Nullable Boolean done, @Nullable Throwable failure) {
     if (failure == null) {
       return Return.answered(recorder.now(), call, Boolean.TRUE.equals(done));
     }

@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease of which every call is recorded with its outcome, before the caller learns of that, and
- * every loss that a handler is told of. Each handler that is registered records for itself, so one
- * is enough. That a stage is cancelled is not passed on. Safe for many threads.
+ * A lease that records each call, its outcome (before the caller sees it) and each loss
+ * notification. Every registered handler records the loss, so register only one. Cancellation of a
+ * returned stage is not propagated. Thread-safe.
  */
 final class RecordedLease implements Lease {
 
@@ -69,18 +69,18 @@ final class RecordedLease implements Lease {
     return stage.whenComplete(
         (granted, failure) -> {
           boolean withdrawn = !maxWait.isZero() && releases.get() != releasesBefore;
-          recorder.write(answer(call, granted, failure, withdrawn).handedAt(handedAt));
+          recorder.write(returnEvent(call, granted, failure, withdrawn).handedAt(handedAt));
         });
   }
 
-  private Return answer(
+  private Return returnEvent(
       long call, @Nullable Boolean granted, @Nullable Throwable failure, boolean withdrawn) {
     if (failure != null) {
       return recorder.failed(call, failure);
     } else if (granted != null && granted) {
       return Return.granted(recorder.now(), call, lease.fencingToken().orElse(0));
     } else if (withdrawn) {
-      // No refusal: it has left the queue before its time, and a grant may have been undone.
+      // Not a rejection: the waiter left the queue early, and a grant may have been released.
       return Return.failed(recorder.now(), call, false, "withdrawn by a release");
     }
     return Return.answered(recorder.now(), call, false);

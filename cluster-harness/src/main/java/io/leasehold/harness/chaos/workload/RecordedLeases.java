@@ -8,7 +8,7 @@ import io.leasehold.harness.check.history.Handle;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** A provider whose leases are {@link RecordedLease}s. Safe for many threads. */
+/** A provider whose leases are {@link RecordedLease}s. Thread-safe. */
 final class RecordedLeases implements LeaseProvider {
 
   private final String node;

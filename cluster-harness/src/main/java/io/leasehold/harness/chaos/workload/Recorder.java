@@ -8,7 +8,7 @@ import io.leasehold.time.Ticker;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Writes this process' part of the history, on its own clock. Safe for many threads. */
+/** Writes this process' part of the history, on its own clock. Thread-safe. */
 final class Recorder {
 
   private final HistoryWriter writer;
@@ -16,9 +16,7 @@ final class Recorder {
   private final int process;
   private final AtomicLong lastCall;
 
-  /**
-   * @param process a number of this process' own, so that what it numbers is not what others do
-   */
+  /** Creates a recorder; {@code process} must be unique in the run, so that IDs do not collide. */
   Recorder(HistoryWriter writer, Ticker clock, int process) {
     this.writer = writer;
     this.clock = clock;
@@ -26,7 +24,7 @@ final class Recorder {
     this.lastCall = new AtomicLong(process * 100_000_000L);
   }
 
-  /** Numbers a stall; those of the run's own faults are small. */
+  /** Returns a fault ID for a stall, above the IDs of injected faults. */
   int stallId(int number) {
     return process * 10_000 + number;
   }
@@ -40,7 +38,7 @@ final class Recorder {
     return lastCall.incrementAndGet();
   }
 
-  /** A call's return just now, with what its stage failed with. */
+  /** Returns the event for a call that has just failed. */
   Return failed(long call, Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null

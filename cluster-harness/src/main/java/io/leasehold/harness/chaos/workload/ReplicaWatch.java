@@ -5,9 +5,9 @@ import io.leasehold.raft.RaftLeases;
 import java.time.Duration;
 
 /**
- * Records again and again what this node's replica amounts to, for the judge to compare. Under load
- * two replicas are seldom seen at one index, and often as soon as the load ends. Confined to a
- * thread that may wait for the disk.
+ * Periodically records the digest of this node's replica, for the checker to compare. Two replicas
+ * are rarely sampled at the same index under load, but often once the load ends. Confined to a
+ * thread that may block on disk I/O.
  */
 final class ReplicaWatch {
 
@@ -20,23 +20,23 @@ final class ReplicaWatch {
   private final int run;
   private final RaftLeases leases;
   private final Recorder recorder;
-  private long nextLook;
+  private long nextPoll;
 
   ReplicaWatch(String node, int run, RaftLeases leases, Recorder recorder) {
     this.node = node;
     this.run = run;
     this.leases = leases;
     this.recorder = recorder;
-    this.nextLook = recorder.now();
+    this.nextPoll = recorder.now();
   }
 
-  /** Looks once. A replica that cannot be read, as while it is replaced, is left out. */
-  void look() {
+  /** Records one digest, unless the replica is unreadable, as it is while being replaced. */
+  void poll() {
     if (leases.status().waitsFor().isPresent()) {
-      return; // It is no replica yet.
+      return; // The node is not a member yet.
     }
     long before = recorder.now();
-    if (before - nextLook < 0) {
+    if (before - nextPoll < 0) {
       return;
     }
     var unused =
@@ -57,6 +57,6 @@ final class ReplicaWatch {
             .handle((done, unreadable) -> true)
             .toCompletableFuture()
             .join();
-    nextLook = before + Math.min(REST_NANOS_MAX, REST_PER_DIGEST_TIME * (recorder.now() - before));
+    nextPoll = before + Math.min(REST_NANOS_MAX, REST_PER_DIGEST_TIME * (recorder.now() - before));
   }
 }

@@ -11,17 +11,17 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks every handle again and again whether it is alive, and records the answers; those in a row
- * that say the same become one line. Confined to the sampler's thread.
+ * Polls {@code checkAlive()} on every handle and records the results. Consecutive equal results are
+ * merged into one line. Confined to the sampler's thread.
  */
 final class Sampler {
 
-  /** What a kill can take with it. Where a handle is not alive, there is little to be lost. */
+  /** Limits the unwritten samples that a kill can lose. Samples that are not alive matter less. */
   private static final long ALIVE_LINE_NANOS_MAX = 50_000_000L;
 
   private static final long OTHER_LINE_NANOS_MAX = 500_000_000L;
 
-  /** A round comes every few milliseconds: whoever is this late was not let run. */
+  /** Rounds are a few milliseconds apart, so a gap this long means that the process stalled. */
   private static final long STALL_NANOS = 300_000_000L;
 
   private final String node;
@@ -41,7 +41,7 @@ final class Sampler {
     all.add(new Sampled(handle, lease));
   }
 
-  /** Asks each handle once. */
+  /** Samples each handle once. */
   void round() {
     long now = recorder.now();
     if (now - lastRound > STALL_NANOS) {
@@ -49,7 +49,7 @@ final class Sampler {
     }
     lastRound = now;
     for (Sampled sampled : all) {
-      sampled.ask();
+      sampled.takeSample();
     }
   }
 
@@ -62,10 +62,10 @@ final class Sampler {
   }
 
   /**
-   * Asks a handle once; null when the hold changed meanwhile, so that it is not known which one the
-   * answer was about.
+   * Samples a handle once. Returns null if the token changed meanwhile, because the result then
+   * cannot be attributed to one hold.
    */
-  static @Nullable Sample ask(Recorder recorder, Handle handle, Lease lease) {
+  static @Nullable Sample takeSample(Recorder recorder, Handle handle, Lease lease) {
     OptionalLong tokenBefore = lease.fencingToken();
     long before = recorder.now();
     boolean alive = lease.checkAlive();
@@ -74,7 +74,7 @@ final class Sampler {
     if (alive && !(tokenBefore.isPresent() && tokenBefore.equals(tokenAfter))) {
       return null;
     }
-    // A no is a no for whatever was held; the token may be gone before or after it.
+    // A false result applies to any hold; the token may be cleared before or after it.
     return Sample.of(handle, alive ? tokenBefore.orElse(0) : 0, alive, before, after);
   }
 
@@ -88,8 +88,8 @@ final class Sampler {
       this.lease = lease;
     }
 
-    void ask() {
-      Sample sample = Sampler.ask(recorder, handle, lease);
+    void takeSample() {
+      Sample sample = Sampler.takeSample(recorder, handle, lease);
       if (sample == null) {
         return;
       }

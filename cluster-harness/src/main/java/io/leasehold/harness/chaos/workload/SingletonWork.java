@@ -10,12 +10,12 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * This node's part of a singleton, which now and then steps down, whatever it is doing. Confined to
- * the workload's timer.
+ * This node's singleton candidate, which steps down at random times. Confined to the workload's
+ * timer.
  */
 final class SingletonWork {
 
-  /** Short, so that there is much to judge. */
+  /** Short, to produce many task runs. */
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
   private final Singleton singleton;
@@ -23,7 +23,7 @@ final class SingletonWork {
   private final Mix mix;
   private boolean stopped;
 
-  /** Competes from now on. */
+  /** Starts competing for the singleton's lease. */
   SingletonWork(
       LeaseProvider leases,
       LeaseSettings settings,
@@ -45,12 +45,12 @@ final class SingletonWork {
     var unused = timer.schedule(mix.untilStepDown(), this::stepDown);
   }
 
-  /** Whether the task runs here, as far as is known; on any thread. */
+  /** Whether this node considers the task running locally. Thread-safe. */
   boolean isRunning() {
     return singleton.state() == State.RUNNING;
   }
 
-  /** Ends the task and gives up the lease. */
+  /** Stops the task and releases the lease. */
   void stop() {
     stopped = true;
     var unused = singleton.shutdown();

@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A singleton's task that works in small steps and asks before each whether it may. It ends by
- * itself, or fails, or goes on until it may not; then it may take a while to end, as one does that
- * has to tidy up. All of that is recorded. Confined to the thread that it runs on.
+ * A singleton task that calls {@code checkAlive()} before each short step and records the results.
+ * It completes, fails, or runs until the check returns false. In the last case it may stop slowly,
+ * to simulate cleanup. Confined to the thread that runs it.
  */
 final class SteppingTask implements SingletonTask {
 
@@ -19,9 +19,7 @@ final class SteppingTask implements SingletonTask {
   private final Recorder recorder;
   private final Mix mix;
 
-  /**
-   * @param mix for nobody else
-   */
+  /** Creates a task; {@code mix} must not be shared. */
   SteppingTask(Handle handle, Duration ttl, Recorder recorder, Mix mix) {
     this.handle = handle;
     this.ttl = ttl;
@@ -52,23 +50,23 @@ final class SteppingTask implements SingletonTask {
     }
 
     void work() {
-      long enough = recorder.now() + mix.task(ttl).toNanos();
+      long workEnd = recorder.now() + mix.task(ttl).toNanos();
       while (step()) {
-        if (recorder.now() - enough > 0) {
+        if (recorder.now() - workEnd > 0) {
           if (mix.fails()) {
             throw new IllegalStateException("injected task failure");
           }
           return;
         }
       }
-      long tidied = recorder.now() + mix.linger(ttl).toNanos();
-      while (recorder.now() - tidied < 0) {
-        boolean unusedAsItLingers = Thread.interrupted();
-        boolean unusedAsItEndsAnyway = step();
+      long cleanupEnd = recorder.now() + mix.linger(ttl).toNanos();
+      while (recorder.now() - cleanupEnd < 0) {
+        boolean unusedInterrupt = Thread.interrupted();
+        boolean unusedAlive = step();
       }
     }
 
-    /** Asks, and does what a step does; false when it may not. */
+    /** Records the result of {@code checkAlive()}, simulates work, and returns that result. */
     private boolean step() {
       long before = recorder.now();
       boolean alive = context.checkAlive();
@@ -77,7 +75,7 @@ final class SteppingTask implements SingletonTask {
       return alive;
     }
 
-    /** On any thread. One that has ended is told to end, too, which is nothing to record. */
+    /** Thread-safe. A task is also cancelled after it has ended, which is not recorded. */
     void cancelled() {
       long now = recorder.now();
       if (!ended) {

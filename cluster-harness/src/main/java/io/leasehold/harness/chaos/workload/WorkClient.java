@@ -7,8 +7,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * One client of one lease: acquires, holds, now and then confirms or writes, releases, thinks, and
- * starts again. Confined to the workload's timer, but for what is recorded where it happens.
+ * A client that acquires, holds and releases one lease in a loop, and sometimes confirms the hold
+ * or writes to the fenced resource. Confined to the workload's timer, except that events are
+ * recorded on the thread where they occur.
  */
 final class WorkClient {
 
@@ -29,7 +30,9 @@ final class WorkClient {
   private State state = State.IDLE;
   private boolean stopped;
 
-  /** Grows with every hold and every end of one, so that what was planned for an older is void. */
+  /**
+   * Incremented when a hold starts or ends, to invalidate actions scheduled for an earlier hold.
+   */
   private int epoch;
 
   WorkClient(RecordedLease lease, Recorder recorder, Timer timer, Mix mix, GuardedCounter counter) {
@@ -42,11 +45,11 @@ final class WorkClient {
   }
 
   void start() {
-    var unused = lease.onLost(loss -> lost()); // For as long as the process lives.
+    var unused = lease.onLost(loss -> lost()); // Stays subscribed until the process exits.
     later(mix.think(), this::acquire);
   }
 
-  /** Acquires nothing any more and gives back what it has. */
+  /** Stops acquiring and releases the lease if it is held. */
   void stop() {
     stopped = true;
     if (isHolding()) {
@@ -71,7 +74,7 @@ final class WorkClient {
     try {
       stage = lease.acquire(wait);
     } catch (RuntimeException e) {
-      return; // The provider is closed: there is nothing more to do here.
+      return; // The provider is closed.
     }
     var unused =
         stage.whenComplete(
@@ -93,15 +96,15 @@ final class WorkClient {
     int held = epoch;
     Duration hold = mix.hold(ttl);
     if (mix.confirms()) {
-      later(hold.dividedBy(2), () -> ifStill(held, this::confirm));
+      later(hold.dividedBy(2), () -> ifEpochIs(held, this::confirm));
     }
-    later(hold, () -> ifStill(held, this::finish));
+    later(hold, () -> ifEpochIs(held, this::finish));
   }
 
   private void confirm() {
     int held = epoch;
     state = State.CONFIRMING;
-    call(Duration.ZERO, granted -> ifStill(held, () -> confirmed(granted)));
+    call(Duration.ZERO, granted -> ifEpochIs(held, () -> confirmed(granted)));
   }
 
   private void confirmed(boolean granted) {
@@ -135,9 +138,9 @@ final class WorkClient {
     later(pause, this::acquire);
   }
 
-  /** At the moments that matter most an answer is recorded whatever the sampler does. */
+  /** Records an extra sample around a release or loss, which the periodic sampler could miss. */
   private void sample() {
-    Sample sample = Sampler.ask(recorder, lease.handle(), lease);
+    Sample sample = Sampler.takeSample(recorder, lease.handle(), lease);
     if (sample != null) {
       recorder.write(sample);
     }
@@ -145,18 +148,18 @@ final class WorkClient {
 
   private void lost() {
     sample();
-    later(Duration.ZERO, this::comeBack);
+    later(Duration.ZERO, this::resumeAfterLoss);
   }
 
-  /** A confirming acquire that is under way finds the loss itself and answers for it. */
-  private void comeBack() {
+  /** Resumes after a loss, unless a pending confirming acquire will detect and handle it. */
+  private void resumeAfterLoss() {
     if (state == State.HOLDING) {
       epoch++;
       think(mix.thinkAfterLoss());
     }
   }
 
-  private void ifStill(int expected, Runnable action) {
+  private void ifEpochIs(int expected, Runnable action) {
     if (epoch == expected) {
       action.run();
     }

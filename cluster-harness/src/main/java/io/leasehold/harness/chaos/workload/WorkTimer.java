@@ -4,7 +4,7 @@ import io.leasehold.time.ExecutorTimer;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 
-/** A timer whose tasks must not fail: a workload that stops in silence would judge nothing. */
+/** A timer that halts the process if a task throws, so that the workload cannot stop unnoticed. */
 final class WorkTimer implements Timer {
 
   private final Timer timer;
@@ -16,10 +16,10 @@ final class WorkTimer implements Timer {
   @Override
   public Cancellable schedule(Duration delay, Runnable task) {
     HeapExhaustion.awaitEnd();
-    return timer.schedule(delay, () -> runOrEnd(task));
+    return timer.schedule(delay, () -> runOrHalt(task));
   }
 
-  /** Runs a task again and again, each time so long after the last; never to catch up. */
+  /** Runs a task repeatedly with a fixed delay between runs. */
   void repeat(Duration pause, Runnable task) {
     var unused =
         schedule(
@@ -30,8 +30,7 @@ final class WorkTimer implements Timer {
             });
   }
 
-  /** A task that fails ends the process. */
-  private static void runOrEnd(Runnable task) {
+  private static void runOrHalt(Runnable task) {
     HeapExhaustion.awaitEnd();
     try {
       task.run();

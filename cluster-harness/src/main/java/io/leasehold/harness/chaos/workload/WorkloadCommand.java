@@ -31,15 +31,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code workload}: one member or remote client of a run under faults. For the command {@code
- * chaos}, which starts it and speaks with it: each line on standard input is a question, each line
- * on standard output that begins with {@code @} an answer. It ends when its input does.
+ * The {@code workload} command: one member or remote client, started and controlled by {@code
+ * chaos}. Each line on standard input is a request, and each line on standard output that begins
+ * with {@code @} is a response. Exits when standard input is closed.
  */
 @Command(name = "workload", hidden = true, description = "Run one node of a chaos run.")
-@SuppressWarnings("NullAway.Init") // picocli fills the annotated fields before it calls.
+@SuppressWarnings("NullAway.Init") // picocli injects the annotated fields.
 public final class WorkloadCommand implements Callable<Integer> {
 
-  /** The store of this node has stopped: a supervisor would start it anew. */
+  /** The exit code after a store failure, on which a supervisor would restart the node. */
   public static final int STORE_FAILED = 3;
 
   static final String CLUSTER = "chaos";
@@ -109,20 +109,20 @@ public final class WorkloadCommand implements Callable<Integer> {
   @Option(names = "--seed", required = true)
   private long seed;
 
-  private final PrintStream answers = new PrintStream(System.out, true, StandardCharsets.UTF_8);
+  private final PrintStream responses = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   private final WorkTimer timer = new WorkTimer("workload");
   private long calmSince = System.nanoTime();
 
   @Override
   public Integer call() throws IOException {
-    answers.println("@hello " + ProcessHandle.current().pid() + " " + System.nanoTime());
+    responses.println("@hello " + ProcessHandle.current().pid() + " " + System.nanoTime());
     List<Member> all = Member.parseAll(members);
     HistoryWriter writer = HistoryWriter.fragment(history);
     Recorder recorder = new Recorder(writer, System::nanoTime, position * 1_000 + run);
     Role role = folder == null ? startClient(all) : startMember(all, folder, recorder);
     Work work = startWork(role.leases(), recorder);
-    answers.println("@ready");
-    converse(role, work);
+    responses.println("@ready");
+    serveRequests(role, work);
     return 0;
   }
 
@@ -148,7 +148,8 @@ public final class WorkloadCommand implements Callable<Integer> {
       Member self = Member.at(id, httpAddress);
       WorkloadHttp.serve(id, new HostPort(self.host(), self.port()), leases, tls());
     }
-    return new MemberRole(id, leases, new ReplicaWatch(id, run, leases, recorder), timer, answers);
+    return new MemberRole(
+        id, leases, new ReplicaWatch(id, run, leases, recorder), timer, responses);
   }
 
   private Role startClient(List<Member> all) {
@@ -177,7 +178,7 @@ public final class WorkloadCommand implements Callable<Integer> {
     GuardedCounter counter = new GuardedCounter(guarded);
     List<String> names = IntStream.range(0, leaseCount).mapToObj("lease%02d"::formatted).toList();
     for (String name : names) {
-      // Owners on one node are holders of their own: they exclude each other like strangers.
+      // Owners on the same node exclude each other like owners on different nodes.
       for (String owner : List.of("a", "b", "c")) {
         RecordedLease lease =
             recorded.lease(LeaseSettings.of(name, id + owner, ttl).withAcquireRetries(1));
@@ -210,39 +211,39 @@ public final class WorkloadCommand implements Callable<Integer> {
     return work;
   }
 
-  private void converse(Role role, Work work) throws IOException {
-    BufferedReader questions =
+  private void serveRequests(Role role, Work work) throws IOException {
+    BufferedReader requests =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 
-    for (String line = questions.readLine(); line != null; line = questions.readLine()) {
+    for (String line = requests.readLine(); line != null; line = requests.readLine()) {
       switch (line) {
-        case "clock" -> answers.println("@clock " + System.nanoTime());
+        case "clock" -> responses.println("@clock " + System.nanoTime());
         case "status" ->
-            answers.println(
+            responses.println(
                 "@status " + role.status() + (work.singleton().isRunning() ? " task" : " idle"));
         case "calm" -> {
           calmSince = System.nanoTime();
           work.recipes().forgetGrants();
         }
-        case "recipes" -> answers.println("@recipes " + work.recoveredLoad(calmSince));
+        case "recipes" -> responses.println("@recipes " + work.recoveredLoad(calmSince));
         case "drain" -> {
           var unused = timer.schedule(Duration.ZERO, work::stop);
         }
         case "close" -> {
           role.leases().close();
-          answers.println("@closed");
+          responses.println("@closed");
           return;
         }
         default -> {
           if (line.startsWith(HEAP)) {
             exhaustHeap(Duration.ofMillis(Long.parseLong(line.substring(HEAP.length()))), work);
           } else if (!role.execute(line)) {
-            answers.println("@what? " + line);
+            responses.println("@what? " + line);
           }
         }
       }
     }
-    // Whoever asked is gone, and nobody will ask for this process' leases.
+    // The harness has exited, so there is no need to release the leases.
     Runtime.getRuntime().halt(0);
   }
 
@@ -251,7 +252,7 @@ public final class WorkloadCommand implements Callable<Integer> {
     work.recipes().cancelAcquires();
   }
 
-  /** All that this node does with leases. Confined to the workload's timer. */
+  /** This node's workloads. Confined to the workload's timer. */
   private record Work(
       List<WorkClient> clients,
       List<HttpHolder> httpHolders,

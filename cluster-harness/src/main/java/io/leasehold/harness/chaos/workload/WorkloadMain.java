@@ -3,16 +3,16 @@ package io.leasehold.harness.chaos.workload;
 import java.util.Locale;
 import picocli.CommandLine;
 
-/** The program of one node of a run under faults. */
+/** The entry point of a node's process in a chaos run. */
 public final class WorkloadMain {
 
   private WorkloadMain() {}
 
-  /** Runs until told to end, or until whoever started it is gone. */
+  /** Runs until the close command arrives or standard input is closed. */
   public static void main(String[] arguments) {
     Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT); // Programs parse our output.
     int code = new CommandLine(new WorkloadCommand()).execute(arguments);
-    // Not exit: nothing is left to be done, and hooks may hang on a full or failing disk.
+    // Skips the shutdown hooks, which may hang on a full or failing disk.
     Runtime.getRuntime().halt(code);
   }
 }

@@ -1,7 +1,7 @@
 /**
- * What runs inside each node of a run under faults: clients that acquire, hold and release, and the
- * recorder of all they see, in the node's own process and on its own clock. The harness talks to it
- * by lines on its standard input and output.
+ * The workload inside each node of a chaos run: clients that acquire, hold and release leases, and
+ * a recorder that timestamps their events with the node's clock. The harness controls it with a
+ * line protocol on standard input and output.
  */
 @NullMarked
 package io.leasehold.harness.chaos.workload;

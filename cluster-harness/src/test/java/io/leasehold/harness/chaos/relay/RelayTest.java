@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a link does to a connection that goes through it. */
+/** The effect of each link condition on a relayed connection. */
 class RelayTest {
 
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -47,7 +47,7 @@ class RelayTest {
   }
 
   @Test
-  void passesOnBothWaysAndTheEnd() throws IOException {
+  void forwardsDataInBothDirectionsAndEof() throws IOException {
     send(near, 1);
     send(far, 2);
 
@@ -71,7 +71,7 @@ class RelayTest {
   }
 
   @Test
-  void stallsOneWayUntilItIsLifted() throws IOException {
+  void forwardStallBlocksOneDirectionUntilLifted() throws IOException {
     relay.impose("s", LinkCondition.parse("stall forward"));
     send(near, 1);
     send(far, 2);
@@ -83,7 +83,7 @@ class RelayTest {
   }
 
   @Test
-  void stallsForAsLongAsOneOfTwoLasts() throws IOException {
+  void overlappingStallsBlockUntilBothAreLifted() throws IOException {
     relay.impose("one", LinkCondition.parse("stall both"));
     relay.impose("other", LinkCondition.parse("stall both"));
     send(near, 1);
@@ -95,7 +95,7 @@ class RelayTest {
   }
 
   @Test
-  void letsOnlySoMuchThroughInATime() throws IOException {
+  void rateConditionLimitsBandwidth() throws IOException {
     relay.impose("r", LinkCondition.parse("rate 10000"));
     long before = System.nanoTime();
 
@@ -108,7 +108,7 @@ class RelayTest {
   }
 
   @Test
-  void refusesByResets() throws IOException {
+  void refuseConditionResetsOldAndNewConnections() throws IOException {
     relay.impose("x", LinkCondition.parse("refuse"));
 
     assertThatThrownBy(() -> near.getInputStream().read()).isInstanceOf(IOException.class);
@@ -121,7 +121,7 @@ class RelayTest {
   }
 
   @Test
-  void halfClosedConnectionGoesOnTheOtherWay() throws IOException {
+  void halfClosedConnectionStillForwardsToTheServer() throws IOException {
     relay.halfClose();
 
     assertThat(near.getInputStream().read()).isEqualTo(-1);
@@ -130,7 +130,7 @@ class RelayTest {
   }
 
   @Test
-  void unknownConditionIsRefused() {
+  void unknownConditionIsRejected() {
     assertThatThrownBy(() -> LinkCondition.parse("earthquake"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("earthquake");
