@@ -1,14 +1,15 @@
-/* Why two clients never hold one lease at once, whatever leaders, delays, retries and clocks do.
+/* Checks that two clients never hold one lease at once, despite leader changes, delays, retries
+ * and clock drift.
  *
- * Client 0 acquires, renews and releases, client 1 acquires and releases. Either may give up a call
- * and never know what came of it. Two replicas lead in turn. Raft is what it promises: a queue of
- * appended entries, of which a change of leader keeps any first part; an entry is committed and
- * applied in one step.
+ * Client 0 acquires, renews and releases; client 1 acquires and releases. Either may abandon a
+ * call without learning its outcome. Two replicas alternate as leader. Raft is modelled by its
+ * guarantees: a queue of appended entries, of which a leader change keeps any prefix. An entry
+ * is committed and applied in one step.
  *
- * All times are differences and all tokens relations, so time, calls, grants and leaders are
- * unbounded in a finite graph. In three ticks a clock moves by 2, 3 or 4 (STEP): it is off by a
- * third. With a ttl of 4 a holder may then believe in it for 4 * (2/3) / (4/3) = 2 by its own
- * clock, and not a tick longer. */
+ * Times and tokens are relative, so the state space is finite although time, calls, grants and
+ * terms are unbounded. In three ticks a clock advances by 2, 3 or 4 (STEP), a drift of up to a
+ * third. With a TTL of 4, a holder may therefore consider its lease valid for at most 4 * (2/3)
+ * / (4/3) = 2 on its own clock. */
 
 /*
  * The defect of each seeded error:
@@ -30,16 +31,16 @@
 #define TTL 4
 #endif
 #ifndef LIFE
-#define LIFE 2      /* how long a holder believes in it */
+#define LIFE 2      /* how long a holder considers its lease valid */
 #endif
 #ifndef AHEAD
-#define AHEAD 5     /* so far at most is the leader's lease clock beyond what has been applied */
+#define AHEAD 5     /* maximum lead of the leader's lease clock over the applied lease time */
 #endif
 #ifndef QUEUE
 #define QUEUE 1     /* entries appended and not yet committed */
 #endif
 
-/* Rates of the clocks: 0 true, 1 fast, 2 slow. Worst are fast leaders and a slow holder. */
+/* Clock rates: 0 exact, 1 fast, 2 slow. The worst case is fast leaders and a slow holder. */
 #ifndef RATE_A
 #define RATE_A 1
 #endif
@@ -59,13 +60,13 @@
 #define MIN(a,b) ((a)<(b) -> (a) : (b))
 
 #define NOBODY 2
-/* what an entry or a call is about */
+/* operations of entries and calls */
 #define NOTHING 0
 #define ACQUIRE 1
 #define RENEW 2
 #define RELEASE 3
 #define EXPIRE 4
-/* what a client is */
+/* client states */
 #define IDLE 0
 #define ASKING 1
 #define HOLDS 2
@@ -74,39 +75,39 @@
 #define YES 1
 #define NO 2
 
-/* An entry, or what is about to become one. */
+/* A log entry, or a request that is timestamped but not yet appended. */
 typedef Entry {
   byte what;
   byte from;
-  byte stamp;        /* less lease time */
-  bool ofCall;       /* it is a copy of its client's present call */
-  bool ofTerm;       /* it was stamped in the term it is appended in */
-  bool ofGrant       /* it names the token of the present grant */
+  byte stamp;        /* relative to lease time */
+  bool ofCall;       /* belongs to its client's current call */
+  bool ofTerm;       /* was timestamped and appended in the same term */
+  bool ofGrant       /* carries the current grant's token */
 }
 
 typedef Client {
   byte is;
-  byte left;         /* until its own deadline */
-  byte call;         /* what its present call is about */
-  byte fresh;        /* what is left of that call's worth, if it is answered */
-  bool toSend;       /* a copy of it is on its way to the leader */
-  byte reply;        /* an answer to it is on its way back */
-  bool replyGrants;  /* and names the token of the present grant */
-  bool ofGrant       /* the token it knows is that of the present grant */
+  byte left;         /* time until the local deadline */
+  byte call;         /* the current call's operation */
+  byte fresh;        /* remaining validity if the current call succeeds */
+  bool toSend;       /* a request is in flight to the leader */
+  byte reply;        /* the response in flight */
+  bool replyGrants;  /* the response carries the current grant's token */
+  bool ofGrant       /* the client has the current grant's token */
 }
 
-/* the group */
+/* the Raft group */
 byte phase;
 bool leader;
 bool ready = true;
 byte appended; Entry log[QUEUE];
 Entry slot[2];       /* stamped by a replica and not yet appended */
-byte clock;          /* the leader's lease clock, less lease time */
-bool hasLed[2]; byte oldClock[2];    /* what a replica's clock of an earlier term tells */
+byte clock;          /* the leader's lease clock, relative to lease time */
+bool hasLed[2]; byte oldClock[2];    /* each replica's lease clock from an earlier term */
 /* the table */
 byte owner = NOBODY;
-byte expiry;         /* less lease time */
-bool ofCall;         /* the present grant was made by its owner's present call */
+byte expiry;         /* relative to lease time */
+bool ofCall;         /* the current grant came from its owner's current call */
 /* the clients */
 Client client[2];
 #define C0 client[0]
@@ -116,7 +117,7 @@ Client client[2];
 
 byte i; byte who; byte by; bool underWay;
 
-/* The gap between stamp and append makes the graph much larger, and only one error needs it. */
+/* Separate timestamp and append steps add many states, and only one seeded error needs them. */
 #ifdef SLOTS
 #define STAMPS_EARLY (1)
 #else
@@ -142,7 +143,7 @@ inline write(e,w,x,g) {
 
 /* ---- The store ---- */
 
-/* A new token is greater than all before: whatever names another one names an older one. */
+/* A new token exceeds all earlier ones, so every existing reference becomes stale. */
 inline newToken() {
   EACH_ENTRY log[i].ofGrant=0 NEXT;
   slot[0].ofGrant=0; slot[1].ofGrant=0;
@@ -163,7 +164,7 @@ inline answer(r) {
 inline extend() { expiry=(SEEDED(SHRINK) -> 1 : MAX(expiry,TTL)) }
 inline free() { owner=NOBODY; ofCall=0; expiry=0 }
 
-/* A call asked again gets its grant again; another call of the owner's gets a new one. */
+/* A retry returns the same grant; a new call by the same owner gets a new token. */
 inline acquire() {
   if
   :: owner!=NOBODY && expiry>0 && owner!=who -> answer(NO)
@@ -174,13 +175,13 @@ inline acquire() {
         assert(!E.ofCall || ofCall);                      /* no two calls get one token */
         extend(); answer(YES)
      :: !SEEDED(SAME_TOKEN) && ofCall && E.ofCall -> extend(); answer(YES)
-     :: !SEEDED(SAME_TOKEN) && ofCall && !E.ofCall -> skip           /* older than the grant's */
+     :: !SEEDED(SAME_TOKEN) && ofCall && !E.ofCall -> skip           /* a stale request */
      :: !SEEDED(SAME_TOKEN) && !ofCall -> newToken(); ofCall=E.ofCall; extend(); answer(YES)
      fi
   fi
 }
 
-/* A stamp of another term is void, and what it was for is asked again. */
+/* An entry with a timestamp from another term is ignored, and the client retries. */
 inline applyFirst() {
   who=E.from;
   if
@@ -201,7 +202,7 @@ inline applyFirst() {
   forgetClocks()
 }
 
-/* Where nobody holds and nothing is under way, lease time tells nobody anything. */
+/* Lease time is irrelevant while there is no holder and no pending entry. */
 inline forgetClocks() {
   if
   :: owner==NOBODY && IS_QUIET -> clock=0; oldClock[0]=0; oldClock[1]=0; hasLed[0]=0; hasLed[1]=0
@@ -219,7 +220,7 @@ inline begin(x,w) {
   if :: w==RELEASE :: else -> X.fresh=WORTH fi
 }
 
-/* Answered or given up: every copy that is still about is of an older call. */
+/* Ends a completed or abandoned call; its requests in flight become stale. */
 inline over(x) {
   X.call=NOTHING; X.fresh=0; X.toSend=0; X.reply=0; X.replyGrants=0;
   if :: owner==x -> ofCall=0 :: else fi;
@@ -228,7 +229,7 @@ inline over(x) {
   if :: slot[1].from==x -> slot[1].ofCall=0 :: else fi
 }
 
-/* The deadline counts from when the call was first sent, and a late answer revives nothing. */
+/* The deadline counts from the call's first send, and a late response never revives a hold. */
 inline hear(x) {
   by=(SEEDED(ACK_TIME) -> LIFE : X.fresh);
   if
@@ -236,7 +237,7 @@ inline hear(x) {
   :: X.reply==YES && X.call==RENEW ->
      if
      :: X.left>0 || SEEDED(NO_LATCH) ->
-        assert(X.left>0 || by==0);                        /* what was dead stays dead */
+        assert(X.left>0 || by==0);                        /* an ended hold never revives */
         X.left=MAX(X.left,by)
      :: else -> idle(x)
      fi
@@ -274,7 +275,7 @@ inline elect(r) {
   leader=r; ready=0; clock=0; slot[0].ofTerm=0; slot[1].ofTerm=0; who=0
 }
 
-/* Its clock starts at lease time once all of earlier terms has been applied. */
+/* A new leader starts its clock at lease time, after applying all entries of earlier terms. */
 inline becomeReady() { ready=1; clock=oldClock[leader]; hasLed[leader]=0; oldClock[leader]=0 }
 
 active proctype System() {
@@ -290,7 +291,7 @@ active proctype System() {
   :: atomic { C1.is==HOLDS && C1.call==NOTHING ->
        d_step { begin(1,RELEASE); endHold(1) } }
 
-  /* They send the call again, or give it up; an answer is lost, or comes; a deadline passes. */
+  /* A client retries or abandons a call; a response is lost or arrives; a deadline passes. */
   :: atomic { C0.call!=NOTHING && !C0.toSend ->
        d_step { C0.toSend=1; C0.fresh=(SEEDED(RETRY_TIME) -> LIFE : C0.fresh) } }
   :: atomic { C1.call!=NOTHING && !C1.toSend -> d_step { C1.toSend=1 } }
@@ -303,12 +304,12 @@ active proctype System() {
   :: atomic { C0.is==HOLDS && C0.left==0 && C0.call!=RELEASE && !SEEDED(NO_LATCH) ->
        d_step { over(0); idle(0) } }
 
-  /* The leader stamps and appends calls, and the expiry of what looks due. */
+  /* The leader timestamps and appends requests, and proposes expiries that are due by its clock. */
   :: atomic { ready && appended<QUEUE && C0.toSend -> d_step { append(0) } }
   :: atomic { ready && appended<QUEUE && C1.toSend -> d_step { append(1) } }
   :: atomic { ready && appended<QUEUE && owner!=NOBODY && clock>=expiry ->
        d_step { proposeExpiry() } }
-  /* As Ratis does it: stamps first and appends later, perhaps in another of its terms. */
+  /* As in Ratis, the leader timestamps first and appends later, possibly in a later term. */
   :: atomic { STAMPS_EARLY && ready && slot[leader].what==NOTHING && C0.toSend ->
        d_step { write(slot[leader],C0.call,0,C0.ofGrant); C0.toSend=0 } }
   :: atomic { STAMPS_EARLY && ready && slot[leader].what==NOTHING && C1.toSend ->

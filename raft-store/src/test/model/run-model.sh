@@ -1,18 +1,18 @@
 #!/usr/bin/env bash
 # Checks the models of the lease protocol with Spin; see docs/correctness.md.
 #
-#   run-model.sh                  what the build runs: fails if some order of events breaks a rule,
+#   run-model.sh                  what the build runs: fails if any interleaving violates a rule,
 #                                 or if a seeded error is not caught
-#   run-model.sh large            larger settings, without errors: minutes, and gigabytes
-#   run-model.sh MODEL [-DX=Y…]   one model, in a setting of your own
+#   run-model.sh large            larger settings, no seeded errors; takes minutes and gigabytes
+#   run-model.sh MODEL [-DX=Y…]   one model, with custom settings
 #   run-model.sh MODEL ERROR [-DX=Y…]
-#                                 the shortest story by which an error is caught
+#                                 the shortest counterexample for a seeded error
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 top=$(mktemp -d)
 trap 'rm -rf "$top"' EXIT
 
-# build MODEL [-DX=Y…]: makes the checker.
+# build MODEL [-DX=Y…]: compiles the verifier.
 build() {
   work=$(mktemp -d -p "$top")
   cp "$here"/*.pml "$work"
@@ -25,12 +25,12 @@ build() {
   fi
 }
 
-# search DEPTH: runs it.
+# search DEPTH: runs the verifier.
 search() {
   timeout "${LIMIT:-600}" ./pan -m"$1" -w"${TABLE:-22}" > pan.log 2>&1 || true
 }
 
-# clean NAME: no rule may be broken, and nothing be left unsearched.
+# clean NAME: the search must be exhaustive and find no violation.
 clean() {
   local begun=$SECONDS states
   search "${DEPTH:-1000000}"
@@ -59,8 +59,8 @@ errors() {
   return "$missed"
 }
 
-# story ERROR MODEL: the lines of the model that lead to it.
-story() {
+# counterexample ERROR MODEL: prints the model's lines along the counterexample.
+counterexample() {
   SEEDED_ERROR=$1 ./pan -w24 > pan.log
   if ! grep 'assertion violated' pan.log; then
     echo "not caught in this setting"
@@ -72,16 +72,16 @@ story() {
     done
 }
 
-# together COMMAND…: runs them side by side, and shows what each said.
+# together COMMAND…: runs the commands in parallel and prints the output of each.
 together() {
   local failed=0 i pids=()
   for ((i = 1; i <= $#; i++)); do
-    (eval "${!i}") > "$top/said-$i" 2>&1 &
+    (eval "${!i}") > "$top/output-$i" 2>&1 &
     pids[i]=$!
   done
   for ((i = 1; i <= $#; i++)); do
     wait "${pids[i]}" || failed=1
-    cat "$top/said-$i"
+    cat "$top/output-$i"
   done
   return "$failed"
 }
@@ -101,7 +101,7 @@ case "${1:-}" in
   *)
     if [ $# -gt 1 ] && [[ $2 != -D* ]]; then
       BUILD=-DBFS build "$1" "${@:3}"
-      story "$2" "$1"
+      counterexample "$2" "$1"
     else
       build "$@"
       clean "$*"

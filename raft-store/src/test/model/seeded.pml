@@ -1,7 +1,7 @@
-/* Seeded errors. A model lists its own as ERRORS and asks SEEDED(X) where the error would be made.
- * Which one is made is read from the environment when the checker starts, not when it is built: one
- * build serves the clean run and all errors, and what catches an error is the very check that
- * passes without it. SEEDED_ERROR=? lists them. */
+/* Seeded errors. A model lists them in ERRORS and tests SEEDED(X) at the site of each defect.
+ * The verifier reads the active error from the environment at startup. One build therefore
+ * serves the clean run and all errors, and the assertion that catches an error is the same one
+ * that passes without it. SEEDED_ERROR=? lists the errors. */
 #define SEEDED(X) (c_expr { seeded == X })
 #define ENUM_OF(X) X,
 #define NAME_OF(X) #X,

@@ -1,14 +1,14 @@
-/* Why what the store has for a node's session and what the node believes stay in step.
+/* Checks that a node's view of its session stays consistent with the store's.
  *
- * One node is modelled whole: its session, its batches, its leases of different ttl. All other
- * nodes together are OTHERS, who do at any moment whatever the store lets anybody do. So what holds
- * here holds for any number of nodes: whoever believes in a lease is who the store says has it, and
- * the store names one.
+ * One node is modelled in full: its session, its batches and its leases with different TTLs.
+ * OTHERS stands for all other nodes and may perform any operation that the store allows at any
+ * time. The result therefore applies to any number of nodes: a node that considers a lease valid
+ * is its owner in the store, and the store has only one owner per lease.
  *
- * The store applies a batch in one step. Lease time may stand still while real time goes on, but
- * never the other way round: leaders, log and rates of clocks are the matter of lease.pml. Times
- * are ages and a token is the lease's last or an older one, so the graph is finite though nothing
- * is bounded but ages past any ttl. */
+ * The store applies a batch in one step. Lease time may pause while real time advances, but not
+ * the reverse; lease.pml covers leaders, the log and clock rates. Times are ages, and a token is
+ * either the lease's latest or an older one. The state space is therefore finite, although only
+ * ages beyond every TTL are capped. */
 
 /*
  * The defect of each seeded error:
@@ -42,11 +42,11 @@
 #define TTL_1 1
 #endif
 #ifndef OLDEST
-#define OLDEST 2    /* the ttl of the session, and the age from which on ages are not told apart */
+#define OLDEST 2    /* the session's TTL, at which all ages are capped */
 #endif
 #define TTL(l) ((l)==0 -> TTL_0 : TTL_1)
 
-/* How many of the leases are waited for, confirmed, revoked; whether news can get lost. */
+/* How many leases can be waited for, confirmed and revoked; whether events can be lost. */
 #ifndef WAITS
 #define WAITS 1
 #endif
@@ -60,8 +60,8 @@
 #define LOSES_NEWS 1
 #endif
 
-/* Within so many exchanges with the store a grant that nobody believes in is given back: the one
- * under way, one that tells or lists it, one that gives it back. */
+/* An orphaned grant is released within this many round trips to the store: the one in flight,
+ * one that reports or lists the grant, and one that releases it. */
 #define EXCHANGES 3
 
 #define NOTHING 0
@@ -69,7 +69,7 @@
 #define NOBODY 0
 #define NODE 1
 #define OTHERS 2
-/* is: what the node is about with a lease */
+/* is: the node's state for a lease */
 #define IDLE 0
 #define ASKING 1
 #define QUEUED 2
@@ -79,7 +79,7 @@
 #define NONE 0
 #define LAST 1
 #define OLDER 2
-/* back: what to give back, a grant with one of these tokens or what the last acquire brings */
+/* back: the pending release, of one of the tokens above or of the last acquire's result */
 #define LEAVE 3
 /* ask */
 #define TRY 1
@@ -93,7 +93,7 @@
 #define NO 4
 #define CONFIRMED 5
 #define NOT_HELD 6
-/* news, told: what became of the node's hold or place since its last batch */
+/* news, told: events for the node's hold or queue entry since its last batch */
 #define ENDED 1
 #define SKIPPED 2
 #define HANDED_LAST 3
@@ -106,18 +106,18 @@
 #define UNKNOWN_OLDER 3
 
 typedef Lease {
-  /* the store's row, and its news for the node */
+  /* the store's row, and its pending event for the node */
   byte owner; bool queued; bool revoked; byte revokedLeft; byte news;
-  /* the node, and what its next batch gives back and asks */
+  /* the node's state, and the release and request for its next batch */
   byte hold; byte is; byte back; byte ask;
-  /* the batch on its way; once applied, what it answers */
+  /* the batch in flight and, once it is applied, its response */
   byte sentBack; byte sentAsk; byte answer; byte told; byte listed;
-  /* the token the node knows of by the replies, counting the one on its way */
+  /* the node's token according to all responses, including the one in flight */
   byte ledger;
-  /* for the checks: the hold with the last token was seen dead; that token has been granted; lease
-   * time since it was revoked; exchanges in which nobody believed in it */
+  /* for assertions: whether the latest token's hold has ended; whether that token was granted;
+   * lease time since its revocation; round trips for which it was orphaned */
   bool dead; bool granted; byte revokedAge; byte unbelieved;
-  /* for errors: an expiry under way, a second copy of an acquire */
+  /* for seeded errors: a proposed expiry, and a duplicate acquire */
   bool proposed; byte copy
 }
 Lease lease[LEASES];
@@ -128,7 +128,7 @@ Lease lease[LEASES];
  * was acknowledged last was first sent */
 bool open = true; byte age;
 bool hasSession = true; byte heard;
-/* the batch: none, on its way, applied */
+/* the batch: none, in flight, applied */
 byte batch; byte sent;
 #define ON_ITS_WAY 1
 #define APPLIED 2
@@ -143,7 +143,7 @@ byte l; byte token; bool others;
 #define LIVES(l) (age<TTL(l))
 #define DUE(l) (lease[l].owner==NODE && (lease[l].revoked && !SEEDED(REVOKED_RENEWS) \
   -> lease[l].revokedLeft==0 : !LIVES(l)))
-/* What the store's digest counts. */
+/* Whether the store's digest includes the lease. */
 #define HAS(l) (lease[l].owner==NODE && (!lease[l].revoked || SEEDED(REVOKED_UNTOLD)))
 #define WANTS(l) (lease[l].is==QUEUED || lease[l].is==LEAVING || AWAITS_ANSWER(l))
 #define AWAITS_ANSWER(l) (lease[l].is==ASKING && lease[l].ask==NOTHING)
@@ -162,17 +162,17 @@ byte l; byte token; bool others;
 
 inline check() {
   EACH
-    assert(!ALIVE(l) || L.owner==NODE && L.hold==LAST);        /* one holder, the store's */
-    assert(!ALIVE(l) || !L.dead);                              /* what was dead stays dead */
+    assert(!ALIVE(l) || L.owner==NODE && L.hold==LAST);        /* the holder matches the store */
+    assert(!ALIVE(l) || !L.dead);                              /* an ended hold never revives */
     assert(L.unbelieved<=EXCHANGES);                           /* no orphan */
-    assert(!L.revoked || L.revokedAge<TTL(l) || DUE(l));       /* the revoked ends in a ttl */
+    assert(!L.revoked || L.revokedAge<TTL(l) || DUE(l));       /* revocation takes at most a TTL */
     assert(L.owner!=NODE || open)                              /* no hold without a session */
   NEXT
 }
 
 /* ---- The store ---- */
 
-/* A new token is greater than all before: whatever names a token names an older one from now on. */
+/* A new token exceeds all earlier ones, so every existing reference becomes stale. */
 inline newToken(l) {
   L.hold=OLDER_THAN(L.hold); L.ledger=OLDER_THAN(L.ledger);
   L.back=OLDER_THAN(L.back); L.sentBack=OLDER_THAN(L.sentBack);
@@ -186,9 +186,9 @@ inline newToken(l) {
 }
 
 inline grant(l) {
-  assert(open && LIVES(l));              /* not to who may be gone */
-  assert(WANTS(l) || LEAVES(l));         /* not to who was told no, or has left */
-  assert(!L.granted);                    /* with a token of its own */
+  assert(open && LIVES(l));              /* never to a session that may be dead */
+  assert(WANTS(l) || LEAVES(l));         /* never after a rejection or a completed leave */
+  assert(!L.granted);                    /* always with a new token */
   L.owner=NODE; L.queued=0; L.granted=1
 }
 
@@ -199,7 +199,7 @@ inline end(l) {
 
 inline othersGrant(l) { newToken(l); L.owner=OTHERS; L.granted=1 }
 
-/* Others' hold has ended: it is the node's turn, if it waits and lives. */
+/* Another node's hold has ended: grant the lease to this node if it is queued and alive. */
 inline handOver(l) {
   if
   :: L.queued && (LIVES(l) || SEEDED(DEAD_WAITER)) ->
@@ -239,8 +239,8 @@ inline applyAsk(l) {
   L.copy=(SEEDED(TWICE) && L.sentAsk<=WAIT -> L.sentAsk : NOTHING); L.sentAsk=NOTHING
 }
 
-/* Who acquires does not believe in an older hold of its own any more: that ends, and the new one
- * has a new token. */
+/* An acquire implies that the node no longer considers its earlier hold valid. That hold ends,
+ * and the new one gets a new token. */
 inline applyAcquire(l) {
   if
   :: L.owner==NODE && SEEDED(SAME_TOKEN) -> L.answer=GRANTED_LAST
@@ -253,7 +253,7 @@ inline applyAcquire(l) {
   fi
 }
 
-/* The digest of what the store has, against the ledger as it is once the node has this reply. */
+/* Compares the store's digest with the node's ledger as it will be after this response. */
 inline compare(l) {
   if
   :: !newsLost || lists -> L.ledger=(HAS(l) -> LAST : NONE)
@@ -281,14 +281,14 @@ inline giveBack(l,t) { if :: L.back==LEAVE :: else -> L.back=t fi }
 inline lose(l) { L.dead=(L.dead || L.hold==LAST); L.hold=NONE }
 inline askAgain(l) { L.is=ASKING; L.ask=WAIT }
 
-/* A grant heard of after its deadline is none. */
+/* A grant that arrives after its deadline is released. */
 inline believe(l,t) {
   if :: SEEDED(HEARD_TIME) && L.answer==NOTHING -> heard=0 :: else fi;
   if :: heard<TTL(l) -> L.hold=t :: else -> giveBack(l,t) fi;
   L.is=IDLE
 }
 
-/* The caller has gone, or has waited long enough: nothing may come of what was asked. */
+/* The acquire was cancelled or timed out, so it must leave no grant or queue entry. */
 inline withdraw(l,then) {
   if
   :: L.ask!=NOTHING -> L.ask=NOTHING; L.is=IDLE
@@ -315,7 +315,7 @@ inline endOverdue() {
   NEXT
 }
 
-/* What is revoked is free as soon as what is given back here arrives. */
+/* A revoked lease becomes free as soon as this release reaches the store. */
 inline hearOfEnds() {
   EACH
     if
@@ -360,7 +360,7 @@ inline hearAnswers() {
   NEXT
 }
 
-/* What the list has and nobody here knows of is news that was lost, or an orphan. */
+/* A listed grant that the node does not know indicates a lost event or an orphan. */
 inline hearList() {
   EACH
     if
@@ -426,7 +426,7 @@ inline leaseTick() {
   NEXT
 }
 
-/* A batch may be handed over many times: one copy is applied at most, and its answer repeated. */
+/* A batch may be sent many times; it is applied at most once, and its response is repeated. */
 active proctype Session() {
   do
   :: atomic { true -> d_step { tick(); check() } }
@@ -456,7 +456,7 @@ active [LEASES] proctype Steps() {
   :: atomic { N.is==CONFIRMING -> d_step { N.is=IDLE; N.ask=NOTHING } }
   :: atomic { N.hold!=NONE ->
        d_step { giveBack(n,N.hold); if :: SEEDED(LATE_RELEASE) :: else -> lose(n) fi } }
-  /* the store's own part, the operator's, and the others' */
+  /* steps of the store, the operator and the other nodes */
   :: atomic { DUE(n) ->
        if :: others=0 :: others=1 fi;
        d_step { tellEnded(n); end(n); others=0; check() } }
