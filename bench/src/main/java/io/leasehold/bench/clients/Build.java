@@ -2,7 +2,7 @@ package io.leasehold.bench.clients;
 
 import io.leasehold.bench.process.ChildProcess;
 import io.leasehold.bench.process.ClassPaths;
-import java.io.File;
+import io.leasehold.bench.process.Jvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ record Build(String store, String classPath, List<String> jvmOptions) {
       throw new IllegalArgumentException(
           "No Leasehold classes in '" + jars + "'; list the build's jars or class directories");
     }
-    return new Build(LeaseholdFleet.NAME, jars + File.pathSeparator + ClassPaths.OWN, jvmOptions);
+    return new Build(LeaseholdFleet.NAME, ClassPaths.beforeOwn(jars), jvmOptions);
   }
 
   /**
@@ -36,13 +36,14 @@ record Build(String store, String classPath, List<String> jvmOptions) {
   ChildProcess start(Class<?> main, String name, List<?> arguments, @Nullable Path certificates)
       throws IOException {
     // CpuTime needs a fixed set of compiler threads.
-    List<String> command = new ArrayList<>(List.of("-XX:-UseDynamicNumberOfCompilerThreads"));
-    jvmOptions.forEach(option -> command.add(option.replace("{}", name)));
-    command.addAll(List.of("-cp", classPath, main.getName(), store, name));
-    arguments.forEach(argument -> command.add(argument.toString()));
+    List<String> options = new ArrayList<>(List.of("-XX:-UseDynamicNumberOfCompilerThreads"));
+    jvmOptions.forEach(option -> options.add(option.replace("{}", name)));
+    List<Object> all = new ArrayList<>(List.of(store, name));
+    all.addAll(arguments);
     if (certificates != null) {
-      command.add(certificates.toString());
+      all.add(certificates);
     }
-    return new ChildProcess(name, command, MemberProcess.LIMIT);
+    return new ChildProcess(
+        name, Jvm.launcher(options, classPath, main, all.toArray()), MemberProcess.LIMIT);
   }
 }

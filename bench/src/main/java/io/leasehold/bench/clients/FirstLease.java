@@ -2,11 +2,11 @@ package io.leasehold.bench.clients;
 
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.process.ClassPaths;
+import io.leasehold.bench.process.Jvm;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,13 +105,12 @@ public final class FirstLease implements Callable<Integer> {
       seeds.add(member.clientAddress());
     }
     members.forEach(MemberProcess::awaitReady);
-    return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-cp",
+    return Jvm.launcher(
+            List.of(),
             Objects.requireNonNullElse(clientClassPath, classPath)
                 + File.pathSeparator
-                + extractMain(folder),
-            FirstLeaseMain.class.getName(),
+                + ClassPaths.extract(folder, FirstLeaseMain.class),
+            FirstLeaseMain.class,
             MemberMain.CLUSTER,
             String.join(",", seeds))
         .redirectError(folder.resolve("client.err").toFile());
@@ -131,16 +130,5 @@ public final class FirstLease implements Callable<Integer> {
     }
     client.onExit().join();
     return seconds;
-  }
-
-  private static Path extractMain(Path folder) throws IOException {
-    String name = FirstLeaseMain.class.getName().replace('.', '/') + ".class";
-    Path root = folder.resolve("classes");
-    Path file = root.resolve(name);
-    Files.createDirectories(file.getParent());
-    try (InputStream in = FirstLease.class.getResourceAsStream("/" + name)) {
-      Files.copy(Objects.requireNonNull(in), file);
-    }
-    return root;
   }
 }

@@ -1,6 +1,8 @@
 package io.leasehold.bench.clients;
 
+import io.leasehold.bench.stats.Median;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
@@ -15,10 +17,8 @@ final class Spread {
 
   /** Formats the median, followed by the range in parentheses. */
   String format(int decimals) {
-    List<Double> sorted = values.stream().sorted().toList();
-    int last = sorted.size() - 1;
-    double median = (sorted.get(last / 2) + sorted.get((last + 1) / 2)) / 2;
     String pattern = "# (# to #)".replace("#", "%." + decimals + "f");
-    return String.format(Locale.ROOT, pattern, median, sorted.get(0), sorted.get(last));
+    return String.format(
+        Locale.ROOT, pattern, Median.of(values), Collections.min(values), Collections.max(values));
   }
 }

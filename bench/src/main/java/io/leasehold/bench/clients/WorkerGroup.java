@@ -3,7 +3,8 @@ package io.leasehold.bench.clients;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.leasehold.bench.cluster.ChildJvm;
+import io.leasehold.bench.process.ClassPaths;
+import io.leasehold.bench.process.Jvm;
 import io.leasehold.concurrent.Threads;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.partition.PartitionContext;
@@ -116,9 +117,10 @@ final class WorkerGroup implements AutoCloseable {
   /** Adds a worker process, and kills it when its leases have the longest time to live. */
   Change kill(Path folder) throws IOException {
     String name = "victim";
-    List<String> arguments = List.of(seeds, name, Integer.toString(partitions));
     Process victim =
-        ChildJvm.start(WorkerMain.class, List.of(), arguments, folder.resolve(name + ".err"));
+        Jvm.launcher(List.of(), ClassPaths.OWN, WorkerMain.class, seeds, name, partitions)
+            .redirectError(folder.resolve(name + ".err").toFile())
+            .start();
     try {
       CompletableFuture<Void> renewed = new CompletableFuture<>();
       Threads.daemon(name, () -> follow(victim, name, renewed)).start();

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.leasehold.bench.load.DiskProbe;
 import io.leasehold.bench.process.ClassPaths;
+import io.leasehold.bench.process.Jvm;
 import io.leasehold.harness.DurationNotation;
 import java.io.File;
 import java.io.IOException;
@@ -202,11 +203,8 @@ public final class Compare implements Callable<Integer> {
       measure(folder, null);
       return false;
     }
-    command.addAll(
-        Programs.java(
-            List.of("-XX:TieredStopAtLevel=1", "-D" + DELAYED_FOLDER + "=" + folder),
-            "",
-            Compare.class));
+    List<String> options = List.of("-XX:TieredStopAtLevel=1", "-D" + DELAYED_FOLDER + "=" + folder);
+    command.addAll(Jvm.launcher(options, ClassPaths.OWN, Compare.class).command());
     command.addAll(cli().getParseResult().originalArgs());
     return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
   }

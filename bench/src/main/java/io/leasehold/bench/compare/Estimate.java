@@ -1,5 +1,6 @@
 package io.leasehold.bench.compare;
 
+import io.leasehold.bench.stats.Median;
 import java.util.Arrays;
 
 /**
@@ -15,7 +16,7 @@ record Estimate(double median, double low, double high) {
     double[] sorted =
         Arrays.stream(values).filter(value -> !Double.isNaN(value)).sorted().toArray();
     int n = sorted.length;
-    double median = n == 0 ? Double.NaN : (sorted[(n - 1) / 2] + sorted[n / 2]) / 2;
+    double median = Median.of(sorted);
     // The number of values below the true median is binomial with p = 1/2.
     int rank = 0;
     double probability = Math.pow(0.5, n);

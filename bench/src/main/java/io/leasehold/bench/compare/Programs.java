@@ -2,12 +2,9 @@ package io.leasehold.bench.compare;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Runs external programs. */
 final class Programs {
@@ -29,19 +26,5 @@ final class Programs {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot run '" + command + "'; install the program", e);
     }
-  }
-
-  /** The command line of a JVM with this one's class path, preceded by {@code classPath}. */
-  static List<String> java(List<String> options, String classPath, Class<?> main) {
-    String own = System.getProperty("java.class.path");
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(options);
-    command.addAll(
-        List.of(
-            "-cp",
-            classPath.isEmpty() ? own : classPath + File.pathSeparator + own,
-            main.getName()));
-    return command;
   }
 }

@@ -2,6 +2,7 @@ package io.leasehold.bench.compare;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.leasehold.bench.process.Jvm;
 import io.leasehold.harness.HostPort;
 import io.leasehold.harness.client.NodeClient;
 import io.leasehold.harness.node.NodeLog;
@@ -93,9 +94,8 @@ public final class StatusTime implements Callable<Integer> {
     List<String> connect = new ArrayList<>(List.of(absolute(launcher), "status"));
     connect.add("--connect=" + client(ports, 0));
     connect.addAll(tls ? tlsFlags("leasehold-admin", "admin") : List.of());
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     List<String> old =
-        List.of(java, "-jar", absolute(baseline), "status", "--http=" + http(ports, 0));
+        List.of(Jvm.EXECUTABLE, "-jar", absolute(baseline), "status", "--http=" + http(ports, 0));
 
     for (int round = 0; round < WARM_UP_ROUNDS; round++) {
       time(directory, connect);

@@ -2,6 +2,8 @@ package io.leasehold.bench.compare;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.leasehold.bench.process.ClassPaths;
+import io.leasehold.bench.process.Jvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -32,7 +34,7 @@ final class WorkerProcess {
     List<String> options = new ArrayList<>(limitHeap ? List.of(HEAP) : List.of());
     candidate.jvmOptions().forEach(option -> options.add(option.replace("{}", name)));
     ProcessBuilder builder =
-        new ProcessBuilder(Programs.java(options, candidate.classPath(), Worker.class))
+        Jvm.launcher(options, ClassPaths.beforeOwn(candidate.classPath()), Worker.class)
             .redirectError(site.folder().resolve(name + ".err").toFile());
     // CpuTime needs a fixed set of compiler threads, also in the worker's children.
     builder

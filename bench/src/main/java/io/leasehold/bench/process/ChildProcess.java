@@ -4,10 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -27,14 +24,12 @@ public final class ChildProcess implements AutoCloseable {
   /**
    * Starts the JVM. Its output, other than responses, goes to standard error.
    *
-   * @param arguments the arguments of the {@code java} command
+   * @param launcher from {@link Jvm#launcher}
    */
-  public ChildProcess(String name, List<String> arguments, Duration timeout) throws IOException {
+  public ChildProcess(String name, ProcessBuilder launcher, Duration timeout) throws IOException {
     this.name = name;
     this.timeout = timeout;
-    List<String> command = new ArrayList<>(arguments);
-    command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    process = launcher.redirectError(ProcessBuilder.Redirect.INHERIT).start();
     commands = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
     Thread reader = new Thread(this::readResponses, name);
     reader.setDaemon(true);
@@ -91,6 +86,11 @@ public final class ChildProcess implements AutoCloseable {
     if (process.exitValue() != 0) {
       throw new IllegalStateException(name + " exited with code " + process.exitValue());
     }
+  }
+
+  /** Kills the child without waiting for its exit. */
+  public void kill() {
+    process.destroyForcibly();
   }
 
   /** Kills the child and waits for its exit. */

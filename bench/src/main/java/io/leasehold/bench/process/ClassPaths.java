@@ -2,8 +2,10 @@ package io.leasehold.bench.process;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
@@ -13,6 +15,27 @@ public final class ClassPaths {
   public static final String OWN = System.getProperty("java.class.path");
 
   private ClassPaths() {}
+
+  /** Returns the given entries, if any, followed by this JVM's class path. */
+  public static String beforeOwn(String entries) {
+    return entries.isEmpty() ? OWN : entries + File.pathSeparator + OWN;
+  }
+
+  /**
+   * Copies class files, without their nested classes, to a directory under {@code parent} and
+   * returns it. This lets them run on another build with no other class of this one.
+   */
+  public static Path extract(Path parent, Class<?>... types) throws IOException {
+    Path classes = parent.resolve("classes");
+    for (Class<?> type : types) {
+      String name = type.getName().replace('.', '/') + ".class";
+      Files.createDirectories(classes.resolve(name).getParent());
+      try (InputStream in = Objects.requireNonNull(type.getResourceAsStream("/" + name))) {
+        Files.copy(in, classes.resolve(name));
+      }
+    }
+    return classes;
+  }
 
   /** Returns whether any entry contains classes of Leasehold. */
   public static boolean hasLeasehold(String classPath) {

@@ -1,8 +1,7 @@
 package io.leasehold.bench.scale;
 
-import static java.util.Objects.requireNonNull;
-
 import io.leasehold.bench.cluster.ClusterPlan;
+import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.bench.scale.ScaleProcess.LoadResult;
 import io.leasehold.harness.process.FreePorts;
@@ -12,8 +11,6 @@ import io.leasehold.store.Member;
 import io.leasehold.store.disk.DurableFiles;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,7 +81,9 @@ public final class RollingUpgrade implements Callable<Integer> {
 
   private void upgrade(ClusterPlan first) throws IOException {
     String oldClassPath =
-        oldJar.toRealPath() + File.pathSeparator + extractNodeClasses(first.folder());
+        oldJar.toRealPath()
+            + File.pathSeparator
+            + ClassPaths.extract(first.folder(), ScaleNode.class, Commands.class);
     ClusterPlan plan = moved ? growAndStop(first, oldClassPath) : first;
     List<String> seeds = new ArrayList<>();
     for (int place = 0; place < 3; place++) {
@@ -95,8 +94,7 @@ public final class RollingUpgrade implements Callable<Integer> {
     if (clientsEach > 0) {
       String all = String.join(",", seeds);
       clients.add(ScaleProcess.clients(plan, "old-clients", oldClassPath, all, clientsEach));
-      clients.add(
-          ScaleProcess.clients(plan, "new-clients", ScaleProcess.OWN_CLASS_PATH, all, clientsEach));
+      clients.add(ScaleProcess.clients(plan, "new-clients", ClassPaths.OWN, all, clientsEach));
     }
     clients.forEach(client -> client.hold(clientsEach, TTL));
     restart(plan, 0, 2, "old node closes under an old leader");
@@ -136,7 +134,7 @@ public final class RollingUpgrade implements Callable<Integer> {
     List<ScaleProcess> others = loadAllBut(nodes.get(2));
     nodes.get(2).kill();
     DurableFiles.deleteTree(plan.folder().resolve(wiped.id()));
-    nodes.set(2, start(plan, 2, ScaleProcess.OWN_CLASS_PATH));
+    nodes.set(2, start(plan, 2, ClassPaths.OWN));
     nodes.get(0).add(wiped, nodes.get(2));
     nodes.get(2).requireServing(TTL);
     check(others, "a wiped member is replaced");
@@ -154,7 +152,7 @@ public final class RollingUpgrade implements Callable<Integer> {
     List<ScaleProcess> others = loadAllBut(closing);
     closing.hold(size, TTL);
     closing.shutDown();
-    nodes.set(place, start(plan, place, ScaleProcess.OWN_CLASS_PATH));
+    nodes.set(place, start(plan, place, ClassPaths.OWN));
     nodes.get(place).awaitFreed(closing, size);
     check(others, step);
   }
@@ -185,18 +183,5 @@ public final class RollingUpgrade implements Callable<Integer> {
     List<String> digests = nodes.stream().map(node -> node.ask("digest " + index)).toList();
     long indexes = digests.stream().map(digest -> digest.split(" ")[0]).distinct().count();
     return indexes == 1 ? Optional.of(digests) : Optional.empty();
-  }
-
-  /** Keeps every other class of this build off an old node's class path. */
-  private static Path extractNodeClasses(Path parent) throws IOException {
-    Path classes = parent.resolve("classes");
-    for (Class<?> type : List.of(ScaleNode.class, Commands.class)) {
-      String name = type.getName().replace('.', '/') + ".class";
-      Files.createDirectories(classes.resolve(name).getParent());
-      try (InputStream in = requireNonNull(ScaleNode.class.getResourceAsStream("/" + name))) {
-        Files.copy(in, classes.resolve(name));
-      }
-    }
-    return classes;
   }
 }

@@ -2,6 +2,7 @@ package io.leasehold.bench.scale;
 
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.process.ChildProcess;
+import io.leasehold.bench.process.Jvm;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.store.Member;
 import java.io.IOException;
@@ -13,8 +14,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Controls a {@link ScaleNode} process. Not thread-safe. */
 final class ScaleProcess implements AutoCloseable {
-
-  static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
 
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -49,20 +48,17 @@ final class ScaleProcess implements AutoCloseable {
       ClusterPlan plan, String id, String classPath, String role, String addresses, int number)
       throws IOException {
     this.id = id;
-    this.process =
-        new ChildProcess(
+    ProcessBuilder launcher =
+        Jvm.launcher(
+            List.of("-Xmx3g"),
+            classPath,
+            ScaleNode.class,
             id,
-            List.of(
-                "-Xmx3g",
-                "-cp",
-                classPath,
-                ScaleNode.class.getName(),
-                id,
-                plan.folder().toString(),
-                role,
-                addresses,
-                Integer.toString(number)),
-            RESPONSE_TIMEOUT);
+            plan.folder(),
+            role,
+            addresses,
+            number);
+    this.process = new ChildProcess(id, launcher, RESPONSE_TIMEOUT);
   }
 
   String id() {

@@ -1,8 +1,7 @@
 package io.leasehold.bench.scale;
 
-import static io.leasehold.bench.scale.ScaleProcess.OWN_CLASS_PATH;
-
 import io.leasehold.bench.cluster.ClusterPlan;
+import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.bench.scale.ScaleProcess.LoadResult;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.WorkFolder;
@@ -67,9 +66,9 @@ public final class SessionEnd implements Callable<Integer> {
   }
 
   private static LoadResult measure(ClusterPlan plan, int size, Ending ending) throws IOException {
-    try (ScaleProcess leader = ScaleProcess.member(plan, "n1", OWN_CLASS_PATH, 0);
-        ScaleProcess holder = ScaleProcess.member(plan, "n2", OWN_CLASS_PATH, 0);
-        ScaleProcess bystander = ScaleProcess.member(plan, "n3", OWN_CLASS_PATH, 0)) {
+    try (ScaleProcess leader = ScaleProcess.member(plan, "n1", ClassPaths.OWN, 0);
+        ScaleProcess holder = ScaleProcess.member(plan, "n2", ClassPaths.OWN, 0);
+        ScaleProcess bystander = ScaleProcess.member(plan, "n3", ClassPaths.OWN, 0)) {
       List.of(leader, holder, bystander).forEach(ScaleProcess::awaitQuorum);
       leader.lead();
       holder.hold(size, HOLDER_TTL);

@@ -1,11 +1,10 @@
 package io.leasehold.bench.waits;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.leasehold.bench.cluster.ClusterPlan;
+import io.leasehold.bench.process.ChildProcess;
+import io.leasehold.bench.process.Jvm;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.store.Member;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,9 +18,12 @@ import java.util.stream.Stream;
 /** Three {@link WaitsNode} processes of one build. Not thread-safe. */
 final class Nodes implements AutoCloseable {
 
+  /** Covers acquiring a million leases in one command. */
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(30);
+
   private final ClusterPlan plan;
   private final String classPath;
-  private final Map<String, Process> running = new HashMap<>();
+  private final Map<String, ChildProcess> running = new HashMap<>();
 
   Nodes(Path folder, String classPath) {
     this.plan = ClusterPlan.ofThree(folder);
@@ -42,19 +44,14 @@ final class Nodes implements AutoCloseable {
     ids().forEach(id -> ask(id, "acquire"));
   }
 
-  private Process launch(String id) {
+  private ChildProcess launch(String id) {
     try {
-      return new ProcessBuilder(
-              Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-              "-Xmx3g",
-              "-cp",
-              classPath,
-              WaitsNode.class.getName(),
-              id,
-              Member.textOf(plan.members()),
-              Files.createDirectories(folder()).toString())
-          .redirectError(ProcessBuilder.Redirect.INHERIT)
-          .start();
+      Files.createDirectories(folder());
+      String members = Member.textOf(plan.members());
+      return new ChildProcess(
+          id,
+          Jvm.launcher(List.of("-Xmx3g"), classPath, WaitsNode.class, id, members, folder()),
+          RESPONSE_TIMEOUT);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -73,19 +70,7 @@ final class Nodes implements AutoCloseable {
   }
 
   long ask(String id, String command) {
-    Process process = process(id);
-    try {
-      process.outputWriter(UTF_8).append(command).append('\n').flush();
-      BufferedReader responses = process.inputReader(UTF_8);
-      for (String line = responses.readLine(); line != null; line = responses.readLine()) {
-        if (line.startsWith(WaitsNode.RESPONSE)) {
-          return Long.parseLong(line.substring(WaitsNode.RESPONSE.length()));
-        }
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    throw new IllegalStateException(id + " exited during: " + command);
+    return Long.parseLong(process(id).ask(command));
   }
 
   /**
@@ -94,7 +79,7 @@ final class Nodes implements AutoCloseable {
    */
   Map<Path, Long> cpuNanosByThread() {
     Map<Path, Long> nanos = new HashMap<>();
-    for (Process process : running.values()) {
+    for (ChildProcess process : running.values()) {
       try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
         for (Path thread : threads.toList()) {
           try {
@@ -115,8 +100,8 @@ final class Nodes implements AutoCloseable {
     return nanos;
   }
 
-  private Process process(String id) {
-    Process process = running.get(id);
+  private ChildProcess process(String id) {
+    ChildProcess process = running.get(id);
     if (process == null) {
       throw new IllegalStateException(id + " is not running");
     }
@@ -124,12 +109,12 @@ final class Nodes implements AutoCloseable {
   }
 
   void kill(String id) {
-    process(id).destroyForcibly().onExit().join();
+    process(id).close();
     running.remove(id);
   }
 
   void killAll() {
-    running.values().forEach(Process::destroyForcibly);
+    running.values().forEach(ChildProcess::kill);
     List.copyOf(running.keySet()).forEach(this::kill);
   }
 

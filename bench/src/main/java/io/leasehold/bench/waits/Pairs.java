@@ -1,5 +1,6 @@
 package io.leasehold.bench.waits;
 
+import io.leasehold.bench.stats.Median;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -41,15 +42,10 @@ final class Pairs {
         Locale.ROOT,
         "| %s | %.1f | %.1f | %.2f [%.2f, %.2f] |",
         name,
-        median(values),
-        median(references),
-        median(ratios),
+        Median.of(values),
+        Median.of(references),
+        Median.of(ratios),
         Collections.min(ratios),
         Collections.max(ratios));
-  }
-
-  static double median(List<Double> samples) {
-    List<Double> sorted = samples.stream().sorted().toList();
-    return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
   }
 }

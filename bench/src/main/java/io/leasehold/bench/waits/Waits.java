@@ -1,12 +1,12 @@
 package io.leasehold.bench.waits;
 
-import static java.util.Objects.requireNonNull;
-
+import io.leasehold.bench.process.ClassPaths;
+import io.leasehold.bench.process.Commands;
+import io.leasehold.bench.stats.Median;
 import io.leasehold.harness.process.Patience;
 import io.leasehold.harness.process.WorkFolder;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -43,7 +43,6 @@ public final class Waits implements Callable<Integer> {
     RESTART
   }
 
-  private static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
   private static final int WARM_UP_CYCLES = 2_000;
   private static final int HEAP_LEASES = 20_000;
   private static final Duration BETWEEN_CALLS = Duration.ofMillis(30);
@@ -79,7 +78,7 @@ public final class Waits implements Callable<Integer> {
     }
     System.out.println(Pairs.HEADER);
     try (WorkFolder work = WorkFolder.create("waits")) {
-      try (Nodes own = new Nodes(work.path().resolve("own"), OWN_CLASS_PATH);
+      try (Nodes own = new Nodes(work.path().resolve("own"), ClassPaths.OWN);
           Nodes other = new Nodes(work.path().resolve("other"), otherClassPath(work.path()))) {
         compareBuilds(own, other);
       }
@@ -147,7 +146,7 @@ public final class Waits implements Callable<Integer> {
       Patience.rest(BETWEEN_CALLS);
       millis.add(nodes.ask(follower, call) / 1e6);
     }
-    return Pairs.median(millis);
+    return Median.of(millis);
   }
 
   /** Both clusters idle during the same windows. */
@@ -199,8 +198,8 @@ public final class Waits implements Callable<Integer> {
   }
 
   private void compareRestarts(Path work) {
-    try (Nodes full = new Nodes(work.resolve("full"), OWN_CLASS_PATH);
-        Nodes empty = new Nodes(work.resolve("empty"), OWN_CLASS_PATH)) {
+    try (Nodes full = new Nodes(work.resolve("full"), ClassPaths.OWN);
+        Nodes empty = new Nodes(work.resolve("empty"), ClassPaths.OWN)) {
       Path fullImage = crashImage(full, leases);
       Path emptyImage = crashImage(empty, 0);
       print(
@@ -253,14 +252,8 @@ public final class Waits implements Callable<Integer> {
     }
   }
 
-  /** Keeps every class of this build except the node's off the other build's class path. */
   private String otherClassPath(Path work) throws IOException {
-    String name = WaitsNode.class.getName().replace('.', '/') + ".class";
-    Path classes = work.resolve("classes");
-    Files.createDirectories(classes.resolve(name).getParent());
-    try (InputStream in = requireNonNull(WaitsNode.class.getResourceAsStream("/" + name))) {
-      Files.copy(in, classes.resolve(name));
-    }
+    Path classes = ClassPaths.extract(work, WaitsNode.class, Commands.class);
     return otherJar.toRealPath() + File.pathSeparator + classes;
   }
 }

@@ -1,18 +1,15 @@
 package io.leasehold.bench.waits;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseSettings;
+import io.leasehold.bench.process.Commands;
 import io.leasehold.harness.node.NodeLog;
 import io.leasehold.raft.NodeHealth;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RaftLeasesConfig;
 import io.leasehold.store.Member;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,12 +22,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A node process that answers each line of standard input with a number. It is a single class and
- * uses released API only, so it also runs on an earlier release's harness jar.
+ * uses only {@link Commands} and released API, so it also runs on an earlier release's harness jar.
  */
 final class WaitsNode {
-
-  /** Distinguishes responses from the JVM's own output. */
-  static final String RESPONSE = "= ";
 
   private static final Duration TTL = Duration.ofHours(1);
   private static final int IN_FLIGHT = 500;
@@ -54,11 +48,7 @@ final class WaitsNode {
         RaftLeasesConfig.of("waits", id, Member.parseAll(args[1]), Path.of(args[2], id))
             .withRequestTimeout(Duration.ofMinutes(1));
     try (RaftLeases leases = RaftLeases.start(config)) {
-      WaitsNode node = new WaitsNode(leases, id);
-      BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-      for (String line = in.readLine(); line != null; line = in.readLine()) {
-        System.out.println(RESPONSE + node.run(line.split(" ")));
-      }
+      Commands.serve(new WaitsNode(leases, id)::run);
     }
   }
 
