@@ -16,7 +16,9 @@ import java.util.stream.IntStream;
 /** A JVM of clients, which {@link FleetRun} controls. */
 final class ClientsMain {
 
-  /** Replaces DNS if the seeds use {@link Certificates#ALIAS}. In the log directory. */
+  /**
+   * A hosts file in the log directory. Replaces DNS if the seeds use {@link Certificates#ALIAS}.
+   */
   static final String HOSTS_FILE = "hosts";
 
   private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(50);

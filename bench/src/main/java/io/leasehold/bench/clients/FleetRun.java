@@ -143,7 +143,7 @@ final class FleetRun implements AutoCloseable {
     while (System.nanoTime() - grew < plan.settle.toNanos()
         && System.nanoTime() - start < plan.limit.toNanos()) {
       long open = TcpCounters.established(clientPorts()).stream().mapToLong(Long::longValue).sum();
-      // Connections beyond two per client are moves, not standbys.
+      // Connections beyond two per client are switches to another member, not standbys.
       if (open > most && most < 2L * plan.clients) {
         most = open;
         grew = System.nanoTime();
@@ -204,7 +204,8 @@ final class FleetRun implements AutoCloseable {
 
   /**
    * Newcomers have their own JVM, so that their handshakes do not run on the holders' threads.
-   * Loading their keys takes long enough to pace them, so their seeds resolve only once all exist.
+   * Loading TLS keys would stagger their connections, so the seed host name resolves only after all
+   * of them have been created.
    */
   private String admitNewcomers(ChildProcess holders) throws IOException {
     Path hosts = Files.writeString(folder.resolve(ClientsMain.HOSTS_FILE), "");

@@ -10,12 +10,15 @@ import java.util.ServiceLoader;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A store that {@link ManyClients} measures. The {@code peers} profile adds services. */
+/** A store that {@link ManyClients} measures. The {@code peers} profile adds implementations. */
 public interface FleetStore {
 
   Duration TTL = Duration.ofSeconds(10);
 
-  /** From sending a renewal to the holder's deadline: the TTL less Leasehold's default margin. */
+  /**
+   * The time from sending a renewal to the holder's deadline: the TTL less Leasehold's default
+   * margin.
+   */
   Duration VALIDITY = Duration.ofSeconds(8);
 
   int LEASES_EACH = 10;

@@ -154,7 +154,7 @@ public final class ManyPartitions implements Callable<Integer> {
       add("Traffic until balanced, MB", 0, loopbackMegabytes() - before);
       add("All owners known after, s", 1, seconds + Double.parseDouble(group.ask("owners")));
       add("Traffic until all owners are known, MB", 0, loopbackMegabytes() - before);
-      Patience.rest(WINDOW); // a delayed renewal causes its loss later
+      Patience.rest(WINDOW); // a delayed renewal can still lose a lease
       add("Task starts", 0, Double.parseDouble(group.ask("starts")));
       double lost = Double.parseDouble(group.ask("lost"));
       double overlaps = Double.parseDouble(group.ask("overlaps"));

@@ -11,7 +11,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import org.apache.ratis.thirdparty.io.netty.util.internal.PlatformDependent;
 
-/** A member with a client port. Answers one command per line of input, and closes at its end. */
+/** A member with a client port. Serves {@link Commands} until standard input closes. */
 final class MemberMain {
 
   static final String CLUSTER = "clients";
@@ -51,7 +51,7 @@ final class MemberMain {
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 
-  /** Netty counts the buffers that it allocates past the JDK, and reports -1 if there are none. */
+  /** Adds the buffers that bypass the JDK's pool. Netty reports -1 if it does not count them. */
   private static long directBytes() {
     return Math.max(0, PlatformDependent.usedDirectMemory())
         + ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** The workers of one group of partitions, and the changes to its membership. Not thread-safe. */
 final class WorkerGroup implements AutoCloseable {
 
-  /** Lets moves that follow a balanced moment count towards the same change. */
+  /** Partition moves within this time after the group is balanced count towards the same change. */
   private static final Duration AFTERMATH = Duration.ofMillis(500);
 
   private final String seeds;
@@ -32,7 +32,7 @@ final class WorkerGroup implements AutoCloseable {
   /** The workers in this JVM, oldest first. */
   private final Map<String, PartitionWorker> workers = new LinkedHashMap<>();
 
-  /** The workers of the last balance, including one in another process. */
+  /** The workers when the group was last balanced, including any in another process. */
   private List<String> balanced = List.of();
 
   private int joined;
@@ -52,10 +52,10 @@ final class WorkerGroup implements AutoCloseable {
   }
 
   /**
-   * Connects workers one by one, then starts them together and waits for the balance. The clients
-   * of one JVM share their I/O threads, which simultaneous handshakes would overload.
+   * Connects workers one by one, then starts them together and waits until the group is balanced.
+   * The clients of one JVM share their I/O threads, which simultaneous handshakes would overload.
    *
-   * @return the time from the start to the balance
+   * @return the time from the start until the group is balanced
    */
   Duration add(int count) {
     Map<String, PartitionWorker> added = new LinkedHashMap<>();
@@ -95,7 +95,10 @@ final class WorkerGroup implements AutoCloseable {
     return stopped;
   }
 
-  /** Closes the oldest worker, which changes every rank, and waits for the balance. */
+  /**
+   * Closes the oldest worker, which changes every other worker's rank, and waits until the group is
+   * balanced.
+   */
   void removeOldest() {
     try (PartitionWorker oldest = requireNonNull(workers.remove(names().get(0)))) {
       lostByLeavers += oldest.lostLeases();

@@ -16,7 +16,10 @@ final class WorkerMain {
 
   private WorkerMain() {}
 
-  /** Arguments: seeds, name and partition count. Each byte of input asks for the next renewal. */
+  /**
+   * Arguments: seeds, name and partition count. Each byte of input requests a report of the next
+   * renewal.
+   */
   public static void main(String[] args) throws IOException {
     BenchLog.quiet();
     CompletableFuture<PartitionContext> first = new CompletableFuture<>();

@@ -134,7 +134,7 @@ final class Comparison {
     }
   }
 
-  /** Applies each delay alone: a store that escaped one would not slow down in that column. */
+  /** Applies each delay alone: a store that bypassed a delay would not slow down in that column. */
   private void checkDelays(Rounds rounds, DelayLine line) throws IOException, InterruptedException {
     Map<String, List<String>> rows = new LinkedHashMap<>();
     BiConsumer<String, Double> cell =

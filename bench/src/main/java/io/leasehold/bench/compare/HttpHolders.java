@@ -99,7 +99,7 @@ final class HttpHolders {
 
   /**
    * Acquires new leases, and renews each three times per TTL, until all have been held for the
-   * length.
+   * given duration.
    */
   Results pace(Duration ttl, Duration length) {
     Phase phase = new Phase(ttl.dividedBy(3), ttl, System.nanoTime());
@@ -154,7 +154,9 @@ final class HttpHolders {
     return response.toCompletionStage().toCompletableFuture().join();
   }
 
-  /** A lease is lost if the store says so, or if a TTL passes without a confirmed renewal. */
+  /**
+   * A lease is lost if the store reports the loss, or if a TTL passes without a confirmed renewal.
+   */
   private final class Phase {
     private final Results results = new Results();
     private final Duration pause;

@@ -32,7 +32,8 @@ final class Rounds {
 
   /**
    * Runs passes over the scenarios for about {@code perStore} times the number of stores. Each pass
-   * goes to the store whose JIT compilers were busiest in its last, so all end up similarly warm.
+   * goes to the store whose JIT compilers were busiest in its previous pass, so all end up
+   * similarly warm.
    */
   void warmUp(List<Scenario> scenarios, Duration perStore) throws InterruptedException {
     Map<Subject, Double> compiling = new LinkedHashMap<>();

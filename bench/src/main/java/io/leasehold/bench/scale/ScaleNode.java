@@ -26,9 +26,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * A member, or a group of remote clients, that answers one command per line of standard input, and
- * closes at its end. It uses only {@link Commands} and released API, so it also runs on an earlier
- * release's harness jar.
+ * A member, or a group of remote clients, that serves commands until standard input closes. It uses
+ * only {@link Commands} and released API, so it also runs on an earlier release's harness jar.
  */
 final class ScaleNode {
 
@@ -190,7 +189,8 @@ final class ScaleNode {
   }
 
   /**
-   * For requests that the caller repeats, since a restarted node fails them until it catches up.
+   * Returns "failed" instead of throwing, so that the parent can retry: a restarted node fails
+   * requests until it catches up.
    */
   private static String outcome(CompletionStage<Boolean> stage) {
     return join(stage.handle((value, failure) -> failure == null ? value.toString() : "failed"));

@@ -77,7 +77,7 @@ final class ScaleProcess implements AutoCloseable {
     expect("hold " + count + " " + ttl, Integer.toString(count));
   }
 
-  /** Fails unless this many of the leases of {@link #hold} have been held without a break. */
+  /** Fails unless this many of the leases of {@link #hold} have been held continuously. */
   void requireHeld(int count) {
     expect("alive", Integer.toString(count));
   }
@@ -94,7 +94,10 @@ final class ScaleProcess implements AutoCloseable {
     expect("add " + Member.textOf(List.of(member)), "true");
   }
 
-  /** Waits until an even sample of another node's leases, with the first and last, is free. */
+  /**
+   * Waits until an evenly spaced sample of another node's leases, including the first and last, is
+   * free.
+   */
   void awaitFreed(ScaleProcess holder, int count) {
     for (long probe = 0; probe <= PROBES; probe++) {
       await(

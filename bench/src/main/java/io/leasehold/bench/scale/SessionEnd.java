@@ -14,7 +14,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures how the end of a large session on one follower affects a bystander on the other. */
+/**
+ * Measures how the end of a large session on one follower affects a lease holder on the other
+ * follower.
+ */
 @Command(
     name = "SessionEnd",
     mixinStandardHelpOptions = true,

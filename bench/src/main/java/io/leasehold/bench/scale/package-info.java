@@ -1,4 +1,4 @@
-/** Runs on three processes in which a session with very many leases ends. */
+/** Benchmarks that end a session with very many leases, on three member processes. */
 @NullMarked
 package io.leasehold.bench.scale;
 

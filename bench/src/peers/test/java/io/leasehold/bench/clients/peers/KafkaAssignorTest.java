@@ -10,7 +10,7 @@ final class KafkaAssignorTest {
   private final KafkaAssignor kafka = new KafkaAssignor();
 
   @Test
-  void firstAssignmentIsNoMove() {
+  void firstAssignmentCountsNoMoves() {
     assertThat(kafka.moves(12, List.of(List.of("a", "b"), List.of("a", "b")))).isZero();
   }
 
@@ -20,7 +20,7 @@ final class KafkaAssignorTest {
   }
 
   @Test
-  void leaveMovesTheLeaversShare() {
+  void leaveMovesOnlyTheDepartingWorkersPartitions() {
     assertThat(kafka.moves(12, List.of(List.of("a", "b", "c"), List.of("b", "c")))).isEqualTo(4);
   }
 }
