@@ -13,7 +13,7 @@ final class GrpcEventLoopsTest {
 
   /** Fails if an upgrade of Ratis renames gRPC's threads or their group. */
   @Test
-  void findsTheLoopOfAClient() throws IOException {
+  void findsTheEventLoopOfARemoteClient() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName(HostPort.LOOPBACK))) {
       String seed = new HostPort(HostPort.LOOPBACK, silent.getLocalPort()).toString();
       RemoteLeases client = RemoteLeases.connect(RemoteLeasesConfig.of("test", seed));

@@ -42,7 +42,7 @@ final class ClientOptionsTest {
   }
 
   @Test
-  void optionsReplaceVariablesAndThoseThatBelongToThem() {
+  void optionsOverrideTheirVariablesAndDependentVariables() {
     RemoteLeasesConfig config =
         config(
             ENVIRONMENT,
@@ -91,7 +91,7 @@ final class ClientOptionsTest {
   }
 
   @Test
-  void transportsDoNotMix() {
+  void mixingHttpAndClientPortOptionsIsAUsageError() {
     assertThat(usageError(Map.of(), "status", "--http=1", "--connect=a:1", "--tls-key=k"))
         .contains("--http cannot be combined with --connect, --tls-key");
     assertThat(usageError(Map.of(), "status", "--connect=a:1", "--token-file=t"))
@@ -108,7 +108,7 @@ final class ClientOptionsTest {
   }
 
   @Test
-  void httpWinsOverVariablesButReadsItsToken() {
+  void httpOptionIgnoresConnectVariablesButReadsTheTokenVariable() {
     try (HttpNodes nodes = new HttpNodes()) {
       String http = "--http=" + nodes.address("n1");
 

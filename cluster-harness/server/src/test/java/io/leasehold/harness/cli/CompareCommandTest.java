@@ -17,7 +17,7 @@ final class CompareCommandTest {
   }
 
   @Test
-  void comparedReplicasAreTheSameOrNot() {
+  void identicalReplicasExit0AndDivergedReplicasExit1() {
     String both = http + "," + nodes.address("n2");
 
     Run same = Run.of("compare", both);

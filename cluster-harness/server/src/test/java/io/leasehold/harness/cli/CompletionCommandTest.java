@@ -47,7 +47,7 @@ final class CompletionCommandTest {
   }
 
   @Test
-  void onlyCommandsThatDescribeOthersBuildThem() {
+  void allSubcommandsAreBuiltOnlyForHelpCompletionOrAnUnknownCommand() {
     assertThat(LeaseholdCommand.commandLineFor("status").getSubcommands())
         .containsOnlyKeys("status");
     for (String command : new String[] {"completion", "help", "--help", "unknown"}) {

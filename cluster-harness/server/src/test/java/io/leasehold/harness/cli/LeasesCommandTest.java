@@ -25,7 +25,7 @@ final class LeasesCommandTest {
   }
 
   @Test
-  void leasesAreATable() {
+  void leasesArePrintedAsATable() {
     NodeClient.await(nodes.client("n1").acquire("printer", "a", TTL, Duration.ZERO));
     NodeClient.await(nodes.client("n2").acquire("größe", "owner-b", TTL, Duration.ZERO));
 
@@ -42,7 +42,7 @@ final class LeasesCommandTest {
   }
 
   @Test
-  void namesAndOwnersTurnNoTextAndEndNoLine() {
+  void bidiControlsAndLineBreaksInNamesAndOwnersAreEscaped() {
     NodeClient.await(nodes.client("n1").acquire("p\u202er\u2028", "\u2066a", TTL, Duration.ZERO));
 
     assertThat(Run.of("leases", http).out())
@@ -68,7 +68,7 @@ final class LeasesCommandTest {
   }
 
   @Test
-  void leasesAreLinesOfJsonOnRequest() {
+  void jsonFlagPrintsOneObjectPerLease() {
     NodeClient.await(nodes.client("n1").acquire("printer", "a", TTL, Duration.ZERO));
 
     Run run = Run.of("leases", http, "--json");
@@ -98,13 +98,13 @@ final class LeasesCommandTest {
   }
 
   @Test
-  void noLeasesIsSaid() {
+  void emptyListPrintsANoticeAsTextAndNothingAsJson() {
     assertThat(Run.of("leases", http).out()).isEqualTo("No lease is held.\n");
     assertThat(Run.of("leases", http, "--json").out()).isEmpty();
   }
 
   @Test
-  void leasesHaveColoursOnATerminalAlone() {
+  void onlyTextOnATerminalIsColoured() {
     NodeClient.await(nodes.client("n1").acquire("@|red x|@", "a", TTL, Duration.ZERO));
 
     assertThat(Run.of("leases", http).out()).doesNotContain("\u001b");

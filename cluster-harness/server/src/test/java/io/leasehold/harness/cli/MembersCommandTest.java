@@ -19,22 +19,22 @@ final class MembersCommandTest {
   }
 
   @Test
-  void membersAreATable() {
-    String asked = "--http=" + nodes.address("n2");
+  void membersArePrintedAsATable() {
+    String http = "--http=" + nodes.address("n2");
 
-    assertThat(Run.of("members", asked).out())
+    assertThat(Run.of("members", http).out())
         .isEqualTo(
             """
             MEMBER  ADDRESS         ROLE
             n1      127.0.0.1:9001  LEADER
             n2      [::1]:9002      FOLLOWER  this node
             """);
-    assertThat(Run.of("members", asked, "--json").out()).startsWith("{\"node\":\"n2\",");
+    assertThat(Run.of("members", http, "--json").out()).startsWith("{\"node\":\"n2\",");
     nodes.setMemberWarning("n2", "n1", "has not answered for 12 s: see that it runs");
-    assertThat(Run.of("members", asked).out())
+    assertThat(Run.of("members", http).out())
         .contains("LEADER    has not answered for 12 s: see that it runs\n");
     nodes.setStatus("n2", Optional.empty(), Optional.of("the disk is full"));
-    assertThat(Run.of("members", asked).out()).contains("VOTER\n", "the disk is full\n");
+    assertThat(Run.of("members", http).out()).contains("VOTER\n", "the disk is full\n");
   }
 
   @Test
@@ -44,10 +44,10 @@ final class MembersCommandTest {
   }
 
   @Test
-  void membersThatChangeAreTold() {
-    String asked = "--http=" + nodes.address("n2");
+  void addAndRemovePrintTheNewMembership() {
+    String http = "--http=" + nodes.address("n2");
 
-    assertThat(Run.of("members", "add", "n1=127.0.0.1:9001", asked).out())
+    assertThat(Run.of("members", "add", "n1=127.0.0.1:9001", http).out())
         .isEqualTo(
             """
             n1 is now a member.
@@ -55,24 +55,24 @@ final class MembersCommandTest {
             n1      127.0.0.1:9001  LEADER
             n2      [::1]:9002      FOLLOWER  this node
             """);
-    assertThat(Run.of("members", "remove", "n1", asked).out())
+    assertThat(Run.of("members", "remove", "n1", http).out())
         .isEqualTo(
             """
             n1 is no longer a member.
             MEMBER  ADDRESS     ROLE
             n2      [::1]:9002  FOLLOWER  this node
             """);
-    assertThat(Run.of("members", "remove", "n1", asked, "--json").out())
+    assertThat(Run.of("members", "remove", "n1", http, "--json").out())
         .startsWith("{\"node\":\"n2\",")
         .doesNotContain("127.0.0.1:9001");
   }
 
   @Test
-  void whyMembersDoNotChangeIsPassedOn() {
-    String asked = "--http=" + nodes.address("n2");
+  void failedAddOrRemovePrintsTheNodesError() {
+    String http = "--http=" + nodes.address("n2");
 
-    Run added = Run.of("members", "add", "n4=127.0.0.1:9004", asked);
-    Run removed = Run.of("members", "remove", "n9", asked);
+    Run added = Run.of("members", "add", "n4=127.0.0.1:9004", http);
+    Run removed = Run.of("members", "remove", "n9", http);
 
     assertThat(added.code()).isEqualTo(1);
     assertThat(added.err())

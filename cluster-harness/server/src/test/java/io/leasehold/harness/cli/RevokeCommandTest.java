@@ -21,7 +21,7 @@ final class RevokeCommandTest {
   }
 
   @Test
-  void revokeSaysWhatItDid() {
+  void revokePrintsTheTokenAndHolder() {
     NodeClient.await(nodes.client("n2").acquire("printer", "b", TTL, Duration.ZERO));
 
     Run run = Run.of("revoke", "printer", http, "--reason", "for a test");
@@ -32,7 +32,7 @@ final class RevokeCommandTest {
   }
 
   @Test
-  void unsafeRevokeSaysWhatItMeans() {
+  void unsafeRevokeWarnsThatOnlyFencingProtects() {
     NodeClient.await(nodes.client("n2").acquire("printer", "b", TTL, Duration.ZERO));
 
     Run run = Run.of("revoke", "printer", http, "--unsafe-now");
@@ -41,7 +41,7 @@ final class RevokeCommandTest {
   }
 
   @Test
-  void revokeOfNothingFails() {
+  void revokeOfAFreeLeaseOrWithAWrongTokenFails() {
     Run free = Run.of("revoke", "printer", http);
     NodeClient.await(nodes.client("n2").acquire("printer", "b", TTL, Duration.ZERO));
     Run another = Run.of("revoke", "printer", http, "--token=99");
@@ -54,7 +54,7 @@ final class RevokeCommandTest {
   }
 
   @Test
-  void bearerTokenIsExplainedAndNotRepeated() {
+  void bearerTokenGivenAsFencingTokenIsRejectedWithoutPrintingIt() {
     Run run = Run.of("revoke", "printer", http, "--token", "0123456789abcdef");
 
     assertThat(run.code()).isEqualTo(2);
@@ -64,7 +64,7 @@ final class RevokeCommandTest {
   }
 
   @Test
-  void refusalOfTheNodeIsPassedOn() {
+  void rejectedRevokePrintsTheNodesError() {
     Run run = Run.of("revoke", "x".repeat(600), http);
 
     assertThat(run.code()).isEqualTo(1);
@@ -72,7 +72,7 @@ final class RevokeCommandTest {
   }
 
   @Test
-  void revokeAnswersInJsonOnRequest() {
+  void jsonFlagPrintsTheResultAsJson() {
     NodeClient.await(nodes.client("n2").acquire("printer", "b", TTL, Duration.ZERO));
 
     assertThat(Run.of("revoke", "printer", http, "--json").out())

@@ -26,7 +26,7 @@ final class SnapshotCommandTest {
   }
 
   @Test
-  void snapshotSaysItsIndex() {
+  void snapshotPrintsItsIndex() {
     Run run = Run.of("snapshot", http);
 
     assertThat(run.code()).isZero();
@@ -77,7 +77,7 @@ final class SnapshotCommandTest {
   }
 
   @Test
-  void backupThatCannotBeMadeLeavesNoFile() {
+  void failedBackupLeavesNoFile() {
     nodes.unable.add("n1");
     Path file = folder.resolve("leases.zip");
 
@@ -89,7 +89,7 @@ final class SnapshotCommandTest {
   }
 
   @Test
-  void whatIsNoBackupIsNotRestored() throws IOException {
+  void restoreOfAnInvalidFileFailsInOneLine() throws IOException {
     Path file = Files.writeString(folder.resolve("leases.zip"), "all that n1 holds");
     String dir = "--dir=" + folder.resolve("n1");
 
@@ -103,7 +103,7 @@ final class SnapshotCommandTest {
   }
 
   @Test
-  void snapshotAnswersInJsonOnRequest() {
+  void jsonFlagPrintsTheResultAsJson() {
     assertThat(Run.of("snapshot", http, "--json").out())
         .isEqualTo("{\"node\":\"n1\",\"index\":41}\n");
   }

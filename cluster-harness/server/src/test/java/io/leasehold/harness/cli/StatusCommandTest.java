@@ -22,7 +22,7 @@ final class StatusCommandTest {
   }
 
   @Test
-  void nodeThatServesIsShown() {
+  void servingNodePrintsItsStatusAndExits0() {
     Run run = Run.of("status", http);
 
     assertThat(run.code()).isZero();
@@ -41,24 +41,24 @@ final class StatusCommandTest {
   }
 
   @Test
-  void nodeThatServesSaysWhatIsWrongAllTheSame() {
+  void degradedNodePrintsItsWarningsAndExits0() {
     nodes.health.put("n2", NodeHealth.State.DEGRADED);
-    String wrong = "the disk is slow: see to it; member n2 is silent: see to it";
+    String warning = "the disk is slow: see to it; member n2 is silent: see to it";
 
     Run run = Run.of("status", http);
     Run json = Run.of("status", http, "--json");
 
     assertThat(run.code()).isZero();
     assertThat(run.out())
-        .startsWith("n2 is serving but degraded: " + wrong + "\n  role     FOLLOWER\n");
+        .startsWith("n2 is serving but degraded: " + warning + "\n  role     FOLLOWER\n");
     assertThat(Run.onTerminal("status", http).out())
-        .startsWith("\u001b[33mn2 is serving but degraded: " + wrong + "\u001b[0m");
+        .startsWith("\u001b[33mn2 is serving but degraded: " + warning + "\u001b[0m");
     assertThat(json.out())
-        .endsWith(",\"healthy\":true,\"state\":\"DEGRADED\",\"warning\":\"" + wrong + "\"}\n");
+        .endsWith(",\"healthy\":true,\"state\":\"DEGRADED\",\"warning\":\"" + warning + "\"}\n");
   }
 
   @Test
-  void nodeThatDoesNotServeSaysWhy() {
+  void failedNodePrintsTheReasonAndExits1() {
     nodes.setStatus("n2", Optional.empty(), Optional.of("the disk is full"));
 
     Run run = Run.of("status", http);
@@ -71,17 +71,17 @@ final class StatusCommandTest {
   }
 
   @Test
-  void programsGetALineOfJson() {
-    Run well = Run.of("status", http, "--json");
+  void jsonFlagPrintsTheStatusOnOneLine() {
+    Run healthy = Run.of("status", http, "--json");
     nodes.setStatus("n2", Optional.empty(), Optional.of("the disk is full"));
-    Run ill = Run.of("status", http, "--json");
+    Run failed = Run.of("status", http, "--json");
 
-    assertThat(well.code()).isZero();
-    assertThat(well.out())
+    assertThat(healthy.code()).isZero();
+    assertThat(healthy.out())
         .startsWith("{\"node\":\"n2\",\"role\":\"FOLLOWER\",\"leader\":\"n1\",\"term\":3,")
         .endsWith(",\"healthy\":true,\"state\":\"READY\"}\n");
-    assertThat(ill.code()).isEqualTo(1);
-    assertThat(ill.out())
+    assertThat(failed.code()).isEqualTo(1);
+    assertThat(failed.out())
         .contains("\"healthy\":false,\"state\":\"NOT_SERVING\",\"reason\":\"")
         .hasLineCount(1);
   }

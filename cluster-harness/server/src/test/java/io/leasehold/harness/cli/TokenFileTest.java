@@ -13,7 +13,7 @@ final class TokenFileTest {
   @TempDir Path folder;
 
   @Test
-  void fileThatCannotBeReadIsToldInWords() throws IOException {
+  void unusableTokenFileIsReportedWithTheCause() throws IOException {
     Path missing = folder.resolve("missing");
     Path binary = Files.write(folder.resolve("binary"), new byte[] {(byte) 0xC3, 0x28});
     Path shorter = Files.writeString(folder.resolve("short"), "secret");

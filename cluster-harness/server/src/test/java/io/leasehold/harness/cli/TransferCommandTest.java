@@ -19,7 +19,7 @@ final class TransferCommandTest {
   }
 
   @Test
-  void transferSaysWhoLeads() {
+  void transferPrintsTheNewLeader() {
     Run named = Run.of("transfer", http, "--to", "n2");
     Run unnamed = Run.of("transfer", http);
 
@@ -30,26 +30,26 @@ final class TransferCommandTest {
   }
 
   @Test
-  void transferThatDoesNotSucceedFails() {
+  void failedTransferPrintsTheReasonAndExits1() {
     nodes.unwilling.add("n2");
     Run unwilling = Run.of("transfer", http, "--to=n2");
     nodes.unable.add("n2");
     Run unable = Run.of("transfer", http);
-    Run stranger = Run.of("transfer", http, "--to=n9");
+    Run nonMember = Run.of("transfer", http, "--to=n9");
     nodes.setStatus("n1", Optional.empty(), Optional.empty());
     Run leaderless = Run.of("transfer", http);
 
-    assertThat(List.of(unwilling.code(), unable.code(), stranger.code(), leaderless.code()))
+    assertThat(List.of(unwilling.code(), unable.code(), nonMember.code(), leaderless.code()))
         .containsOnly(1);
     assertThat(unwilling.err())
         .isEqualTo("leasehold transfer: n2 did not become leader in time; n1 is the leader\n");
     assertThat(unable.err()).isEqualTo("leasehold transfer: member n2 does not answer\n");
-    assertThat(stranger.err()).contains("the ID must be one of the members");
+    assertThat(nonMember.err()).contains("the ID must be one of the members");
     assertThat(leaderless.err()).contains("n1 has no leader");
   }
 
   @Test
-  void transferWithNobodyElseFails() {
+  void transferInASingleMemberClusterFails() {
     nodes.setSoleMember("n1");
 
     Run run = Run.of("transfer", http);
@@ -61,7 +61,7 @@ final class TransferCommandTest {
   }
 
   @Test
-  void transferAnswersInJsonOnRequest() {
+  void jsonFlagPrintsTheResultAsJson() {
     assertThat(Run.of("transfer", http, "--to=n2", "--json").out())
         .isEqualTo("{\"transferred\":true,\"leader\":\"n2\"}\n");
   }

@@ -169,7 +169,7 @@ final class WatchCommandTest {
     assertThat(code).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(0);
   }
 
-  /** As stdout is when {@code head} has ended. */
+  /** Fails like stdout after the reader of its pipe, such as {@code head}, has exited. */
   private static final class Head extends Writer {
 
     @Override

@@ -50,17 +50,16 @@ final class ConnectionLimitTest {
 
     HostPort at = nodes.address("n1");
     for (int i = 0; i < Connections.OPEN_MAX + 50; i++) {
-      Socket stranger = new Socket(at.host(), at.port());
-      stranger.setSoTimeout(10_000);
-      idleSockets.add(stranger);
-      if (i % 2 == 0) { // a head that does not end
-        stranger
-            .getOutputStream()
+      Socket idle = new Socket(at.host(), at.port());
+      idle.setSoTimeout(10_000);
+      idleSockets.add(idle);
+      if (i % 2 == 0) { // incomplete request headers
+        idle.getOutputStream()
             .write("GET /status HTTP/1.1\r\n".getBytes(StandardCharsets.US_ASCII));
       }
     }
 
-    assertThat(isClosed(idleSockets.get(0))).as("the first stranger is hung up on").isTrue();
+    assertThat(isClosed(idleSockets.get(0))).as("the oldest idle connection is closed").isTrue();
     assertThat(NodeClient.await(n1.status()).node()).isEqualTo("n1");
     NodeClient.await(nodes.client("n2").release("printer", "b"));
     assertThat(waiting).succeedsWithin(Duration.ofSeconds(10)).matches(AcquireAnswer::acquired);
@@ -70,22 +69,22 @@ final class ConnectionLimitTest {
   }
 
   @Test
-  void connectionsAreAcceptedNoFasterThanTheyAreCounted() throws IOException {
+  void connectionBurstKeepsOpenFilesNearTheConnectionLimit() throws IOException {
     assumeThat(ManagementFactory.getOperatingSystemMXBean())
         .isInstanceOf(UnixOperatingSystemMXBean.class);
     HostPort at = nodes.address("n1");
-    int crowd = Connections.OPEN_MAX + 1_800;
+    int connections = Connections.OPEN_MAX + 1_800;
     long before = openFiles();
-    long most = 0;
+    long peak = 0;
 
-    for (int i = 0; i < crowd; i++) {
+    for (int i = 0; i < connections; i++) {
       idleSockets.add(new Socket(at.host(), at.port()));
-      if (i % 250 == 0) { // seldom, for counting takes time in which a port catches up
-        most = Math.max(most, openFiles() - idleSockets.size());
+      if (i % 250 == 0) { // sample rarely: counting is slow and lets the server catch up
+        peak = Math.max(peak, openFiles() - idleSockets.size());
       }
     }
 
-    assertThat(most - before).isLessThan(Connections.OPEN_MAX + 50);
+    assertThat(peak - before).isLessThan(Connections.OPEN_MAX + 50);
   }
 
   @Test
@@ -97,13 +96,13 @@ final class ConnectionLimitTest {
       waits.add(n1.acquire("printer", "a" + i, TTL, Duration.ofMinutes(1)));
     }
 
-    await("those beyond the limit are refused")
+    await("acquires beyond the limit are rejected")
         .until(
             () -> waits.stream().filter(CompletableFuture::isCompletedExceptionally).count() == 20);
 
     assertThat(n1.isHealthy()).isTrue();
     NodeClient.await(nodes.client("n2").release("printer", "b"));
-    await("the first in line has it")
+    await("the first waiter is granted the lease")
         .until(
             () ->
                 waits.stream().anyMatch(each -> each.isDone() && !each.isCompletedExceptionally()));

@@ -106,9 +106,9 @@ final class EventsOverHttpTest {
 
       // The client does not read, and the events overflow the socket's and the stream's buffers.
       String name = "a-name-long-enough-to-fill-buffers-soon-" + "x".repeat(400);
-      int told = 6 * EventStream.CHARACTERS_MAX / name.length();
+      int cycles = 6 * EventStream.CHARACTERS_MAX / name.length();
       var lease = nodes.cluster.node("n2").lease(io.leasehold.LeaseSettings.of(name, "b", TTL));
-      for (int i = 0; i < told; i++) {
+      for (int i = 0; i < cycles; i++) {
         assertThat(lease.acquire().toCompletableFuture()).isCompletedWithValue(true);
         assertThat(lease.release().toCompletableFuture()).isCompleted();
       }
@@ -137,7 +137,7 @@ final class EventsOverHttpTest {
       }
       assertThat(line).contains("\"event\":\"granted\"");
     }
-    await("the reader forgotten").until(() -> metrics().contains("leasehold_http_streams 0.0"));
+    await("the stream is removed").until(() -> metrics().contains("leasehold_http_streams 0.0"));
   }
 
   private void read(NodeClient node, List<EventView> seen) {

@@ -124,18 +124,18 @@ final class HttpAccessTest {
 
   @Test
   void onlyChangesNeedTheToken() {
-    NodeClient stranger = NodeClient.of(new HostPort(HostPort.LOOPBACK, withToken.port()));
+    NodeClient anonymous = NodeClient.of(new HostPort(HostPort.LOOPBACK, withToken.port()));
 
-    assertThat(NodeClient.await(stranger.list())).isEmpty();
-    assertRejected(stranger);
-    assertRejected(stranger.withToken(TOKEN + "0"));
+    assertThat(NodeClient.await(anonymous.list())).isEmpty();
+    assertRejected(anonymous);
+    assertRejected(anonymous.withToken(TOKEN + "0"));
     assertThat(
-            NodeClient.await(stranger.withToken(TOKEN).acquire("printer", "a", TTL, Duration.ZERO))
+            NodeClient.await(anonymous.withToken(TOKEN).acquire("printer", "a", TTL, Duration.ZERO))
                 .acquired())
         .isTrue();
-    assertThatThrownBy(() -> NodeClient.await(stranger.revoke("printer", null, "why", true)))
+    assertThatThrownBy(() -> NodeClient.await(anonymous.revoke("printer", null, "why", true)))
         .isInstanceOf(NodeCallException.class);
-    NodeClient.await(stranger.withToken(TOKEN).release("printer", "a"));
+    NodeClient.await(anonymous.withToken(TOKEN).release("printer", "a"));
   }
 
   private static void assertRejected(NodeClient client) {

@@ -102,7 +102,7 @@ public final class HttpNodes implements AutoCloseable {
     try {
       return http.send(request, BodyHandlers.ofString());
     } catch (IOException | InterruptedException e) {
-      throw new AssertionError(method + " " + path + " was not answered", e);
+      throw new AssertionError(method + " " + path + " got no response", e);
     }
   }
 

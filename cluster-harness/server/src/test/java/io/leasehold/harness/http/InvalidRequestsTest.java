@@ -30,16 +30,16 @@ final class InvalidRequestsTest {
     NODES.close();
   }
 
-  static Stream<Arguments> refused() {
+  static Stream<Arguments> invalidRequests() {
     return Stream.of(
-        row("a transfer to nobody", "POST", "/transfer", "{}", 400, "to"),
-        row("a transfer to a stranger", "POST", "/transfer", "{\"to\":\"n9\"}", 400, "to"),
-        row("a transfer of something", "POST", "/transfer", "{\"to\":\"n1\",\"x\":1}", 400, "x"),
+        row("a transfer without a target", "POST", "/transfer", "{}", 400, "to"),
+        row("a transfer to a non-member", "POST", "/transfer", "{\"to\":\"n9\"}", 400, "to"),
+        row("an unknown transfer field", "POST", "/transfer", "{\"to\":\"n1\",\"x\":1}", 400, "x"),
         row("a snapshot with a query", "POST", "/snapshot?x=1", "", 400, "x"),
         row("no body", "POST", ACQUIRE, "", 400, "body"),
         row("no JSON", "POST", ACQUIRE, "garbage", 400, "body"),
-        row("half a JSON", "POST", ACQUIRE, "{\"owner\":", 400, "body"),
-        row("two JSONs", "POST", ACQUIRE, GOOD + GOOD, 400, "body"),
+        row("truncated JSON", "POST", ACQUIRE, "{\"owner\":", 400, "body"),
+        row("two JSON objects", "POST", ACQUIRE, GOOD + GOOD, 400, "body"),
         row("an array", "POST", ACQUIRE, "[1]", 400, "body"),
         row("null", "POST", ACQUIRE, "null", 400, "body"),
         row("deep nesting", "POST", ACQUIRE, "[".repeat(10_000), 400, "body"),
@@ -61,7 +61,7 @@ final class InvalidRequestsTest {
         row("a ttl without unit", "POST", ACQUIRE, with("ttl", "\"3\""), 400, "ttl"),
         row("a number for the ttl", "POST", ACQUIRE, with("ttl", "3"), 400, "ttl"),
         row("a negative ttl", "POST", ACQUIRE, with("ttl", "\"-3s\""), 400, "ttl"),
-        row("a ttl of nothing", "POST", ACQUIRE, with("ttl", "\"0s\""), 400, "ttl"),
+        row("a zero ttl", "POST", ACQUIRE, with("ttl", "\"0s\""), 400, "ttl"),
         row("a short ttl", "POST", ACQUIRE, with("ttl", "\"99ms\""), 400, "ttl"),
         row("a long ttl", "POST", ACQUIRE, with("ttl", "\"25h\""), 400, "ttl"),
         row("a huge ttl", "POST", ACQUIRE, with("ttl", "\"999999999999h\""), 400, "ttl"),
@@ -83,11 +83,11 @@ final class InvalidRequestsTest {
         row("a name that is not UTF-8", "GET", "/leases/%ff", "", 400, "path"),
         row("release without owner", "POST", "/leases/printer/release", "{}", 400, "owner"),
         row("release with a ttl", "POST", "/leases/printer/release", GOOD, 400, "ttl"),
-        row("a blank owner asked for", "GET", "/leases/printer?owner=", "", 400, "owner"),
-        row("two owners asked for", "GET", "/leases/printer?owner=a&owner=b", "", 400, "owner"),
+        row("a blank owner parameter", "GET", "/leases/printer?owner=", "", 400, "owner"),
+        row("two owner parameters", "GET", "/leases/printer?owner=a&owner=b", "", 400, "owner"),
         row("an unknown query", "GET", "/leases/printer?ownr=a", "", 400, "ownr"),
-        row("a query where there is none", "GET", "/leases?x=1", "", 400, "x"),
-        row("a token that is none", "DELETE", "/leases/printer?token=x", "", 400, "token"),
+        row("an unknown list parameter", "GET", "/leases?x=1", "", 400, "x"),
+        row("a non-numeric token", "DELETE", "/leases/printer?token=x", "", 400, "token"),
         row("token 0", "DELETE", "/leases/printer?token=0", "", 400, "token"),
         row(
             "a huge token",
@@ -117,9 +117,9 @@ final class InvalidRequestsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("refused")
-  void isRejected(String method, String path, String body, int status, String field)
-      throws IOException {
+  @MethodSource("invalidRequests")
+  void invalidRequestIsRejectedWithItsStatusAndField(
+      String method, String path, String body, int status, String field) throws IOException {
     HttpResponse<String> response = NODES.send("n1", method, path, body);
 
     assertThat(response.statusCode()).isEqualTo(status);

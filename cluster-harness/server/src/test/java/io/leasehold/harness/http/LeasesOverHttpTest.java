@@ -85,7 +85,7 @@ final class LeasesOverHttpTest {
   }
 
   @Test
-  void namesAreDecodedSegments() {
+  void specialCharactersInNamesSurviveUrlEncoding() {
     List<String> names =
         List.of(
             "a/b", "100%", "http://host:80/x?y#z", "größe 日本 🖨", "a+b", "..", "%2F", "acquire");
@@ -163,11 +163,11 @@ final class LeasesOverHttpTest {
   void undeliveredGrantIsReleased() {
     nodes.cluster.disconnect("n2");
     CompletableFuture<AcquireAnswer> acquiring = n2.acquire("printer", "b", TTL, LONG);
-    await("the acquire under way")
+    await("the pending acquire")
         .until(() -> nodes.send("n2", "GET", "/metrics", "").body().contains("http_handles 1.0"));
 
     acquiring.cancel(true);
-    await("the hang-up").until(() -> cancelled("n2"));
+    await("the disconnect").until(() -> cancelled("n2"));
     nodes.cluster.reconnect("n2");
 
     await("a free lease").until(() -> NodeClient.await(n1.find("printer")).holder() == null);
@@ -183,7 +183,7 @@ final class LeasesOverHttpTest {
     nodes.send("n2", "GET", "/status", "");
 
     first.cancel(true);
-    await("the hang-up").until(() -> cancelled("n2"));
+    await("the disconnect").until(() -> cancelled("n2"));
     NodeClient.await(n1.release("printer", "a"));
 
     assertThat(NodeClient.await(second).acquired()).isTrue();
@@ -272,8 +272,7 @@ final class LeasesOverHttpTest {
   void partitionedNodeRespondsUnavailableOrIndeterminate() {
     nodes.cluster.disconnect("n1");
     CompletableFuture<AcquireAnswer> acquiring = n1.acquire("printer", "a", TTL, NONE);
-    await("the acquire under way")
-        .until(() -> metrics("n1").contains("leasehold_http_handles 1.0"));
+    await("the pending acquire").until(() -> metrics("n1").contains("leasehold_http_handles 1.0"));
 
     nodes.time.advance(Duration.ofMinutes(1));
 
@@ -296,7 +295,7 @@ final class LeasesOverHttpTest {
   }
 
   private void awaitWaiters(int count) {
-    await(count + " in line").until(() -> NodeClient.await(n1.find("printer")).waiters() == count);
+    await(count + " waiters").until(() -> NodeClient.await(n1.find("printer")).waiters() == count);
   }
 
   private boolean cancelled(String node) {

@@ -16,7 +16,7 @@ final class RequestFieldsTest {
     return RequestFields.of(body.getBytes(StandardCharsets.UTF_8), Set.of("name"));
   }
 
-  /** URL encoding would replace it with a question mark, which names another lease. */
+  /** URL encoding would replace the surrogate with a question mark, and so name another lease. */
   @ParameterizedTest
   @ValueSource(strings = {"\\ud800", "a\\udc00", "\\udc00\\ud800"})
   void unpairedSurrogateIsRejected(String name) {

@@ -77,7 +77,7 @@ final class SupervisorTest {
   }
 
   @Test
-  void pauseUsesUpTheGrace() {
+  void pauseBeyondTheDeadlineKillsWithoutAGracePeriod() {
     cluster.pause("n1");
     time.advance(TTL);
 
@@ -87,7 +87,7 @@ final class SupervisorTest {
   }
 
   @Test
-  void takeoverLeavesNoGrace() {
+  void takeoverKillsWithoutAGracePeriod() {
     var unused = lease.release();
     supervisor.lost(LeaseLost.Reason.TAKEN_OVER);
 

@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 final class EventTextTest {
 
   @Test
-  void aGrantSaysWhoHasWhat() {
+  void grantShowsTheLeaseOwnerNodeAndToken() {
     assertThat(EventText.of(event("granted", "printer", "a", null)))
         .isEqualTo("\"printer\" granted to a on n1, token 7");
   }
 
   @Test
-  void namesOwnersAndMessagesTurnNoTextAndEndNoLine() {
+  void bidiControlsAndLineBreaksAreEscaped() {
     assertThat(EventText.of(event("lost", "p\u202er", "a\u2028", "\u2066why")))
         .isEqualTo("\"p\\u202er\" lost by a\\u2028 on n1, token 7: REVOKED, \\u2066why");
     assertThat(EventText.of(event("of-a-newer-node", "p\u061c", "a", null)))
