@@ -1,10 +1,9 @@
 package io.leasehold.harness.shards;
 
 /**
- * A coordinator's decision.
+ * A coordinator's assignment of a shard to a region.
  *
- * @param shard which shard
- * @param region who has it, until the end of that life
- * @param fencingToken of the coordinator that decided
+ * @param region the incarnation that hosts the shard until it loses its lease
+ * @param fencingToken the token of the coordinator that made the assignment
  */
 record Allocation(String shard, RegionId region, long fencingToken) {}

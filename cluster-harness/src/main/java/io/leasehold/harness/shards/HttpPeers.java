@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The nodes, over HTTP. */
+/** Sends messages to the nodes over HTTP. */
 final class HttpPeers implements Peers {
 
   private final HttpClient http = NodeClient.newHttp();
@@ -23,8 +23,8 @@ final class HttpPeers implements Peers {
   private final Duration requestLimit;
 
   /**
-   * @param ttl of the leases: so long has a region to answer; a request may have to wait for a new
-   *     coordinator
+   * @param ttl the TTL of the leases, which is also the timeout for a region's response. Shard
+   *     requests get longer, because they may wait for a new coordinator
    */
   HttpPeers(Map<String, HostPort> addresses, Duration ttl) {
     this.addresses = Map.copyOf(addresses);
@@ -48,7 +48,6 @@ final class HttpPeers implements Peers {
     return post(node, "/request-here", shard, requestLimit, Allocation.class);
   }
 
-  /** Where a node listens. */
   HostPort address(String node) {
     HostPort address = addresses.get(node);
     if (address == null) {
@@ -65,10 +64,10 @@ final class HttpPeers implements Peers {
             .POST(BodyPublishers.ofString(body))
             .build();
     return http.sendAsync(request, BodyHandlers.ofString())
-        .thenApply(response -> Wire.read(answer(response), type));
+        .thenApply(response -> Wire.read(bodyOf(response), type));
   }
 
-  private static String answer(HttpResponse<String> response) {
+  private static String bodyOf(HttpResponse<String> response) {
     if (response.statusCode() != 200) {
       throw new RequestRejectedException(response.body());
     }

@@ -3,18 +3,17 @@ package io.leasehold.harness.shards;
 import java.util.concurrent.CompletionStage;
 
 /**
- * How a node reaches the nodes, itself among them. Every stage completes, or fails, within a
- * bounded time; a failure means that it is unknown whether the message arrived, or still will. Safe
- * for many threads.
+ * Sends messages to any node, including the local one. Every stage completes or fails within a
+ * bounded time. After a failure, the message may have been delivered or may still be. Thread-safe.
  */
 interface Peers {
 
-  /** Has a node's region tell what it has, to the coordinator of that token. */
+  /** Announces a coordinator's token to a node's region, which responds with its shards. */
   CompletionStage<RegionReport> takeOver(String node, long token);
 
-  /** Hands a shard to its region. */
+  /** Sends an allocation to its region. */
   CompletionStage<Verdict> allocate(Allocation allocation);
 
-  /** Asks a node, which is thought to coordinate, who has a shard. */
+  /** Requests a shard's allocation from the node that is assumed to be the coordinator. */
   CompletionStage<Allocation> request(String node, String shard);
 }

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where a coordinator has put a shard, and who waits to hear that the region has it. Unconfirmed
- * means unknown: the region may have it. Confined to the coordinator's strand.
+ * An allocation, and the requests that wait for the region to confirm it. The region may already
+ * host an unconfirmed shard. Confined to the coordinator's strand.
  */
 final class Placement {
 

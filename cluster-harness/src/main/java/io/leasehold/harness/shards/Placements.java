@@ -10,19 +10,18 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What a coordinator knows of the regions: who lives, and who has which shard. Confined to the
- * coordinator's strand.
+ * A coordinator's view of the live regions and their shards. Confined to the coordinator's strand.
  */
 final class Placements {
 
   private final Map<String, Hosting> hostings = new TreeMap<>();
   private final Map<String, Placement> placements = new HashMap<>();
 
-  /** A living region. */
+  /** A live region and its shards. */
   private static final class Hosting {
     final RegionId region;
     final Set<String> shards = new HashSet<>();
-    boolean silent;
+    boolean unresponsive;
 
     Hosting(RegionId region) {
       this.region = region;
@@ -38,22 +37,25 @@ final class Placements {
   }
 
   /**
-   * A region has said what it has. What is missing there is not free: it may be on its way to that
-   * region.
+   * Merges a region's report. A shard that the report omits stays allocated, because its allocation
+   * may still be in flight.
    */
   void reported(RegionReport report) {
     String node = report.region().node();
-    onlyLife(node, OptionalLong.of(report.region().token()));
+    retainIncarnation(node, OptionalLong.of(report.region().token()));
     Hosting hosting = hostings.computeIfAbsent(node, unknown -> new Hosting(report.region()));
-    hosting.silent = false;
+    hosting.unresponsive = false;
     for (Allocation allocation : report.allocations()) {
       placements.computeIfAbsent(allocation.shard(), shard -> new Placement(allocation)).confirm();
       hosting.shards.add(allocation.shard());
     }
   }
 
-  /** A node's region has no other life than this, or none: the shards of those before are free. */
-  void onlyLife(String node, OptionalLong token) {
+  /**
+   * Frees the shards of a node's region unless its incarnation has this token. An empty token means
+   * that the node has no live region.
+   */
+  void retainIncarnation(String node, OptionalLong token) {
     Hosting hosting = hostings.get(node);
     if (hosting != null && !token.equals(OptionalLong.of(hosting.region.token()))) {
       hostings.remove(node);
@@ -61,11 +63,11 @@ final class Placements {
     }
   }
 
-  /** A node's region does not answer: it keeps what it has, and gets nothing more. */
-  void silent(String node) {
+  /** Marks a region as unresponsive. It keeps its shards but receives no new ones. */
+  void unresponsive(String node) {
     Hosting hosting = hostings.get(node);
     if (hosting != null) {
-      hosting.silent = true;
+      hosting.unresponsive = true;
     }
   }
 
@@ -73,15 +75,17 @@ final class Placements {
     return Optional.ofNullable(placements.get(shard));
   }
 
-  /** Whether the region that it names still lives. */
+  /** Returns whether the placement's region is still live. */
   boolean isCurrent(Placement placement) {
     return placements.get(placement.allocation().shard()) == placement;
   }
 
-  /** Puts a free shard on the region that has the fewest; empty when none answers. */
+  /**
+   * Allocates a free shard to the responsive region with the fewest shards; empty if there is none.
+   */
   Optional<Placement> place(String shard, long fencingToken) {
     return hostings.values().stream()
-        .filter(hosting -> !hosting.silent)
+        .filter(hosting -> !hosting.unresponsive)
         .min(Comparator.comparingInt(Hosting::load).thenComparing(Hosting::node))
         .map(
             hosting -> {

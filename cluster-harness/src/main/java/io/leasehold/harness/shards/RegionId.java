@@ -1,9 +1,9 @@
 package io.leasehold.harness.shards;
 
 /**
- * One life of a region: from the grant of its lease until that lease is lost.
+ * Identifies an incarnation of a region, which lasts from the grant of its lease to its loss.
  *
- * @param node where it is
- * @param token of the lease under which it lives
+ * @param node the region's node
+ * @param token the fencing token of the region's lease
  */
 record RegionId(String node, long token) {}

@@ -3,12 +3,12 @@ package io.leasehold.harness.shards;
 import java.util.List;
 
 /**
- * A region's answer to a coordinator that takes over.
+ * A region's response to a coordinator's takeover.
  *
- * @param verdict whether it obeys that coordinator
- * @param region its present life
- * @param allocations all that it has accepted in this life; empty unless the verdict is {@link
- *     Verdict#ACCEPTED}
+ * @param verdict whether the region accepts that coordinator
+ * @param region the current incarnation
+ * @param allocations all allocations that this incarnation has accepted; empty unless the verdict
+ *     is {@link Verdict#ACCEPTED}
  */
 record RegionReport(Verdict verdict, RegionId region, List<Allocation> allocations) {
 
@@ -16,7 +16,7 @@ record RegionReport(Verdict verdict, RegionId region, List<Allocation> allocatio
     allocations = List.copyOf(allocations);
   }
 
-  /** The answer of a node whose region does not live at present. */
+  /** Returns the response of a node without a live region. */
   static RegionReport gone(String node) {
     return new RegionReport(Verdict.GONE, new RegionId(node, 0), List.of());
   }

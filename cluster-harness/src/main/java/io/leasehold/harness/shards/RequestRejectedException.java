@@ -3,7 +3,7 @@ package io.leasehold.harness.shards;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** A request is not answered, for the reason that the message gives; it may be repeated. */
+/** Signals that a shard request was rejected. The request may be retried. */
 final class RequestRejectedException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -12,7 +12,7 @@ final class RequestRejectedException extends RuntimeException {
     super(message);
   }
 
-  /** Says why a stage of an allocation failed. */
+  /** Describes the failure of a request for the client. */
   static String reason(@Nullable Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof RequestRejectedException

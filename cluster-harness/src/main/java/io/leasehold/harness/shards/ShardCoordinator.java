@@ -16,39 +16,39 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which region has which shard. It buffers while its lease, and what the regions have, is
- * being acquired; serves; and has stopped for ever once its lease is lost or to be given back.
- * Confined to its node's strand.
+ * Allocates shards to regions. Buffers requests until it holds its lease and knows every region's
+ * shards, then serves them. Stops permanently when its lease is lost or is being released. Confined
+ * to its node's strand.
  */
 final class ShardCoordinator {
 
-  /** How many requests may wait; the next one is rejected at once. */
+  /** The limit on pending requests. Further ones are rejected immediately. */
   static final int PENDING_MAX = 1_000;
 
   private final Peers peers;
-  private final Survey survey;
+  private final RegionPoller poller;
   private final Strand strand;
   private final ShardLog log;
 
   private final Queue<ShardRequest> buffer = new ArrayDeque<>();
   private final Placements placements = new Placements();
-  private final Set<Placement> underWay = new LinkedHashSet<>();
+  private final Set<Placement> inFlight = new LinkedHashSet<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private State state = State.ACQUIRING;
-  private @Nullable SingletonContext tenure;
-  private String farewell = "";
+  private @Nullable SingletonContext context;
+  private String stopMessage = "";
 
-  /** Where a coordinator is in its life; it never goes back. */
+  /** The lifecycle of a coordinator, which never returns to an earlier state. */
   enum State {
-    /** Its lease, or what the regions have. */
+    /** Waiting for the lease or for the regions' reports. */
     ACQUIRING,
     SERVING,
     STOPPED
   }
 
-  ShardCoordinator(Peers peers, Survey survey, Strand strand, ShardLog log) {
+  ShardCoordinator(Peers peers, RegionPoller poller, Strand strand, ShardLog log) {
     this.peers = peers;
-    this.survey = survey;
+    this.poller = poller;
     this.strand = strand;
     this.log = log;
   }
@@ -57,29 +57,31 @@ final class ShardCoordinator {
     return state;
   }
 
-  /** Whether its lease is, or was, held. */
+  /** Returns whether this coordinator has ever held the lease. */
   boolean hasBegun() {
-    return tenure != null;
+    return context != null;
   }
 
-  // --- its tenure
+  // --- lifecycle
 
   /**
-   * The lease is held: asks the regions, then serves.
+   * Called when the lease is granted. Polls the regions, then starts serving.
    *
-   * @return completes when it has stopped. A message may still be on its way to a region then,
-   *     which refuses it once a newer coordinator has asked
+   * @return a stage that completes when the coordinator has stopped. An allocation may still be in
+   *     flight then; a region rejects it once a newer coordinator has taken over
    */
   CompletionStage<Void> begin(SingletonContext held) {
-    tenure = held;
+    context = held;
     log.begun(held.fencingToken());
-    survey.begin(held.fencingToken(), new RegionsKnown());
+    poller.begin(held.fencingToken(), new PollListener());
     held.onCancel(() -> strand.execute(() -> stop("its lease was lost or is being released")));
     return ended;
   }
 
-  /** Another node coordinates: returns what was buffered here, and has to go there. */
-  List<ShardRequest> yieldBuffered() {
+  /**
+   * Removes and returns the buffered requests, for forwarding to the coordinator on another node.
+   */
+  List<ShardRequest> drainBuffered() {
     if (hasBegun()) {
       return List.of();
     }
@@ -88,34 +90,34 @@ final class ShardCoordinator {
     return buffered;
   }
 
-  /** Rejects what is pending, and all that comes. */
+  /** Rejects all pending and future requests. */
   void stop(String why) {
     if (state == State.STOPPED) {
       return;
     }
     state = State.STOPPED;
-    farewell = "this coordinator stopped because %s; retry on the new one".formatted(why);
-    survey.end();
-    buffer.forEach(request -> request.reject(farewell));
+    stopMessage = "this coordinator stopped because %s; retry on the new one".formatted(why);
+    poller.end();
+    buffer.forEach(request -> request.reject(stopMessage));
     buffer.clear();
-    underWay.forEach(placement -> placement.rejectWaiting(farewell));
-    underWay.clear();
-    if (tenure != null) {
-      log.ended(tenure.fencingToken());
+    inFlight.forEach(placement -> placement.rejectWaiting(stopMessage));
+    inFlight.clear();
+    if (context != null) {
+      log.ended(context.fencingToken());
     }
     ended.complete(null);
   }
 
-  /** Writes down that it is the coordinator now, if it may believe so. */
-  void claim() {
+  /** Logs that this node is the coordinator, if its lease is still valid. */
+  void logRoles() {
     long at = log.now();
-    if (tenure != null && tenure.checkAlive()) {
-      log.coordinates(at, tenure.fencingToken());
+    if (context != null && context.checkAlive()) {
+      log.coordinates(at, context.fencingToken());
     }
   }
 
-  /** Learns from the survey. */
-  private final class RegionsKnown implements Survey.Findings {
+  /** Applies the results of polling the regions. */
+  private final class PollListener implements RegionPoller.Listener {
 
     @Override
     public void reported(RegionReport report) {
@@ -123,9 +125,9 @@ final class ShardCoordinator {
     }
 
     @Override
-    public void silent(String node, OptionalLong life) {
-      placements.silent(node);
-      placements.onlyLife(node, life);
+    public void unresponsive(String node, OptionalLong incarnation) {
+      placements.unresponsive(node);
+      placements.retainIncarnation(node, incarnation);
     }
 
     @Override
@@ -144,7 +146,7 @@ final class ShardCoordinator {
 
   // --- requests
 
-  /** Takes a request; it is answered or rejected, at once or later. */
+  /** Accepts a request, which is served or rejected either immediately or later. */
   void receive(ShardRequest request) {
     switch (state) {
       case ACQUIRING -> {
@@ -154,8 +156,8 @@ final class ShardCoordinator {
           request.reject("this coordinator is still acquiring its lease, and its buffer is full");
         }
       }
-      case SERVING -> serve(request, requireNonNull(tenure));
-      case STOPPED -> request.reject(farewell);
+      case SERVING -> serve(request, requireNonNull(context));
+      case STOPPED -> request.reject(stopMessage);
     }
   }
 
@@ -163,7 +165,7 @@ final class ShardCoordinator {
     long at = log.now();
     if (!held.checkAlive()) {
       stop("its lease may have expired");
-      request.reject(farewell);
+      request.reject(stopMessage);
       return;
     }
     Optional<Placement> found =
@@ -183,20 +185,22 @@ final class ShardCoordinator {
   }
 
   private int pending() {
-    return underWay.stream().mapToInt(Placement::waiting).sum();
+    return inFlight.stream().mapToInt(Placement::waiting).sum();
   }
 
-  /** Tells the region, unless it is being told. Again is as good as once. */
+  /**
+   * Sends the allocation unless it is already in flight. Regions handle duplicates idempotently.
+   */
   private void send(Placement placement, long at) {
-    if (underWay.add(placement)) {
+    if (inFlight.add(placement)) {
       log.decided(at, placement.allocation());
       peers
           .allocate(placement.allocation())
-          .whenComplete((verdict, failure) -> strand.execute(() -> answered(placement, verdict)));
+          .whenComplete((verdict, failure) -> strand.execute(() -> onResponse(placement, verdict)));
     }
   }
 
-  private void answered(Placement placement, @Nullable Verdict verdict) {
+  private void onResponse(Placement placement, @Nullable Verdict verdict) {
     if (state == State.STOPPED) {
       return;
     }
@@ -204,11 +208,11 @@ final class ShardCoordinator {
       stop("a region has seen a newer coordinator");
       return;
     }
-    underWay.remove(placement);
+    inFlight.remove(placement);
     String node = placement.allocation().region().node();
     if (verdict != Verdict.ACCEPTED) {
-      // The shard stays there: the message may have arrived, and only a free lease undoes that.
-      placements.silent(node);
+      // The allocation may have arrived, so it stays until the region's lease is free.
+      placements.unresponsive(node);
       placement.rejectWaiting("the region on " + node + " is not responding; retry");
     } else if (placements.isCurrent(placement)) {
       placement.confirm();

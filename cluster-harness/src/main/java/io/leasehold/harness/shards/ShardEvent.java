@@ -4,13 +4,13 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node writes down, to be judged afterwards.
+ * An entry in a node's event log, which tests check after a run.
  *
- * @param at nanoseconds of the machine's monotonic clock. Where an event says that a lease is held
- *     it was read before {@code checkAlive()} was called, so that the lease was held then
- * @param coordinator the token of the coordinator that acts, or is listened to; 0 for none
- * @param region the token of the life of the node's region, if that acts; else 0
- * @param allocation what it is about; null where it is about none
+ * @param at the machine's monotonic time in nanoseconds. For an event that implies a held lease, it
+ *     is read before {@code checkAlive()}, so the lease was held at that time
+ * @param coordinator the token of the coordinator that acts or sent the message; otherwise 0
+ * @param region the token of the node's region if the region acts; otherwise 0
+ * @param allocation the affected allocation, or null
  */
 @JsonInclude(JsonInclude.Include.NON_DEFAULT)
 record ShardEvent(
@@ -21,23 +21,22 @@ record ShardEvent(
     long region,
     @Nullable Allocation allocation) {
 
-  /** What happened. */
   enum Kind {
-    /** A coordinator's tenure has begun. */
+    /** A coordinator acquired its lease. */
     BEGUN,
     /** A coordinator held its lease. */
     COORDINATES,
-    /** A coordinator held its lease, and tells a region that it has a shard. */
+    /** A coordinator sent an allocation while holding its lease. */
     DECIDED,
-    /** A coordinator's tenure has ended. */
+    /** A coordinator stopped. */
     ENDED,
-    /** A region held its lease, and had all that it had accepted. */
+    /** A region held its lease and hosted every shard that it had accepted. */
     HOSTS,
-    /** A region held its lease, and obeys a newer coordinator from now on. */
+    /** A region accepted a newer coordinator while holding its lease. */
     OBEYS,
-    /** A region held its lease, and has accepted a shard. */
+    /** A region accepted a shard while holding its lease. */
     ACCEPTED,
-    /** A region has refused a shard. */
+    /** A region rejected a shard. */
     REFUSED
   }
 }

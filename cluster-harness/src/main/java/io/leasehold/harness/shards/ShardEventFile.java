@@ -10,14 +10,14 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * A file with an event a line, as JSON. A line is with the operating system when {@link #accept}
- * returns, so what a process has done it has said, however it ends. Confined to one strand.
+ * Writes one JSON event per line. Each line reaches the operating system before {@link #accept}
+ * returns, so killing the process loses no event. Confined to one strand.
  */
 final class ShardEventFile implements Consumer<ShardEvent> {
 
   private final OutputStream out;
 
-  /** Begins a new file. */
+  /** Creates or truncates the file. */
   ShardEventFile(Path file) throws IOException {
     this.out = Files.newOutputStream(file);
   }

@@ -5,7 +5,7 @@ import io.leasehold.time.Ticker;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Where a node writes down what it does. Confined to the node's strand. */
+/** Records a node's events. Confined to the node's strand. */
 final class ShardLog {
 
   private final String node;
@@ -18,7 +18,7 @@ final class ShardLog {
     this.out = out;
   }
 
-  /** To be read before the question whether a lease is held. */
+  /** Returns the time for an event. Call this before checking whether the lease is held. */
   long now() {
     return clock.nanos();
   }

@@ -23,15 +23,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * One node as a process. It says {@code ready} on standard output once it can be asked, and ends in
- * order when its standard input does.
+ * Runs one node as a process. Prints {@code ready} once it accepts requests, and shuts down
+ * gracefully when standard input closes.
  */
 @Command(name = "shards", description = "One node of the shard coordinator example.")
-@SuppressWarnings("NullAway.Init") // picocli fills the annotated fields before it calls.
+@SuppressWarnings("NullAway.Init") // picocli fills the fields
 public final class ShardMain implements Callable<Integer> {
 
-  /** How often it writes down what it believes to be: a moment between two lines is not judged. */
-  private static final Duration CLAIM_PAUSE = Duration.ofMillis(20);
+  /** The interval for logging the node's roles. The time between two entries is not checked. */
+  private static final Duration LOG_INTERVAL = Duration.ofMillis(20);
 
   @Option(names = "--id", required = true)
   private String id;
@@ -70,7 +70,7 @@ public final class ShardMain implements Callable<Integer> {
         ShardNode node =
             ShardNode.start(id, settings, leases, timer, peers, log, new SplittableRandom());
         ShardServer server = ShardServer.start(peers.address(id), node)) {
-      claim(node, timer);
+      logRoles(node, timer);
       System.out.println("ready at " + server.at());
       System.in.transferTo(OutputStream.nullOutputStream());
     }
@@ -82,8 +82,8 @@ public final class ShardMain implements Callable<Integer> {
         .collect(toMap(Member::id, member -> new HostPort(member.host(), member.port())));
   }
 
-  private static void claim(ShardNode node, ExecutorTimer timer) {
-    node.claim();
-    var unused = timer.schedule(CLAIM_PAUSE, () -> claim(node, timer));
+  private static void logRoles(ShardNode node, ExecutorTimer timer) {
+    node.logRoles();
+    var unused = timer.schedule(LOG_INTERVAL, () -> logRoles(node, timer));
   }
 }

@@ -19,8 +19,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node: a region, a coordinator if its lease is held here, and the way to the coordinator if it
- * is not. All of it takes turns on one strand, and nothing blocks. Safe for many threads.
+ * A node of the example. Runs a region, and either coordinates or forwards requests to the node
+ * that holds the coordinator's lease. All work runs on one strand without blocking. Thread-safe.
  */
 final class ShardNode implements AutoCloseable {
 
@@ -37,8 +37,8 @@ final class ShardNode implements AutoCloseable {
   private @Nullable ShardRegion region;
   private @Nullable String leader;
 
-  /** What ends its part, in this order. */
-  private final List<Runnable> endings = new ArrayList<>();
+  /** Run in this order on close. */
+  private final List<Runnable> closeActions = new ArrayList<>();
 
   private ShardNode(
       String id,
@@ -59,10 +59,10 @@ final class ShardNode implements AutoCloseable {
   }
 
   /**
-   * Takes part from now on.
+   * Starts competing for the region's and the coordinator's leases.
    *
-   * @param id one of the nodes of the settings
-   * @param leases stays the caller's to close, after this
+   * @param id one of the nodes in {@code settings}
+   * @param leases the provider, which the caller must close after closing this node
    */
   static ShardNode start(
       String id,
@@ -81,7 +81,7 @@ final class ShardNode implements AutoCloseable {
     Singleton hosting = singleton(settings.regionLease(id), this::host);
     Singleton coordination = singleton(settings.coordinatorLease(id), this::coordinate);
     Subscription leaders = coordination.observe(event -> strand.execute(() -> observed(event)));
-    endings.addAll(List.of(leaders::close, coordination::close, hosting::close));
+    closeActions.addAll(List.of(leaders::close, coordination::close, hosting::close));
   }
 
   private Singleton singleton(LeaseSettings lease, AsyncSingletonTask task) {
@@ -93,24 +93,24 @@ final class ShardNode implements AutoCloseable {
   }
 
   private ShardCoordinator newCoordinator() {
-    Survey survey = new Survey(settings, peers, leases.inspector(), timer, strand);
-    return new ShardCoordinator(peers, survey, strand, log);
+    RegionPoller poller = new RegionPoller(settings, peers, leases.inspector(), timer, strand);
+    return new ShardCoordinator(peers, poller, strand, log);
   }
 
   // --- for clients and other nodes
 
-  /** Asks the coordinator, wherever it is, who has a shard. */
+  /** Requests a shard's allocation from the local or remote coordinator. */
   CompletionStage<Allocation> request(String shard) {
     ShardRequest request = ShardRequest.of(shard);
     strand.execute(
-        () -> elsewhere().ifPresentOrElse(to -> forward(request, to), () -> receive(request)));
-    return request.answer().minimalCompletionStage();
+        () ->
+            remoteCoordinator()
+                .ifPresentOrElse(to -> forward(request, to), () -> receive(request)));
+    return request.response().minimalCompletionStage();
   }
 
-  /**
-   * Returns the other node that coordinates; empty when it is this one, or nobody that it knows.
-   */
-  private Optional<String> elsewhere() {
+  /** Returns the coordinator's node; empty if it is this node or is unknown. */
+  private Optional<String> remoteCoordinator() {
     return coordinator.hasBegun()
         ? Optional.empty()
         : Optional.ofNullable(leader).filter(node -> !node.equals(id));
@@ -134,35 +134,36 @@ final class ShardNode implements AutoCloseable {
             });
   }
 
-  /** Asks the coordinator of this node, for another one that thinks it is here. */
+  /** Handles a request that another node forwarded. It is never forwarded again. */
   CompletionStage<Allocation> requestHere(String shard) {
     ShardRequest request = ShardRequest.of(shard);
     strand.execute(
-        () -> elsewhere().ifPresentOrElse(to -> reject(request, to), () -> receive(request)));
-    return request.answer().minimalCompletionStage();
+        () ->
+            remoteCoordinator().ifPresentOrElse(to -> reject(request, to), () -> receive(request)));
+    return request.response().minimalCompletionStage();
   }
 
   private static void reject(ShardRequest request, String coordinator) {
     request.reject(coordinator + " is the coordinator; retry");
   }
 
-  /** Tells a coordinator what the region of this node has. */
+  /** Reports the local region's shards to a coordinator. */
   CompletionStage<RegionReport> takeOver(long token) {
     return onStrand(() -> region == null ? RegionReport.gone(id) : region.takeOver(token));
   }
 
-  /** Hands a shard to the region of this node. */
+  /** Passes an allocation to the local region. */
   CompletionStage<Verdict> accept(Allocation allocation) {
     return onStrand(() -> region == null ? Verdict.GONE : region.accept(allocation));
   }
 
-  /** Writes down what this node believes to be at present. */
-  void claim() {
+  /** Logs the roles whose leases this node considers valid. */
+  void logRoles() {
     strand.execute(
         () -> {
-          coordinator.claim();
+          coordinator.logRoles();
           if (region != null) {
-            region.claim();
+            region.logRoles();
           }
         });
   }
@@ -173,7 +174,7 @@ final class ShardNode implements AutoCloseable {
     return done.minimalCompletionStage();
   }
 
-  // --- under the leases
+  // --- singleton tasks
 
   private CompletionStage<?> coordinate(SingletonContext tenure) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -191,10 +192,10 @@ final class ShardNode implements AutoCloseable {
     return ended;
   }
 
-  private CompletionStage<?> host(SingletonContext life) {
+  private CompletionStage<?> host(SingletonContext incarnation) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    strand.execute(() -> region = new ShardRegion(id, life, log));
-    life.onCancel(
+    strand.execute(() -> region = new ShardRegion(id, incarnation, log));
+    incarnation.onCancel(
         () ->
             strand.execute(
                 () -> {
@@ -208,21 +209,21 @@ final class ShardNode implements AutoCloseable {
     switch (event.kind()) {
       case CURRENT, GRANTED -> leader = event.owner();
       case FREE, RELEASED, EXPIRED, TAKEN_OVER -> leader = null;
-      case REVOKED -> {} // it ends when its holder confirms
+      case REVOKED -> {} // the lease stays held until its holder confirms
     }
-    elsewhere()
-        .ifPresent(to -> coordinator.yieldBuffered().forEach(request -> forward(request, to)));
+    remoteCoordinator()
+        .ifPresent(to -> coordinator.drainBuffered().forEach(request -> forward(request, to)));
   }
 
-  /** Returns who coordinates, as far as this node knows; empty when nobody does. */
+  /** Returns the coordinator known to this node; empty if there is none. */
   CompletionStage<Optional<String>> leader() {
     return onStrand(() -> Optional.ofNullable(leader));
   }
 
-  /** Stops to coordinate, then to host, and rejects what is pending. */
+  /** Stops the coordinator, then the region, and rejects pending requests. */
   @Override
   public void close() {
-    endings.forEach(Runnable::run);
+    closeActions.forEach(Runnable::run);
     strand.execute(() -> coordinator.stop("its node is closed"));
   }
 }

@@ -6,30 +6,30 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One life of a region: has shards while its lease is held, and obeys the newest coordinator that
- * it has heard of. Confined to its node's strand.
+ * An incarnation of a region. Hosts shards while it holds its lease, and accepts messages only from
+ * the newest coordinator that it has seen. Confined to its node's strand.
  */
 final class ShardRegion {
 
   private final RegionId id;
-  private final SingletonContext life;
+  private final SingletonContext incarnation;
   private final ShardLog log;
   private final Map<String, Allocation> allocations = new LinkedHashMap<>();
   private long newestCoordinator;
 
   /**
-   * @param life the hold of the region's lease
+   * @param incarnation the hold of the region's lease
    */
-  ShardRegion(String node, SingletonContext life, ShardLog log) {
-    this.id = new RegionId(node, life.fencingToken());
-    this.life = life;
+  ShardRegion(String node, SingletonContext incarnation, ShardLog log) {
+    this.id = new RegionId(node, incarnation.fencingToken());
+    this.incarnation = incarnation;
     this.log = log;
   }
 
   /**
-   * Tells a coordinator what this region has, and refuses older ones from now on.
+   * Reports this region's shards to a coordinator, and rejects older coordinators from now on.
    *
-   * @param token the coordinator's
+   * @param token the coordinator's fencing token
    */
   RegionReport takeOver(long token) {
     Verdict verdict = verdictOn(id, token, log.now());
@@ -37,7 +37,7 @@ final class ShardRegion {
         verdict, id, verdict == Verdict.ACCEPTED ? List.copyOf(allocations.values()) : List.of());
   }
 
-  /** Takes a shard, if the coordinator is no older than another and means this life. */
+  /** Accepts a shard, unless the coordinator is stale or addresses another incarnation. */
   Verdict accept(Allocation allocation) {
     long at = log.now();
     Verdict verdict = verdictOn(allocation.region(), allocation.fencingToken(), at);
@@ -50,16 +50,16 @@ final class ShardRegion {
     return verdict;
   }
 
-  /** Writes down that this region has its shards now, if it may believe so. */
-  void claim() {
+  /** Logs that this region hosts its shards, if its lease is still valid. */
+  void logRoles() {
     long at = log.now();
-    if (life.checkAlive()) {
+    if (incarnation.checkAlive()) {
       log.hosts(at, id);
     }
   }
 
-  private Verdict verdictOn(RegionId meant, long token, long at) {
-    if (!meant.equals(id) || !life.checkAlive()) {
+  private Verdict verdictOn(RegionId target, long token, long at) {
+    if (!target.equals(id) || !incarnation.checkAlive()) {
       return Verdict.GONE;
     }
     if (token < newestCoordinator) {

@@ -3,21 +3,21 @@ package io.leasehold.harness.shards;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Somebody wants to know who has a shard, and waits for the answer.
+ * A pending request for a shard's allocation.
  *
- * @param answer completes with the allocation; fails with {@link RequestRejectedException}
+ * @param response completes with the allocation; fails with {@link RequestRejectedException}
  */
-record ShardRequest(String shard, CompletableFuture<Allocation> answer) {
+record ShardRequest(String shard, CompletableFuture<Allocation> response) {
 
   static ShardRequest of(String shard) {
     return new ShardRequest(shard, new CompletableFuture<>());
   }
 
   void grant(Allocation allocation) {
-    answer.complete(allocation);
+    response.complete(allocation);
   }
 
   void reject(String why) {
-    answer.completeExceptionally(new RequestRejectedException(why));
+    response.completeExceptionally(new RequestRejectedException(why));
   }
 }

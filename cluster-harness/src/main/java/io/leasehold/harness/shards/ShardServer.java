@@ -10,8 +10,8 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A node's HTTP interface, for clients ({@code /request}) and for the other nodes. 200 with JSON is
- * an answer, 503 with a sentence a rejection. Runs on one event loop.
+ * A node's HTTP API for clients ({@code /request}) and other nodes. Responds with 200 and JSON on
+ * success, and with 503 and a reason on rejection. Runs on one event loop.
  */
 final class ShardServer implements AutoCloseable {
 
@@ -32,7 +32,7 @@ final class ShardServer implements AutoCloseable {
     this.node = node;
   }
 
-  /** Starts to listen; returns when it does. */
+  /** Starts the server and waits until it is listening. */
   static ShardServer start(HostPort at, ShardNode node) {
     ShardServer server = new ShardServer(at, node);
     server
@@ -46,7 +46,7 @@ final class ShardServer implements AutoCloseable {
     return server;
   }
 
-  /** Where it listens. */
+  /** Returns the listen address. */
   HostPort at() {
     return at;
   }
@@ -59,13 +59,13 @@ final class ShardServer implements AutoCloseable {
             .toCompletionStage()
             .thenCompose(body -> serve(request.path(), body.toString()))
             .whenComplete(
-                (answer, failure) ->
+                (response, failure) ->
                     loop.runOnContext(
                         ready -> {
                           if (failure == null) {
-                            answer(request, 200, Wire.text(answer));
+                            respond(request, 200, Wire.text(response));
                           } else {
-                            answer(request, 503, RequestRejectedException.reason(failure));
+                            respond(request, 503, RequestRejectedException.reason(failure));
                           }
                         }));
   }
@@ -81,7 +81,7 @@ final class ShardServer implements AutoCloseable {
     };
   }
 
-  private static void answer(HttpServerRequest request, int status, String text) {
+  private static void respond(HttpServerRequest request, int status, String text) {
     var unused = request.response().setStatusCode(status).end(text);
   }
 

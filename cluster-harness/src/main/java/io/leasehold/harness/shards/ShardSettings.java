@@ -5,10 +5,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What the nodes agree on.
+ * The settings that all nodes share.
  *
- * @param nodes all nodes that may have a region
- * @param ttl of the coordinator's lease and of each region's: how long it takes to replace them
+ * @param nodes all nodes that may run a region
+ * @param ttl the TTL of the coordinator's and the regions' leases, which determines the failover
+ *     time
  */
 record ShardSettings(List<String> nodes, Duration ttl) {
 
@@ -20,12 +21,11 @@ record ShardSettings(List<String> nodes, Duration ttl) {
     return LeaseSettings.of("shards/coordinator", owner, ttl);
   }
 
-  /** The lease under which a node's region lives. */
   LeaseSettings regionLease(String node) {
     return LeaseSettings.of("shards/region/" + node, node, ttl);
   }
 
-  /** How often a coordinator asks the regions, and a node competes again after a failure. */
+  /** Returns the interval for polling the regions, and for retrying a failed acquire. */
   Duration interval() {
     return ttl.dividedBy(4);
   }

@@ -1,11 +1,11 @@
 package io.leasehold.harness.shards;
 
-/** What a region says to a coordinator. */
+/** A region's response to a coordinator's message. */
 enum Verdict {
-  /** It does as it is told. */
+  /** The region applied the message. */
   ACCEPTED,
-  /** It has heard of a newer coordinator; nothing has changed. */
+  /** The region has seen a newer coordinator, and ignored the message. */
   STALE,
-  /** This life of the region is over, or was never there; nothing has changed. */
+  /** The addressed incarnation has ended or never existed, so the message had no effect. */
   GONE
 }

@@ -1,24 +1,25 @@
 /**
- * A worked example: one coordinator says which of several regions has a shard, on whatever backend
- * of {@link io.leasehold.LeaseProvider}.
+ * A worked example in which one coordinator allocates shards to regions, the components that host
+ * them. It runs on any {@link io.leasehold.LeaseProvider}.
  *
  * <ol>
- *   <li>{@code ShardNode} competes for the coordinator's lease by a {@link
- *       io.leasehold.singleton.Singleton}. Until it is held, {@code ShardCoordinator} buffers.
- *   <li>A new coordinator asks every region, with its fencing token, what it has. Each {@code
- *       ShardRegion} answers, and refuses from then on whoever comes with a smaller token: what the
- *       coordinator before has decided is either in the answer or never happens.
- *   <li>Then it serves. It calls {@code checkAlive()} before each allocation, and stops at the
- *       first false, or when it is cancelled: what is pending is rejected, and has to ask its
- *       successor.
- *   <li>A region lives under a lease of its own. A shard stays with a region that does not answer
- *       until that lease is free, for only then has the region certainly stopped; so a new
- *       coordinator does not serve either while it can neither ask a region nor rule it out.
- *   <li>An allocation is for one life of a region, named by its lease's token: one that is
- *       delivered late does not reach the next life.
+ *   <li>{@code ShardNode} competes for the coordinator's lease with a {@link
+ *       io.leasehold.singleton.Singleton}. Until the grant, {@code ShardCoordinator} buffers
+ *       requests.
+ *   <li>A new coordinator sends its fencing token to every region. Each {@code ShardRegion} reports
+ *       its shards, and rejects smaller tokens from then on. An allocation by the previous
+ *       coordinator is therefore either in the report or never takes effect.
+ *   <li>The coordinator then serves requests. It calls {@code checkAlive()} before each allocation,
+ *       and stops when that returns false or its task is cancelled. Pending requests are rejected,
+ *       and must be retried on the next coordinator.
+ *   <li>Each region holds its own lease. An unresponsive region keeps its shards until that lease
+ *       is free, because only then has it certainly stopped. For the same reason, a new coordinator
+ *       serves only after every region has responded or its lease is free.
+ *   <li>An allocation names one incarnation of a region by its lease's token, so a later
+ *       incarnation rejects a delayed allocation.
  * </ol>
  *
- * <p>{@code ShardMain} runs it as a process, and writes down what can be judged afterwards.
+ * <p>{@code ShardMain} runs a node as a process, and logs events for tests to check.
  */
 @NullMarked
 package io.leasehold.harness.shards;

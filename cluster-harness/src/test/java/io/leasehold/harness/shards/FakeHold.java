@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A hold that the test ends: it may be lost before anybody is told. */
+/**
+ * A singleton context whose lease the test can end, with or without running the cancel callbacks.
+ */
 final class FakeHold implements SingletonContext {
 
   private final long token;

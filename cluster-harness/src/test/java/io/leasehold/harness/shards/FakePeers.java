@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Nodes that answer when the test says so. */
+/** Peers whose responses the test controls. */
 final class FakePeers implements Peers {
 
-  /** What each node's region says when it is asked; silence while there is nothing. */
+  /** The report of each node's region. Requests to a node without an entry fail. */
   private final Map<String, RegionReport> reports = new HashMap<>();
 
   private final List<Allocation> allocations = new ArrayList<>();
@@ -20,34 +20,36 @@ final class FakePeers implements Peers {
     reports.put(region.node(), new RegionReport(Verdict.ACCEPTED, region, List.of(allocations)));
   }
 
-  void says(String node, RegionReport report) {
+  void setReport(String node, RegionReport report) {
     reports.put(node, report);
   }
 
-  void isSilent(String node) {
+  void stopResponding(String node) {
     reports.remove(node);
   }
 
-  /** All that regions were told. */
+  /** Returns all allocations sent so far. */
   List<Allocation> allocations() {
     return allocations;
   }
 
-  /** What was told last is answered. */
-  void answer(Verdict verdict) {
+  /** Responds to the latest allocation. */
+  void respond(Verdict verdict) {
     verdicts.get(verdicts.size() - 1).complete(verdict);
   }
 
-  /** Nobody knows whether what was told last arrived. */
+  /** Fails the latest allocation with an unknown outcome. */
   void timeOut() {
-    verdicts.get(verdicts.size() - 1).completeExceptionally(new IllegalStateException("silence"));
+    verdicts
+        .get(verdicts.size() - 1)
+        .completeExceptionally(new IllegalStateException("no response"));
   }
 
   @Override
   public CompletionStage<RegionReport> takeOver(String node, long token) {
     RegionReport report = reports.get(node);
     return report == null
-        ? CompletableFuture.failedFuture(new IllegalStateException("silence"))
+        ? CompletableFuture.failedFuture(new IllegalStateException("no response"))
         : CompletableFuture.completedFuture(report);
   }
 
@@ -60,6 +62,6 @@ final class FakePeers implements Peers {
 
   @Override
   public CompletionStage<Allocation> request(String node, String shard) {
-    return CompletableFuture.failedFuture(new RequestRejectedException("nobody asks here"));
+    return CompletableFuture.failedFuture(new RequestRejectedException("unexpected request"));
   }
 }

@@ -21,18 +21,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks any node for some shard, again and again. The longer it runs the more shards there are. Safe
- * for many threads.
+ * Continuously requests random shards from random nodes. The number of shards grows over time.
+ * Thread-safe.
  */
 final class RequestStream implements AutoCloseable {
 
   private static final Duration PAUSE = Duration.ofMillis(10);
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** So many requests for each new shard. */
+  /** A new shard is added after this many requests. */
   private static final int REQUESTS_PER_SHARD = 3;
 
-  /** Without a limit for connecting: a node that is paused may be slow to let anybody in. */
+  /** Has no connect timeout, because a paused node may be slow to accept connections. */
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -40,25 +40,25 @@ final class RequestStream implements AutoCloseable {
   private final Function<String, HostPort> address;
   private final Random random;
   private final ExecutorTimer timer = new ExecutorTimer("requests");
-  private final Queue<Asked> asked = new ConcurrentLinkedQueue<>();
+  private final Queue<SentRequest> sent = new ConcurrentLinkedQueue<>();
   private final AtomicLong newestToken = new AtomicLong();
   private volatile boolean open = true;
   private int count;
 
   /**
-   * One request.
+   * A request that was sent.
    *
-   * @param at when it was made, by {@link System#nanoTime}
-   * @param end completes with what became of it; never fails
+   * @param at the send time, from {@link System#nanoTime}
+   * @param end completes with the outcome; never fails
    */
-  record Asked(String node, String shard, long at, CompletableFuture<Outcome> end) {}
+  record SentRequest(String node, String shard, long at, CompletableFuture<Outcome> end) {}
 
   /**
-   * What became of a request.
+   * The outcome of a request.
    *
-   * @param allocation the answer; null when there was none
-   * @param failure why it is neither answered nor rejected: the connection broke, or was never made
-   * @param at when that was
+   * @param allocation the result; null if the request was rejected or failed
+   * @param failure the connection error, if no response arrived
+   * @param at the completion time
    */
   record Outcome(@Nullable Allocation allocation, Optional<Throwable> failure, long at) {}
 
@@ -80,7 +80,7 @@ final class RequestStream implements AutoCloseable {
     }
   }
 
-  /** Asks a node for a shard, besides. */
+  /** Sends and records one request. */
   CompletableFuture<Outcome> ask(String node, String shard) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(address.apply(node).uri() + "/request"))
@@ -90,7 +90,7 @@ final class RequestStream implements AutoCloseable {
     long at = System.nanoTime();
     CompletableFuture<Outcome> end =
         http.sendAsync(request, BodyHandlers.ofString()).handle(this::outcome);
-    asked.add(new Asked(node, shard, at, end));
+    sent.add(new SentRequest(node, shard, at, end));
     return end;
   }
 
@@ -107,19 +107,19 @@ final class RequestStream implements AutoCloseable {
     return new Outcome(allocation, Optional.empty(), at);
   }
 
-  /** The greatest token of a coordinator in an answer so far. */
+  /** Returns the greatest coordinator token in any response so far. */
   long newestToken() {
     return newestToken.get();
   }
 
-  /** Asks no more, and waits for what is open; returns all requests. */
-  List<Asked> end() {
+  /** Stops sending, waits for the pending requests, and returns all requests. */
+  List<SentRequest> end() {
     open = false;
-    CompletableFuture<Void> lastAsked = new CompletableFuture<>();
-    var unused = timer.schedule(Duration.ZERO, () -> lastAsked.complete(null));
-    lastAsked.join();
-    asked.forEach(request -> request.end().join());
-    return List.copyOf(asked);
+    CompletableFuture<Void> lastSent = new CompletableFuture<>();
+    var unused = timer.schedule(Duration.ZERO, () -> lastSent.complete(null));
+    lastSent.join();
+    sent.forEach(request -> request.end().join());
+    return List.copyOf(sent);
   }
 
   @Override

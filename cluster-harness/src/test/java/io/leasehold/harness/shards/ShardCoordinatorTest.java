@@ -21,9 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * One coordinator with token 10; the regions of n1 and n2 hold their leases unless said otherwise.
- */
+/** Tests a coordinator with token 10. By default, the regions on n1 and n2 hold their leases. */
 final class ShardCoordinatorTest {
 
   private static final Duration TTL = Duration.ofSeconds(8);
@@ -38,7 +36,7 @@ final class ShardCoordinatorTest {
   private final ShardCoordinator coordinator =
       new ShardCoordinator(
           peers,
-          new Survey(SETTINGS, peers, cluster.node("n3").inspector(), time, strand),
+          new RegionPoller(SETTINGS, peers, cluster.node("n3").inspector(), time, strand),
           strand,
           new ShardLog("n3", time, events::add));
 
@@ -66,7 +64,7 @@ final class ShardCoordinatorTest {
 
   private void killRegion(String node) {
     cluster.crash(node);
-    peers.isSilent(node);
+    peers.stopResponding(node);
     time.advance(TTL);
   }
 
@@ -77,17 +75,17 @@ final class ShardCoordinatorTest {
   private CompletableFuture<Allocation> request(String shard) {
     ShardRequest request = ShardRequest.of(shard);
     strand.execute(() -> coordinator.receive(request));
-    return request.answer();
+    return request.response();
   }
 
   private void ask(String... forShards) {
     for (String shard : forShards) {
-      var unusedAnswer = request(shard);
+      var unusedResponse = request(shard);
     }
   }
 
-  private static void assertRejected(CompletableFuture<Allocation> answer, String why) {
-    assertThat(answer)
+  private static void assertRejected(CompletableFuture<Allocation> response, String why) {
+    assertThat(response)
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .havingCause()
@@ -98,20 +96,20 @@ final class ShardCoordinatorTest {
   // --- acquiring
 
   @Test
-  void buffersWhileItAcquiresAndAnswersInTheEnd() {
-    CompletableFuture<Allocation> answer = request("s");
+  void requestBufferedWhileAcquiringIsServedAfterTheGrant() {
+    CompletableFuture<Allocation> response = request("s");
     assertThat(coordinator.state()).isEqualTo(State.ACQUIRING);
-    assertThat(answer).isNotDone();
+    assertThat(response).isNotDone();
 
     begin();
-    peers.answer(Verdict.ACCEPTED);
+    peers.respond(Verdict.ACCEPTED);
 
     assertThat(coordinator.state()).isEqualTo(State.SERVING);
-    assertThat(answer).isCompletedWithValue(new Allocation("s", region1, 10));
+    assertThat(response).isCompletedWithValue(new Allocation("s", region1, 10));
   }
 
   @Test
-  void requestBeyondTheLimitOfTheBufferIsRejectedAtOnce() {
+  void fullBufferRejectsRequestsImmediately() {
     List<CompletableFuture<Allocation>> fit =
         IntStream.range(0, 1_000).mapToObj(i -> request("s" + i)).toList();
 
@@ -121,30 +119,30 @@ final class ShardCoordinatorTest {
   }
 
   @Test
-  void bufferIsHandedOnOnceWhenAnotherNodeCoordinates() {
+  void bufferedRequestsAreDrainedOnlyOnceForForwarding() {
     ShardRequest request = ShardRequest.of("s");
     coordinator.receive(request);
 
-    assertThat(coordinator.yieldBuffered()).containsExactly(request);
+    assertThat(coordinator.drainBuffered()).containsExactly(request);
 
-    assertThat(coordinator.yieldBuffered()).isEmpty();
+    assertThat(coordinator.drainBuffered()).isEmpty();
     begin();
-    assertThat(request.answer()).isNotDone();
+    assertThat(request.response()).isNotDone();
   }
 
   @Test
-  void newsOfAnOlderCoordinatorDoNotDisturbOneThatHasBegun() {
-    peers.isSilent("n2");
+  void coordinatorHoldingTheLeaseDoesNotForwardItsBuffer() {
+    peers.stopResponding("n2");
     begin();
-    CompletableFuture<Allocation> answer = request("s");
+    CompletableFuture<Allocation> response = request("s");
 
-    assertThat(coordinator.yieldBuffered()).isEmpty();
+    assertThat(coordinator.drainBuffered()).isEmpty();
 
-    assertThat(answer).isNotDone();
+    assertThat(response).isNotDone();
   }
 
   @Test
-  void whatRegionsHaveAlreadyStaysThere() {
+  void takeoverKeepsExistingAllocations() {
     Allocation older = new Allocation("s", region2, 3);
     peers.hasRegion(region2, older);
     begin();
@@ -154,8 +152,8 @@ final class ShardCoordinatorTest {
   }
 
   @Test
-  void regionThatIsSilentButAliveIsWaitedFor() {
-    peers.isSilent("n2");
+  void unresponsiveRegionWithALeaseDelaysServing() {
+    peers.stopResponding("n2");
     begin();
 
     time.advance(TTL.multipliedBy(5));
@@ -167,8 +165,8 @@ final class ShardCoordinatorTest {
   }
 
   @Test
-  void regionThatIsDeadIsNotWaitedFor() {
-    peers.isSilent("n2");
+  void servingStartsOnceACrashedRegionsLeaseExpires() {
+    peers.stopResponding("n2");
     begin();
 
     cluster.crash("n2");
@@ -180,7 +178,7 @@ final class ShardCoordinatorTest {
   // --- serving
 
   @Test
-  void shardsGoToTheRegionThatHasTheFewest() {
+  void newShardsGoToTheLeastLoadedRegion() {
     peers.hasRegion(region1, new Allocation("a", region1, 3), new Allocation("b", region1, 3));
     begin();
 
@@ -192,12 +190,12 @@ final class ShardCoordinatorTest {
   }
 
   @Test
-  void requestsForOneShardAreOneAllocation() {
+  void requestsForTheSameShardShareOneAllocation() {
     begin();
     CompletableFuture<Allocation> first = request("s");
     CompletableFuture<Allocation> second = request("s");
     assertThat(List.of(first, second)).noneMatch(CompletableFuture::isDone);
-    peers.answer(Verdict.ACCEPTED);
+    peers.respond(Verdict.ACCEPTED);
     CompletableFuture<Allocation> third = request("s");
 
     assertThat(peers.allocations()).hasSize(1);
@@ -206,21 +204,21 @@ final class ShardCoordinatorTest {
   }
 
   @Test
-  void shardWhoseAllocationIsUnknownStaysWhereItMayBe() {
+  void timedOutAllocationIsRetriedOnTheSameRegion() {
     begin();
     CompletableFuture<Allocation> first = request("s");
     peers.timeOut();
     assertRejected(first, "n1 is not responding");
 
     CompletableFuture<Allocation> second = request("s");
-    peers.answer(Verdict.ACCEPTED);
+    peers.respond(Verdict.ACCEPTED);
 
     assertThat(second).isCompletedWithValue(new Allocation("s", region1, 10));
     assertThat(peers.allocations()).hasSize(2).containsOnly(second.join());
   }
 
   @Test
-  void regionThatDoesNotAnswerGetsNothingMoreUntilItDoes() {
+  void unresponsiveRegionGetsNoNewShardsUntilItResponds() {
     begin();
     ask("s1");
     peers.timeOut();
@@ -235,23 +233,23 @@ final class ShardCoordinatorTest {
   }
 
   @Test
-  void shardsOfARegionAreFreeOnceItsLeaseIs() {
+  void shardsAreReallocatedAfterTheirRegionsLeaseExpires() {
     begin();
     ask("s");
-    peers.answer(Verdict.ACCEPTED);
+    peers.respond(Verdict.ACCEPTED);
 
     killRegion("n1");
-    CompletableFuture<Allocation> answer = request("s");
-    peers.answer(Verdict.ACCEPTED);
+    CompletableFuture<Allocation> response = request("s");
+    peers.respond(Verdict.ACCEPTED);
 
-    assertThat(answer).isCompletedWithValue(new Allocation("s", region2, 10));
+    assertThat(response).isCompletedWithValue(new Allocation("s", region2, 10));
   }
 
   @Test
-  void newLifeOfARegionHasNothingOfTheOldOne() {
+  void restartedRegionInheritsNoShards() {
     begin();
     ask("s");
-    peers.answer(Verdict.ACCEPTED);
+    peers.respond(Verdict.ACCEPTED);
 
     cluster.crash("n1");
     time.advance(TTL);
@@ -264,18 +262,18 @@ final class ShardCoordinatorTest {
   }
 
   @Test
-  void regionThatDiesBeforeItAnswersHasItsRequestsRejected() {
+  void requestIsRejectedIfItsRegionDiesBeforeResponding() {
     begin();
-    CompletableFuture<Allocation> answer = request("s");
+    CompletableFuture<Allocation> response = request("s");
     killRegion("n1");
 
-    peers.answer(Verdict.ACCEPTED);
+    peers.respond(Verdict.ACCEPTED);
 
-    assertRejected(answer, "n1 has died");
+    assertRejected(response, "n1 has died");
   }
 
   @Test
-  void requestsThatWaitForRegionsAreLimitedToo() {
+  void requestBeyondTheLimitOfUnconfirmedAllocationsIsRejected() {
     begin();
     List<CompletableFuture<Allocation>> fit =
         IntStream.range(0, 1_000).mapToObj(i -> request("s" + i)).toList();
@@ -294,59 +292,62 @@ final class ShardCoordinatorTest {
     assertRejected(request("s"), "no region is responding");
   }
 
-  // --- the end
+  // --- stopping
 
   static Stream<Arguments> ends() {
     return Stream.of(
-        argumentSet("it is cancelled", (Consumer<ShardCoordinatorTest>) test -> test.hold.cancel()),
         argumentSet(
-            "its lease is lost, and nobody has told it yet",
+            "the task is cancelled", (Consumer<ShardCoordinatorTest>) test -> test.hold.cancel()),
+        argumentSet(
+            "the lease is lost before the task is cancelled",
             (Consumer<ShardCoordinatorTest>)
                 test -> {
                   test.hold.lose();
                   assertRejected(test.request("another"), "retry on the new one");
                 }),
         argumentSet(
-            "a region refuses an allocation for a newer one",
-            (Consumer<ShardCoordinatorTest>) test -> test.peers.answer(Verdict.STALE)),
+            "a region rejects an allocation as stale",
+            (Consumer<ShardCoordinatorTest>) test -> test.peers.respond(Verdict.STALE)),
         argumentSet(
-            "a region refuses to tell for a newer one",
+            "a region rejects a poll as stale",
             (Consumer<ShardCoordinatorTest>)
                 test -> {
-                  test.peers.says("n2", new RegionReport(Verdict.STALE, test.region2, List.of()));
+                  test.peers.setReport(
+                      "n2", new RegionReport(Verdict.STALE, test.region2, List.of()));
                   test.time.advance(SETTINGS.interval());
                 }));
   }
 
   @ParameterizedTest
   @MethodSource("ends")
-  void whatIsPendingIsRejectedAndNothingIsAllocatedAfter(Consumer<ShardCoordinatorTest> end) {
+  void stoppedCoordinatorRejectsPendingRequestsAndAllocatesNothing(
+      Consumer<ShardCoordinatorTest> end) {
     begin();
     CompletableFuture<Allocation> pending = request("s");
-    int told = peers.allocations().size();
+    int sent = peers.allocations().size();
 
     end.accept(this);
 
     assertThat(coordinator.state()).isEqualTo(State.STOPPED);
     assertRejected(pending, "retry on the new one");
-    peers.answer(Verdict.ACCEPTED);
+    peers.respond(Verdict.ACCEPTED);
     time.advance(TTL);
     assertRejected(request("t"), "retry on the new one");
-    assertThat(peers.allocations()).hasSize(told);
+    assertThat(peers.allocations()).hasSize(sent);
     assertThat(events)
         .extracting(ShardEvent::kind)
         .containsExactly(ShardEvent.Kind.BEGUN, ShardEvent.Kind.DECIDED, ShardEvent.Kind.ENDED);
   }
 
   @Test
-  void bufferIsRejectedWhenTheLeaseIsLostBeforeItServes() {
-    peers.isSilent("n2");
+  void leaseLossBeforeServingRejectsBufferedRequests() {
+    peers.stopResponding("n2");
     begin();
-    CompletableFuture<Allocation> answer = request("s");
+    CompletableFuture<Allocation> response = request("s");
 
     hold.cancel();
 
-    assertRejected(answer, "retry on the new one");
+    assertRejected(response, "retry on the new one");
     assertThat(peers.allocations()).isEmpty();
   }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes in virtual time, of which n1 coordinates. */
+/** Three nodes in virtual time, with n1 as the coordinator. */
 final class ShardNodeTest {
 
   private static final Duration MOMENT = Duration.ofMillis(200);
@@ -23,7 +23,7 @@ final class ShardNodeTest {
 
   @BeforeEach
   void settle() {
-    shards.calm();
+    shards.disableLongDelays();
     shards.time().advance(SimulatedShards.TTL);
     assertThat(coordinator("n2")).isEqualTo("n1");
   }
@@ -33,21 +33,21 @@ final class ShardNodeTest {
     shards.close();
   }
 
-  private String coordinator(String asked) {
-    return shards.process(asked).node().leader().toCompletableFuture().join().orElse("nobody");
+  private String coordinator(String node) {
+    return shards.process(node).node().leader().toCompletableFuture().join().orElse("nobody");
   }
 
   private Map<String, Allocation> ask(String node) {
-    Map<String, CompletableFuture<Allocation>> answers = new HashMap<>();
-    SHARDS.forEach(shard -> answers.put(shard, shards.ask(node, shard)));
+    Map<String, CompletableFuture<Allocation>> responses = new HashMap<>();
+    SHARDS.forEach(shard -> responses.put(shard, shards.ask(node, shard)));
     shards.time().advance(MOMENT);
     Map<String, Allocation> allocations = new HashMap<>();
-    answers.forEach((shard, answer) -> allocations.put(shard, answer.getNow(null)));
+    responses.forEach((shard, response) -> allocations.put(shard, response.getNow(null)));
     return allocations;
   }
 
   @Test
-  void everyNodeKnowsWhoHasAShard() {
+  void everyNodeReturnsTheSameAllocations() {
     Map<String, Allocation> allocations = ask("n1");
 
     assertThat(allocations.values())
@@ -58,7 +58,7 @@ final class ShardNodeTest {
   }
 
   @Test
-  void shardsStayWithTheRegionsThatOutliveTheirCoordinator() {
+  void coordinatorCrashMovesOnlyTheShardsOfItsNode() {
     Map<String, Allocation> before = ask("n2");
 
     shards.crash("n1");
@@ -79,7 +79,7 @@ final class ShardNodeTest {
   }
 
   @Test
-  void nodeThatWasPausedForTooLongComesBackWithNothing() {
+  void nodePausedBeyondTheTtlLosesItsShardsAndCoordinatorRole() {
     Map<String, Allocation> before = ask("n2");
     shards.pause("n1");
     shards.time().advance(SimulatedShards.TTL.multipliedBy(2));
@@ -93,11 +93,11 @@ final class ShardNodeTest {
   }
 
   @Test
-  void whatIsForwardedToANodeThatDoesNotCoordinateIsRejected() {
-    CompletableFuture<Allocation> answer =
+  void requestForwardedToANonCoordinatorIsRejected() {
+    CompletableFuture<Allocation> response =
         shards.process("n2").node().requestHere("s").toCompletableFuture();
 
-    assertThat(answer)
+    assertThat(response)
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .havingCause()
@@ -105,11 +105,11 @@ final class ShardNodeTest {
   }
 
   @Test
-  void closedNodeRejectsWhatIsPending() {
+  void closedNodeRejectsRequests() {
     shards.process("n1").node().close();
-    CompletableFuture<Allocation> answer =
+    CompletableFuture<Allocation> response =
         shards.process("n1").node().requestHere("s").toCompletableFuture();
 
-    assertThat(answer).isCompletedExceptionally();
+    assertThat(response).isCompletedExceptionally();
   }
 }

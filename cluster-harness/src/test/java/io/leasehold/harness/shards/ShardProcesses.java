@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** The processes of the example on loopback. They end with this one. */
+/** The example's node processes on loopback. They exit when this process does. */
 final class ShardProcesses implements AutoCloseable {
 
   private final HttpClient client = NodeClient.newHttp();
@@ -34,14 +34,14 @@ final class ShardProcesses implements AutoCloseable {
   private final Map<String, HostPort> store = new LinkedHashMap<>();
   private final Map<String, HostPort> http = new LinkedHashMap<>();
   private final Map<String, Process> running = new HashMap<>();
-  private final List<Path> parts = new ArrayList<>();
+  private final List<Path> logs = new ArrayList<>();
   private final List<Downtime> downtimes = new ArrayList<>();
 
   /**
-   * When a process was not there to be asked, by {@link System#nanoTime}.
+   * An interval during which a node was down, from {@link System#nanoTime}.
    *
-   * @param from just before it was killed
-   * @param to once its successor was ready
+   * @param from the time just before the kill
+   * @param to the time when the restarted process was ready
    */
   record Downtime(String node, long from, long to) {}
 
@@ -55,7 +55,7 @@ final class ShardProcesses implements AutoCloseable {
     }
   }
 
-  /** Starts nodes; returns when they can be asked. */
+  /** Starts the nodes and waits until they accept requests. */
   static ShardProcesses start(Path folder, List<String> ids, Duration ttl) throws IOException {
     ShardProcesses processes = new ShardProcesses(folder, ids, ttl);
     try {
@@ -78,10 +78,10 @@ final class ShardProcesses implements AutoCloseable {
 
   private void launch(String id) throws IOException {
     Path own = Files.createDirectories(folder.resolve(id));
-    Path part = folder.resolve("%s-%d.jsonl".formatted(id, parts.size()));
-    parts.add(part);
+    Path log = folder.resolve("%s-%d.jsonl".formatted(id, logs.size()));
+    logs.add(log);
     List<String> command = Program.command(NodePlan.SMALL_JVM, ShardMain.class);
-    command.addAll(List.of("--id", id, "--dir", own.toString(), "--events", part.toString()));
+    command.addAll(List.of("--id", id, "--dir", own.toString(), "--events", log.toString()));
     command.addAll(List.of("--members", addresses(store), "--http", addresses(http)));
     command.addAll(List.of("--ttl", ttl.toMillis() + "ms"));
     running.put(
@@ -102,7 +102,7 @@ final class ShardProcesses implements AutoCloseable {
     String line = lines.readLine();
     if (line == null || !line.startsWith("ready")) {
       throw new IOException(
-          id + " ended instead of getting ready: " + Files.readString(folder.resolve(id + ".err")));
+          id + " exited before it was ready: " + Files.readString(folder.resolve(id + ".err")));
     }
   }
 
@@ -110,7 +110,7 @@ final class ShardProcesses implements AutoCloseable {
     return Objects.requireNonNull(running.get(id));
   }
 
-  /** Ends a process with SIGKILL, and starts the node again; returns when it can be asked. */
+  /** Kills a node with SIGKILL, restarts it, and waits until it accepts requests. */
   void killAndRestart(String id) throws IOException, InterruptedException {
     long from = System.nanoTime();
     process(id).destroyForcibly().waitFor();
@@ -119,23 +119,21 @@ final class ShardProcesses implements AutoCloseable {
     downtimes.add(new Downtime(id, from, System.nanoTime()));
   }
 
-  /** Who coordinates, as a node has it; empty when nobody does, as far as it knows. */
-  String leader(String asked) throws IOException, InterruptedException {
-    HttpRequest question =
-        HttpRequest.newBuilder(URI.create(http(asked).uri() + "/leader"))
+  /** Returns the coordinator known to a node; empty if it knows none. */
+  String leader(String node) throws IOException, InterruptedException {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(http(node).uri() + "/leader"))
             .timeout(Duration.ofSeconds(10))
             .POST(HttpRequest.BodyPublishers.noBody())
             .build();
     return Wire.read(
-        client.send(question, HttpResponse.BodyHandlers.ofString()).body(), String.class);
+        client.send(request, HttpResponse.BodyHandlers.ofString()).body(), String.class);
   }
 
-  /** Stops a process where it stands (SIGSTOP). */
   void pause(String id) throws IOException, InterruptedException {
     signal("STOP", id);
   }
 
-  /** Lets it go on (SIGCONT). */
   void resume(String id) throws IOException, InterruptedException {
     signal("CONT", id);
   }
@@ -155,28 +153,25 @@ final class ShardProcesses implements AutoCloseable {
     return downtimes;
   }
 
-  /**
-   * Ends all processes; returns what each of them has written down, nothing of a last line that
-   * breaks off.
-   */
+  /** Kills all processes and returns the events of each, ignoring a truncated last line. */
   List<List<ShardEvent>> end() {
     close();
-    return parts.stream().map(ShardProcesses::read).toList();
+    return logs.stream().map(ShardProcesses::read).toList();
   }
 
-  private static List<ShardEvent> read(Path part) {
+  private static List<ShardEvent> read(Path log) {
     try {
-      String text = Files.readString(part);
+      String text = Files.readString(log);
       return text.substring(0, text.lastIndexOf('\n') + 1)
           .lines()
           .map(line -> Wire.read(line, ShardEvent.class))
           .toList();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read " + part, e);
+      throw new UncheckedIOException("cannot read " + log, e);
     }
   }
 
-  /** Ends all processes with SIGKILL: what they had to say they have written down. */
+  /** Kills all processes with SIGKILL, which loses no events because the logs are unbuffered. */
   @Override
   public void close() {
     running.values().forEach(Process::destroyForcibly);

@@ -17,18 +17,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 final class ShardRegionTest {
 
-  private static final RegionId LIFE = new RegionId("n1", 5);
+  private static final RegionId INCARNATION = new RegionId("n1", 5);
 
   private final List<ShardEvent> events = new ArrayList<>();
-  private final FakeHold hold = new FakeHold(LIFE.token());
+  private final FakeHold hold = new FakeHold(INCARNATION.token());
   private final ShardRegion region =
       new ShardRegion("n1", hold, new ShardLog("n1", () -> 0, events::add));
 
   private static Allocation allocation(String shard, long token) {
-    return new Allocation(shard, LIFE, token);
+    return new Allocation(shard, INCARNATION, token);
   }
 
-  /** What a coordinator says to the region. */
+  /** A coordinator's message to the region. */
   private interface Call extends Function<ShardRegion, Verdict> {}
 
   private static Call takeOver(long token) {
@@ -41,29 +41,29 @@ final class ShardRegionTest {
 
   static Stream<Arguments> calls() {
     return Stream.of(
-        argumentSet("the first one is obeyed", List.of(allocate(3)), List.of(ACCEPTED)),
+        argumentSet("the first token is accepted", List.of(allocate(3)), List.of(ACCEPTED)),
         argumentSet(
-            "the same one is obeyed again",
+            "the same token is accepted again",
             List.of(takeOver(3), allocate(3), allocate(3), takeOver(3)),
             List.of(ACCEPTED, ACCEPTED, ACCEPTED, ACCEPTED)),
         argumentSet(
-            "a takeover fences the older one out",
+            "a takeover fences older tokens",
             List.of(takeOver(3), takeOver(4), allocate(3), takeOver(3), allocate(4)),
             List.of(ACCEPTED, ACCEPTED, STALE, STALE, ACCEPTED)),
         argumentSet(
-            "an allocation fences the older one out",
+            "an allocation fences older tokens",
             List.of(allocate(4), allocate(3), takeOver(3)),
             List.of(ACCEPTED, STALE, STALE)));
   }
 
   @ParameterizedTest
   @MethodSource("calls")
-  void newestCoordinatorIsObeyed(List<Call> calls, List<Verdict> verdicts) {
+  void onlyTheNewestCoordinatorIsAccepted(List<Call> calls, List<Verdict> verdicts) {
     assertThat(calls.stream().map(call -> call.apply(region))).isEqualTo(verdicts);
   }
 
   @Test
-  void takeoverIsToldWhatWasAcceptedUnderAnyCoordinator() {
+  void takeoverReportsTheAllocationsAcceptedFromAllCoordinators() {
     region.accept(allocation("s1", 3));
     region.takeOver(4);
     region.accept(allocation("s2", 4));
@@ -71,27 +71,28 @@ final class ShardRegionTest {
 
     assertThat(region.takeOver(6))
         .isEqualTo(
-            new RegionReport(ACCEPTED, LIFE, List.of(allocation("s1", 3), allocation("s2", 4))));
-    assertThat(region.takeOver(5)).isEqualTo(new RegionReport(STALE, LIFE, List.of()));
+            new RegionReport(
+                ACCEPTED, INCARNATION, List.of(allocation("s1", 3), allocation("s2", 4))));
+    assertThat(region.takeOver(5)).isEqualTo(new RegionReport(STALE, INCARNATION, List.of()));
   }
 
   @Test
-  void allocationForAnotherLifeIsRefused() {
+  void allocationForAnotherIncarnationIsRejected() {
     assertThat(region.accept(new Allocation("s", new RegionId("n1", 4), 3))).isEqualTo(GONE);
 
     assertThat(region.takeOver(3).allocations()).isEmpty();
   }
 
   @Test
-  void regionThatHasLostItsLeaseRefusesAllAndClaimsNothing() {
+  void regionWithALostLeaseRejectsAllMessagesAndLogsNoHosting() {
     region.accept(allocation("s", 3));
     events.clear();
 
     hold.lose();
-    region.claim();
+    region.logRoles();
 
     assertThat(region.accept(allocation("t", 3))).isEqualTo(GONE);
-    assertThat(region.takeOver(3)).isEqualTo(new RegionReport(GONE, LIFE, List.of()));
+    assertThat(region.takeOver(3)).isEqualTo(new RegionReport(GONE, INCARNATION, List.of()));
     assertThat(events).extracting(ShardEvent::kind).containsExactly(ShardEvent.Kind.REFUSED);
   }
 }

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.process.Patience;
-import io.leasehold.harness.shards.RequestStream.Asked;
+import io.leasehold.harness.shards.RequestStream.SentRequest;
 import io.leasehold.harness.shards.ShardEvent.Kind;
 import io.leasehold.harness.shards.ShardProcesses.Downtime;
 import java.nio.file.Path;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three processes, of which whoever coordinates is killed, or paused for longer than its lease
- * lasts. {@code -Dfaults=100} does so a hundred times, {@code -Dseed=7} in another order.
+ * Runs three processes, and repeatedly kills the coordinator or pauses it beyond its TTL. {@code
+ * -Dfaults=100} sets the number of faults, and {@code -Dseed=7} changes their order.
  */
 final class ShardsIT {
 
@@ -33,8 +33,8 @@ final class ShardsIT {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   static Path folder;
 
-  private static List<Asked> asked = List.of();
-  private static List<List<ShardEvent>> parts = List.of();
+  private static List<SentRequest> sent = List.of();
+  private static List<List<ShardEvent>> logs = List.of();
   private static List<Downtime> downtimes = List.of();
 
   @BeforeAll
@@ -45,34 +45,34 @@ final class ShardsIT {
       Random random = new Random(SEED);
       boolean kill = random.nextBoolean();
       for (int fault = 0; fault < FAULTS; fault++) {
-        harm(kill, processes, requests);
-        // The first two differ, so that a short run has both.
+        injectFault(kill, processes, requests);
+        // The first two faults differ, so that a short run has both a kill and a pause.
         kill = fault == 0 ? !kill : random.nextBoolean();
       }
-      asked = requests.end();
+      sent = requests.end();
       downtimes = processes.downtimes();
-      parts = processes.end();
+      logs = processes.end();
     }
   }
 
   @Test
-  void noShardIsAllocatedByTwoLiveCoordinatorsNorOnTwoLivingRegions() {
-    assertThat(ShardJudge.violations(parts)).as("seed %d", SEED).isEmpty();
+  void noShardHasTwoLiveCoordinatorsOrTwoLiveRegions() {
+    assertThat(ShardChecker.violations(logs)).as("seed %d", SEED).isEmpty();
   }
 
   @Test
-  void everyRequestToANodeThatIsUpIsAnsweredOrRejected() {
-    assertThat(asked).isNotEmpty();
-    assertThat(asked.stream().filter(request -> !wasDown(request)))
+  void everyRequestToARunningNodeGetsAResponse() {
+    assertThat(sent).isNotEmpty();
+    assertThat(sent.stream().filter(request -> !wasDown(request)))
         .as("seed %d", SEED)
         .flatExtracting(request -> request.end().join().failure().stream().toList())
         .isEmpty();
   }
 
   @Test
-  void whatIsAnsweredWasAccepted() {
+  void everyReturnedAllocationWasAcceptedByItsRegion() {
     Set<Allocation> answered =
-        asked.stream()
+        sent.stream()
             .flatMap(request -> Optional.ofNullable(request.end().join().allocation()).stream())
             .collect(toSet());
 
@@ -80,14 +80,14 @@ final class ShardsIT {
   }
 
   @Test
-  void eachFaultBringsANewCoordinatorThatAllocates() {
+  void afterEachFaultANewCoordinatorAllocates() {
     assertThat(allocations(Kind.DECIDED))
         .extracting(Allocation::fencingToken)
         .as("seed %d", SEED)
         .satisfies(tokens -> assertThat(Set.copyOf(tokens)).hasSizeGreaterThan(FAULTS));
   }
 
-  private static void harm(boolean kill, ShardProcesses processes, RequestStream requests)
+  private static void injectFault(boolean kill, ShardProcesses processes, RequestStream requests)
       throws Exception {
     String victim = coordinator(processes);
     long before = requests.newestToken();
@@ -96,11 +96,11 @@ final class ShardsIT {
       awaitNewerThan(before, requests);
     } else {
       processes.pause(victim);
-      awaitNewerThan(before, requests); // so its lease has run out
+      awaitNewerThan(before, requests); // proves that the victim's lease has expired
       processes.resume(victim);
     }
     Patience.until(
-        "an answer of " + victim,
+        "a response from " + victim,
         LIMIT,
         () -> Optional.ofNullable(requests.ask(victim, "s0").join().allocation()));
   }
@@ -117,12 +117,12 @@ final class ShardsIT {
 
   private static void awaitNewerThan(long token, RequestStream requests) {
     Patience.until(
-        "an answer of another coordinator",
+        "a response from a new coordinator",
         LIMIT,
         () -> requests.newestToken() > token ? Optional.of(true) : Optional.empty());
   }
 
-  private static boolean wasDown(Asked request) {
+  private static boolean wasDown(SentRequest request) {
     return downtimes.stream()
         .anyMatch(
             down ->
@@ -132,7 +132,7 @@ final class ShardsIT {
   }
 
   private static Set<Allocation> allocations(Kind kind) {
-    return parts.stream()
+    return logs.stream()
         .flatMap(List::stream)
         .filter(event -> event.kind() == kind)
         .flatMap(event -> Optional.ofNullable(event.allocation()).stream())

@@ -22,15 +22,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Nodes are crashed, paused, cut off and closed, leases revoked, messages lost and delayed: no
- * shard is ever allocated by two live coordinators, or on two living regions, and once all is
- * mended every shard has one. {@code -Dseed=7} runs one seed.
+ * Simulates crashes, pauses, partitions, shutdowns, revocations, and lost or delayed messages. No
+ * shard may ever be allocated by two live coordinators or hosted by two live regions, and every
+ * shard must have a region once the faults end. {@code -Dseed=7} runs one seed.
  */
 final class ShardsUnderFaultsTest {
 
   private static final long SEEDS = 300;
   private static final int STEPS = 60;
-  private static final Duration CALM = Duration.ofSeconds(10);
+  private static final Duration RECOVERY_TIME = Duration.ofSeconds(10);
 
   private static final List<String> VIOLATIONS = Collections.synchronizedList(new ArrayList<>());
   private static final Map<Kind, Integer> SEEN = new EnumMap<>(Kind.class);
@@ -51,15 +51,15 @@ final class ShardsUnderFaultsTest {
   private static void run(long seed) {
     try (SimulatedShards shards = new SimulatedShards(seed)) {
       for (int step = 0; step < STEPS; step++) {
-        shards.harm();
+        shards.injectFault();
         shards.ask();
         shards.passTime();
       }
       shards.heal();
-      shards.time().advance(CALM);
-      note(seed, ShardJudge.violations(shards.parts()));
-      note(seed, endOf(shards));
-      count(shards.parts());
+      shards.time().advance(RECOVERY_TIME);
+      note(seed, ShardChecker.violations(shards.logs()));
+      note(seed, livenessViolations(shards));
+      count(shards.logs());
     }
   }
 
@@ -67,38 +67,38 @@ final class ShardsUnderFaultsTest {
     violations.forEach(violation -> VIOLATIONS.add("seed " + seed + ": " + violation));
   }
 
-  /** What is still wrong when nothing is in the way any more. */
-  private static List<String> endOf(SimulatedShards shards) {
+  /** Returns the liveness violations that remain after all faults have ended. */
+  private static List<String> livenessViolations(SimulatedShards shards) {
     List<String> wrong = new ArrayList<>();
     if (shards.unanswered() > 0) {
-      wrong.add(shards.unanswered() + " requests are neither answered nor rejected");
+      wrong.add(shards.unanswered() + " requests are still pending");
     }
-    Map<String, List<CompletableFuture<Allocation>>> asked = new TreeMap<>();
+    Map<String, List<CompletableFuture<Allocation>>> sent = new TreeMap<>();
     for (int i = 0; i < SimulatedShards.SHARDS; i++) {
       String shard = "s" + i;
-      asked.put(shard, SimulatedShards.NODES.stream().map(n -> shards.ask(n, shard)).toList());
+      sent.put(shard, SimulatedShards.NODES.stream().map(n -> shards.ask(n, shard)).toList());
     }
     shards.time().advance(Duration.ofSeconds(1));
-    asked.forEach(
-        (shard, answers) -> {
+    sent.forEach(
+        (shard, responses) -> {
           Set<Object> regions =
-              answers.stream().map(ShardsUnderFaultsTest::region).collect(toSet());
+              responses.stream().map(ShardsUnderFaultsTest::region).collect(toSet());
           if (regions.size() != 1 || regions.contains(Optional.empty())) {
-            wrong.add("all is well, but the answers for " + shard + " are " + regions);
+            wrong.add("after recovery, the responses for " + shard + " are " + regions);
           }
         });
     return wrong;
   }
 
-  private static Optional<RegionId> region(CompletableFuture<Allocation> answer) {
-    return answer.isDone() && !answer.isCompletedExceptionally()
-        ? Optional.of(answer.join().region())
+  private static Optional<RegionId> region(CompletableFuture<Allocation> response) {
+    return response.isDone() && !response.isCompletedExceptionally()
+        ? Optional.of(response.join().region())
         : Optional.empty();
   }
 
-  private static synchronized void count(List<List<ShardEvent>> parts) {
+  private static synchronized void count(List<List<ShardEvent>> logs) {
     Map<String, Set<RegionId>> regions = new TreeMap<>();
-    for (ShardEvent event : parts.stream().flatMap(List::stream).toList()) {
+    for (ShardEvent event : logs.stream().flatMap(List::stream).toList()) {
       SEEN.merge(event.kind(), 1, Integer::sum);
       Allocation allocation = event.allocation();
       if (event.kind() == Kind.ACCEPTED && allocation != null) {
@@ -111,20 +111,22 @@ final class ShardsUnderFaultsTest {
   }
 
   @Test
-  void noSeedBreaksAPromise() {
+  void noSeedViolatesAnInvariant() {
     assertThat(VIOLATIONS).isEmpty();
   }
 
-  /** Or the faults could become harmless without anybody noticing. */
+  /** Guards against changes that silently make the faults ineffective. */
   @ParameterizedTest
   @EnumSource(Kind.class)
-  void seedsAsAWholeHaveItInThem(Kind kind) {
+  void everyEventKindOccursInSomeSeed(Kind kind) {
     assertThat(SEEN.getOrDefault(kind, 0)).isPositive();
   }
 
   @Test
   void coordinatorsAndRegionsAreReplaced() {
-    assertThat(SEEN.getOrDefault(Kind.ENDED, 0)).as("tenures").isGreaterThan(seeds().length);
+    assertThat(SEEN.getOrDefault(Kind.ENDED, 0))
+        .as("stopped coordinators")
+        .isGreaterThan(seeds().length);
     assertThat(movedShards).isGreaterThan(seeds().length);
   }
 }

@@ -12,7 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
-/** One life of a node's process in virtual time: what it is to do waits while it is paused. */
+/** A node's process in virtual time. Its tasks are deferred while it is paused. */
 final class SimulatedProcess implements Timer {
 
   private final VirtualTime time;
@@ -65,7 +65,10 @@ final class SimulatedProcess implements Timer {
     return time.schedule(delay, () -> run(task));
   }
 
-  /** Runs a task in this process: now, when it goes on, or never. */
+  /**
+   * Runs a task immediately, defers it if the process is paused, or drops it if the process is
+   * dead.
+   */
   void run(Runnable task) {
     if (paused) {
       postponed.add(task);
@@ -78,7 +81,7 @@ final class SimulatedProcess implements Timer {
     run(() -> requests.add(node.request(shard).toCompletableFuture()));
   }
 
-  /** How many requests that it has taken wait for an answer. */
+  /** Returns the number of pending requests. */
   long unanswered() {
     return dead ? 0 : requests.stream().filter(request -> !request.isDone()).count();
   }
@@ -100,7 +103,7 @@ final class SimulatedProcess implements Timer {
     postponed.clear();
   }
 
-  /** Ends in order. */
+  /** Shuts down gracefully. */
   void close() {
     leases.close();
     crash();

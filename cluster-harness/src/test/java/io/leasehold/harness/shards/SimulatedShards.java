@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Three nodes in virtual time, with a network that delays and loses messages, and faults by seed. A
- * message may be on its way for longer than a lease lasts.
+ * Three nodes in virtual time, with seeded faults and a network that delays and drops messages. A
+ * delay may exceed the TTL.
  */
 final class SimulatedShards implements AutoCloseable {
 
@@ -28,7 +28,7 @@ final class SimulatedShards implements AutoCloseable {
   static final Duration TTL = Duration.ofSeconds(2);
   static final int SHARDS = 40;
 
-  private static final Duration CLAIM_PAUSE = Duration.ofMillis(100);
+  private static final Duration LOG_INTERVAL = Duration.ofMillis(100);
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(6);
   private static final Duration REGION_LIMIT = Duration.ofSeconds(1);
 
@@ -38,21 +38,21 @@ final class SimulatedShards implements AutoCloseable {
   private final ShardSettings settings = new ShardSettings(NODES, TTL);
   private final Network network = new Network();
   private final Map<String, SimulatedProcess> processes = new LinkedHashMap<>();
-  private final List<List<ShardEvent>> parts = new ArrayList<>();
+  private final List<List<ShardEvent>> logs = new ArrayList<>();
 
   SimulatedShards(long seed) {
     random = new Random(seed);
     NODES.forEach(this::start);
-    claim();
+    logRoles();
   }
 
   VirtualTime time() {
     return time;
   }
 
-  /** What each process has written down so far. */
-  List<List<ShardEvent>> parts() {
-    return parts;
+  /** Returns the events that each process has logged so far. */
+  List<List<ShardEvent>> logs() {
+    return logs;
   }
 
   SimulatedProcess process(String node) {
@@ -63,25 +63,24 @@ final class SimulatedShards implements AutoCloseable {
     SimulatedProcess process =
         new SimulatedProcess(node, settings, cluster.node(node), time, network, random);
     processes.put(node, process);
-    parts.add(process.events());
+    logs.add(process.events());
   }
 
-  /** Also what is paused tells: what it would believe at its first instruction. */
-  private void claim() {
+  /** Includes paused processes, to log the leases that they would consider valid on resuming. */
+  private void logRoles() {
     processes.values().stream()
         .filter(process -> !process.isDead())
-        .forEach(process -> process.node().claim());
-    var unused = time.schedule(CLAIM_PAUSE, this::claim);
+        .forEach(process -> process.node().logRoles());
+    var unused = time.schedule(LOG_INTERVAL, this::logRoles);
   }
 
-  /** Asks some nodes for some shards. */
+  /** Sends up to five requests for random shards to random nodes. */
   void ask() {
     for (int i = random.nextInt(6); i > 0; i--) {
       process(anyNode()).request("s" + random.nextInt(SHARDS));
     }
   }
 
-  /** Asks one node for one shard. */
   CompletableFuture<Allocation> ask(String node, String shard) {
     return process(node).node().request(shard).toCompletableFuture();
   }
@@ -90,8 +89,8 @@ final class SimulatedShards implements AutoCloseable {
     time.advance(Duration.ofMillis(random.nextInt(1_000)));
   }
 
-  /** Does some harm, or mends it. */
-  void harm() {
+  /** Injects or heals one random fault. */
+  void injectFault() {
     String node = anyNode();
     SimulatedProcess process = process(node);
     if (process.isDead()) {
@@ -108,22 +107,22 @@ final class SimulatedShards implements AutoCloseable {
         }
       }
       case 4, 5 -> {
-        if (!network.cutOff.remove(node)) {
-          network.cutOff.add(node);
+        if (!network.isolated.remove(node)) {
+          network.isolated.add(node);
           cluster.disconnect(node);
         } else {
           cluster.reconnect(node);
         }
       }
       case 6 -> {
-        if (!network.deaf.remove(node)) {
-          network.deaf.add(node);
+        if (!network.partitionedFromPeers.remove(node)) {
+          network.partitionedFromPeers.add(node);
         }
       }
       case 7 -> revoke(settings.coordinatorLease(node).name());
       case 8 -> revoke(settings.regionLease(node).name());
       default -> {
-        if (!process.isPaused() && !network.cutOff.contains(node)) {
+        if (!process.isPaused() && !network.isolated.contains(node)) {
           process.close();
         }
       }
@@ -140,7 +139,7 @@ final class SimulatedShards implements AutoCloseable {
     process(node).pause();
   }
 
-  /** Nobody knows what comes first on waking up. */
+  /** Resumes the application and its lease provider in random order, as either may run first. */
   void resume(String node) {
     if (random.nextBoolean()) {
       process(node).resume();
@@ -151,17 +150,17 @@ final class SimulatedShards implements AutoCloseable {
     }
   }
 
-  /** Has no message take long any more. */
-  void calm() {
-    network.calm = true;
+  /** Disables long message delays. */
+  void disableLongDelays() {
+    network.noLongDelays = true;
   }
 
-  /** Mends all there is to mend. */
+  /** Ends all faults. */
   void heal() {
-    calm();
-    network.deaf.clear();
-    network.cutOff.forEach(cluster::reconnect);
-    network.cutOff.clear();
+    disableLongDelays();
+    network.partitionedFromPeers.clear();
+    network.isolated.forEach(cluster::reconnect);
+    network.isolated.clear();
     for (String node : NODES) {
       if (process(node).isDead()) {
         start(node);
@@ -171,7 +170,7 @@ final class SimulatedShards implements AutoCloseable {
     }
   }
 
-  /** How many requests have neither been answered nor rejected. */
+  /** Returns the number of pending requests. */
   long unanswered() {
     return processes.values().stream().mapToLong(SimulatedProcess::unanswered).sum();
   }
@@ -192,7 +191,7 @@ final class SimulatedShards implements AutoCloseable {
     return NODES.get(random.nextInt(NODES.size()));
   }
 
-  /** In order, where that is possible; or the nodes would complain of the store. */
+  /** Closes the running nodes before the store, so that they log no store errors. */
   @Override
   public void close() {
     processes.values().stream()
@@ -201,16 +200,16 @@ final class SimulatedShards implements AutoCloseable {
     cluster.close();
   }
 
-  /** What lies between the nodes. */
+  /** The simulated network between the nodes. */
   final class Network {
 
-    /** From the others, and from the store. */
-    private final Set<String> cutOff = new HashSet<>();
+    /** The nodes that are partitioned from both their peers and the store. */
+    private final Set<String> isolated = new HashSet<>();
 
-    /** From the others alone. */
-    private final Set<String> deaf = new HashSet<>();
+    /** The nodes that are partitioned from their peers but reach the store. */
+    private final Set<String> partitionedFromPeers = new HashSet<>();
 
-    private boolean calm;
+    private boolean noLongDelays;
 
     Peers peersOf(String node, SimulatedProcess process) {
       return new Peers() {
@@ -230,16 +229,16 @@ final class SimulatedShards implements AutoCloseable {
         }
 
         private <T> CompletionStage<T> call(
-            String to, Duration limit, Function<ShardNode, CompletionStage<T>> question) {
-          CompletableFuture<T> answer = new CompletableFuture<>();
+            String to, Duration limit, Function<ShardNode, CompletionStage<T>> request) {
+          CompletableFuture<T> response = new CompletableFuture<>();
           var unusedLimit =
               process.schedule(
-                  limit, () -> answer.completeExceptionally(new TimeoutException("no answer")));
+                  limit, () -> response.completeExceptionally(new TimeoutException("no response")));
           deliver(
               node,
               to,
               there ->
-                  question
+                  request
                       .apply(there.node())
                       .whenComplete(
                           (value, failure) ->
@@ -248,19 +247,19 @@ final class SimulatedShards implements AutoCloseable {
                                   node,
                                   here -> {
                                     if (failure == null) {
-                                      answer.complete(value);
+                                      response.complete(value);
                                     } else {
-                                      answer.completeExceptionally(failure);
+                                      response.completeExceptionally(failure);
                                     }
                                   })));
-          return answer;
+          return response;
         }
       };
     }
 
     private void deliver(String from, String to, Consumer<SimulatedProcess> task) {
-      boolean lingers = !calm && random.nextInt(8) == 0;
-      Duration delay = Duration.ofMillis(random.nextInt(lingers ? 6_000 : 20));
+      boolean delayed = !noLongDelays && random.nextInt(8) == 0;
+      Duration delay = Duration.ofMillis(random.nextInt(delayed ? 6_000 : 20));
       var unused =
           time.schedule(
               delay,
@@ -273,7 +272,7 @@ final class SimulatedShards implements AutoCloseable {
     }
 
     private boolean reaches(String node) {
-      return !cutOff.contains(node) && !deaf.contains(node);
+      return !isolated.contains(node) && !partitionedFromPeers.contains(node);
     }
   }
 }

@@ -7,8 +7,8 @@ import java.util.Collection;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens to what is logged, and keeps it quiet. What a node fails to do on its strand is only
- * logged; here it is a fault.
+ * Suppresses log output and collects the failures of strand tasks. A strand only logs them, but
+ * they must fail the test.
  */
 final class StrandFailures extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
@@ -19,7 +19,7 @@ final class StrandFailures extends AppenderBase<ILoggingEvent> implements AutoCl
     this.found = found;
   }
 
-  /** Listens until it is closed, on any thread. */
+  /** Collects failures from all threads until closed. */
   static StrandFailures listen(Collection<String> found) {
     StrandFailures failures = new StrandFailures(found);
     failures.setContext(failures.logger.getLoggerContext());

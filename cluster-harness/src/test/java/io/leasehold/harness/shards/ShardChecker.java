@@ -12,15 +12,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Judges what the nodes have written down, however many lives each of them had. */
-final class ShardJudge {
+/**
+ * Checks the safety invariants of the shard example against the event logs of all processes, across
+ * restarts.
+ */
+final class ShardChecker {
 
   private final List<String> violations = new ArrayList<>();
 
   /**
-   * While something is certain to have been so.
+   * An interval during which a coordinator or region certainly held its lease.
    *
-   * @param by the token of a coordinator, or of a region's life
+   * @param by the fencing token of that lease
    */
   private record Span(long by, long from, long to) {
 
@@ -33,43 +36,45 @@ final class ShardJudge {
     }
   }
 
-  private ShardJudge() {}
+  private ShardChecker() {}
 
   /**
-   * Names each promise that is broken; empty when none is.
+   * Returns a description of each invariant violation.
    *
-   * @param parts what each process has written, in its order
+   * @param logs the events of each process, in the order logged
    */
-  static List<String> violations(List<List<ShardEvent>> parts) {
-    ShardJudge judge = new ShardJudge();
-    judge.coordinatorsAreNeverLiveTogether(parts);
-    judge.shardsAreNeverOnTwoLivingRegions(parts);
-    judge.whatIsAcceptedWasDecidedBefore(parts);
-    parts.forEach(judge::tokensThatARegionObeysNeverFall);
-    parts.forEach(judge::whoHasEndedDecidesNothing);
-    return judge.violations;
+  static List<String> violations(List<List<ShardEvent>> logs) {
+    ShardChecker checker = new ShardChecker();
+    checker.checkCoordinatorsDoNotOverlap(logs);
+    checker.checkShardHostsDoNotOverlap(logs);
+    checker.checkDecisionPrecedesAcceptance(logs);
+    logs.forEach(checker::checkAcceptedTokensNeverDecrease);
+    logs.forEach(checker::checkNoDecisionAfterStop);
+    return checker.violations;
   }
 
-  private void coordinatorsAreNeverLiveTogether(List<List<ShardEvent>> parts) {
+  private void checkCoordinatorsDoNotOverlap(List<List<ShardEvent>> logs) {
     Map<Long, Span> tenures = new TreeMap<>();
-    for (ShardEvent event : all(parts, Kind.COORDINATES, Kind.DECIDED)) {
+    for (ShardEvent event : all(logs, Kind.COORDINATES, Kind.DECIDED)) {
       tenures.merge(event.coordinator(), Span.at(event.coordinator(), event.at()), Span::with);
     }
     requireDisjoint("coordinators", tenures.values());
   }
 
-  private void shardsAreNeverOnTwoLivingRegions(List<List<ShardEvent>> parts) {
-    Map<Long, Span> lives = new HashMap<>();
-    for (ShardEvent event : all(parts, Kind.HOSTS, Kind.OBEYS, Kind.ACCEPTED)) {
-      lives.merge(event.region(), Span.at(event.region(), event.at()), Span::with);
+  private void checkShardHostsDoNotOverlap(List<List<ShardEvent>> logs) {
+    Map<Long, Span> incarnations = new HashMap<>();
+    for (ShardEvent event : all(logs, Kind.HOSTS, Kind.OBEYS, Kind.ACCEPTED)) {
+      incarnations.merge(event.region(), Span.at(event.region(), event.at()), Span::with);
     }
     Map<String, Map<Long, Span>> shards = new TreeMap<>();
-    for (ShardEvent event : all(parts, Kind.ACCEPTED)) {
-      long life = event.region();
-      Span hosts = new Span(life, event.at(), Objects.requireNonNull(lives.get(life)).to);
+    for (ShardEvent event : all(logs, Kind.ACCEPTED)) {
+      long incarnation = event.region();
+      Span hosts =
+          new Span(
+              incarnation, event.at(), Objects.requireNonNull(incarnations.get(incarnation)).to);
       shards
           .computeIfAbsent(allocation(event).shard(), shard -> new TreeMap<>())
-          .merge(life, hosts, Span::with);
+          .merge(incarnation, hosts, Span::with);
     }
     shards.forEach((shard, spans) -> requireDisjoint("regions with " + shard, spans.values()));
   }
@@ -81,48 +86,48 @@ final class ShardJudge {
     @Nullable Span before = null;
     for (Span span : inOrder) {
       if (before != null && span.from < before.to) {
-        violations.add("%s are live together: %s, %s".formatted(what, before, span));
+        violations.add("%s overlap: %s, %s".formatted(what, before, span));
       }
       before = before == null || span.to > before.to ? span : before;
     }
   }
 
-  private void whatIsAcceptedWasDecidedBefore(List<List<ShardEvent>> parts) {
+  private void checkDecisionPrecedesAcceptance(List<List<ShardEvent>> logs) {
     Map<Allocation, Long> decided = new HashMap<>();
-    for (ShardEvent event : all(parts, Kind.DECIDED)) {
+    for (ShardEvent event : all(logs, Kind.DECIDED)) {
       decided.merge(allocation(event), event.at(), Math::min);
     }
-    for (ShardEvent event : all(parts, Kind.ACCEPTED)) {
+    for (ShardEvent event : all(logs, Kind.ACCEPTED)) {
       Long at = decided.get(allocation(event));
       if (at == null || at > event.at()) {
-        violations.add("nobody had decided what was accepted: " + event);
+        violations.add("accepted without a prior decision: " + event);
       }
     }
   }
 
-  private void tokensThatARegionObeysNeverFall(List<ShardEvent> part) {
+  private void checkAcceptedTokensNeverDecrease(List<ShardEvent> log) {
     Map<Long, Long> greatest = new HashMap<>();
-    for (ShardEvent event : all(List.of(part), Kind.OBEYS, Kind.ACCEPTED)) {
+    for (ShardEvent event : all(List.of(log), Kind.OBEYS, Kind.ACCEPTED)) {
       if (greatest.merge(event.region(), event.coordinator(), Math::max) > event.coordinator()) {
-        violations.add("obeyed after a greater token: " + event);
+        violations.add("accepted a stale token: " + event);
       }
     }
   }
 
-  private void whoHasEndedDecidesNothing(List<ShardEvent> part) {
+  private void checkNoDecisionAfterStop(List<ShardEvent> log) {
     Set<Long> ended = new HashSet<>();
-    for (ShardEvent event : all(List.of(part), Kind.ENDED, Kind.DECIDED)) {
+    for (ShardEvent event : all(List.of(log), Kind.ENDED, Kind.DECIDED)) {
       if (event.kind() == Kind.ENDED) {
         ended.add(event.coordinator());
       } else if (ended.contains(event.coordinator())) {
-        violations.add("decided after its end: " + event);
+        violations.add("decided after stopping: " + event);
       }
     }
   }
 
-  private static List<ShardEvent> all(List<List<ShardEvent>> parts, Kind... kinds) {
+  private static List<ShardEvent> all(List<List<ShardEvent>> logs, Kind... kinds) {
     Set<Kind> wanted = Set.of(kinds);
-    return parts.stream()
+    return logs.stream()
         .flatMap(List::stream)
         .filter(event -> wanted.contains(event.kind()))
         .toList();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-final class ShardJudgeTest {
+final class ShardCheckerTest {
 
   private static final RegionId R1 = new RegionId("n1", 1);
   private static final RegionId R2 = new RegionId("n2", 2);
@@ -45,7 +45,7 @@ final class ShardJudgeTest {
   }
 
   @Test
-  void takeoverAfterTheEndOfCoordinatorAndRegionIsFine() {
+  void takeoverAfterBothLeasesEndedIsNoViolation() {
     List<ShardEvent> n1 =
         List.of(
             coordinator(BEGUN, 1, 10),
@@ -63,53 +63,53 @@ final class ShardJudgeTest {
             accepted(12, R2, 11),
             new ShardEvent(REFUSED, 40, "n2", 10, R2.token(), new Allocation("t", R2, 10)));
 
-    assertThat(ShardJudge.violations(List.of(n1, n2))).isEmpty();
+    assertThat(ShardChecker.violations(List.of(n1, n2))).isEmpty();
   }
 
-  static Stream<Arguments> forgeries() {
+  static Stream<Arguments> invalidLogs() {
     return Stream.of(
         argumentSet(
-            "a coordinator decides while its successor does",
+            "a coordinator decides after its successor has started",
             List.of(
                 List.of(coordinator(COORDINATES, 1, 10), decided(6, R1, 10)),
                 List.of(coordinator(COORDINATES, 5, 11))),
-            "coordinators are live together"),
+            "coordinators overlap"),
         argumentSet(
             "a shard is accepted while another region has it",
             List.of(
                 List.of(decided(1, R1, 10), accepted(2, R1, 10), hosts(6, R1)),
                 List.of(decided(5, R2, 10), accepted(5, R2, 10))),
-            "regions with s are live together"),
+            "regions with s overlap"),
         argumentSet(
-            "a region obeys an older coordinator",
+            "a region accepts a stale token after a newer allocation",
             List.of(
                 List.of(
                     decided(1, R1, 10),
                     decided(2, R1, 11),
                     accepted(3, R1, 11),
                     accepted(4, R1, 10))),
-            "obeyed after a greater token"),
+            "accepted a stale token"),
         argumentSet(
-            "a region accepts what it was told not to",
+            "a region accepts a stale token after a takeover",
             List.of(List.of(decided(1, R1, 10), obeys(2, R1, 11), accepted(3, R1, 10))),
-            "obeyed after a greater token"),
+            "accepted a stale token"),
         argumentSet(
-            "nobody has decided",
+            "an accepted allocation was never decided",
             List.of(List.of(decided(1, R2, 10), accepted(2, R1, 10))),
-            "nobody had decided"),
+            "accepted without a prior decision"),
         argumentSet(
-            "it is decided later",
+            "an allocation is accepted before it is decided",
             List.of(List.of(accepted(1, R1, 10), decided(2, R1, 10))),
-            "nobody had decided"),
+            "accepted without a prior decision"),
         argumentSet(
-            "a coordinator goes on after its end",
+            "a coordinator decides after stopping",
             List.of(List.of(coordinator(ENDED, 1, 10), decided(2, R1, 10))),
-            "decided after its end"));
+            "decided after stopping"));
   }
 
   @ParameterizedTest
-  @MethodSource("forgeries")
-  void brokenPromiseIsNamed(List<List<ShardEvent>> parts, String promise) {
-    assertThat(ShardJudge.violations(parts)).singleElement().asString().startsWith(promise);
+  @MethodSource("invalidLogs")
+  void violatedInvariantIsReported(List<List<ShardEvent>> logs, String violation) {
+    assertThat(ShardChecker.violations(logs)).singleElement().asString().startsWith(violation);
   }
 }
