@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/** Where a cluster's data is: a folder that stays, or a temporary one. */
+/** The persistent or temporary data directory of a cluster. */
 final class ClusterFolder {
 
   private static final int NODES_BY_DEFAULT = 3;
@@ -33,17 +33,17 @@ final class ClusterFolder {
     this.claim = claim;
   }
 
-  /** A new folder for the time of this process. */
+  /** Creates a directory that is deleted when this process exits. */
   static ClusterFolder temporary(OptionalInt nodes) {
     return new ClusterFolder(
         WorkFolder.create("up").path(), true, Ports.find(nodes.orElse(NODES_BY_DEFAULT)), null);
   }
 
   /**
-   * A folder that stays, with the cluster in it, or a new one.
+   * Opens the cluster in a persistent directory, or creates one there.
    *
-   * @param nodes how many it must have; empty for as many as it has
-   * @throws IllegalArgumentException when that cannot be, with one sentence that says why
+   * @param nodes the required node count; empty to accept the existing one
+   * @throws IllegalArgumentException if the directory cannot be used; the message is one sentence
    */
   static ClusterFolder of(Path given, OptionalInt nodes) {
     Path path = given.toAbsolutePath().normalize();
@@ -110,8 +110,8 @@ final class ClusterFolder {
     return isTemporary;
   }
 
-  /** Removes it if it was for the time of this process only; what cannot be is left. */
-  void leave() {
+  /** Deletes the directory, as far as possible, if it is temporary. */
+  void deleteIfTemporary() {
     if (isTemporary) {
       new WorkFolder(path).close();
     }

@@ -6,16 +6,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that the page shows of the cluster just now.
+ * A snapshot of the cluster state that the page shows.
  *
- * @param run names this run of `up`
- * @param leader who leads as most nodes have it; null when unknown
- * @param term of that leader, or the highest that is known
- * @param leases null until they have been read
+ * @param run identifies this run of {@code up}
+ * @param leader the leader of the newest known term; null if unknown
+ * @param term the newest known term
+ * @param leases null until the leases have been read
  * @param leasesAgeMillis how long ago the leases were read
- * @param leasesNote why they cannot be read now; null when they can
- * @param waiting who waits in line for a lease by an acquire from this page
- * @param isLoaded whether the small load runs
+ * @param leasesNote why the leases cannot be read now; null if they can
+ * @param waiting the pending acquires that the page started
+ * @param isLoaded whether the load generator is running
  */
 record ClusterView(
     String run,
@@ -29,14 +29,14 @@ record ClusterView(
     boolean isLoaded) {
 
   /**
-   * One node.
+   * The state of one node.
    *
    * @param process running, paused or down
-   * @param pid of its process; null while it is down
-   * @param role as it says itself; null while it says nothing
-   * @param isHealthy whether it serves; null when that is not known yet
-   * @param note why it does not serve, or what is wrong all the same
-   * @param latencyMillis how long a majority took to answer it
+   * @param pid the process id; null while the node is down
+   * @param role the Raft role that the node reports; null if it does not respond
+   * @param isHealthy whether the node is serving; null if not yet known
+   * @param note why the node is not serving, or its warning
+   * @param latencyMillis the latency of its health check, which needs a quorum
    */
   record NodeView(
       String id,
@@ -51,25 +51,25 @@ record ClusterView(
       @Nullable String note,
       @Nullable Double latencyMillis) {}
 
-  /** An owner on a node that wants a lease. */
+  /** Identifies an acquire by its lease, owner and node. */
   record Claim(String name, String owner, String node) {}
 
   /**
-   * Something that has happened.
+   * An entry in the page's event list.
    *
-   * @param number counts them from 1
-   * @param atMillis by the wall clock
-   * @param kind as in the nodes' events, or what was done to a node
+   * @param number the sequence number, starting at 1
+   * @param atMillis the wall-clock time
+   * @param kind the kind of a node's event, or the action applied to a node
    */
-  record Happening(long number, long atMillis, String kind, String text) {}
+  record HistoryEntry(long number, long atMillis, String kind, String text) {}
 
   /**
-   * One second in numbers.
+   * The chart values for one second.
    *
-   * @param number counts the seconds that were looked at
-   * @param entries log entries a second
-   * @param changes of leases a second
-   * @param latencyMillis of each node whose question a majority has answered
+   * @param number the sequence number of the sample
+   * @param entries log entries per second
+   * @param changes lease changes per second
+   * @param latencyMillis the latency of each successful health check, by node
    */
   record Sample(
       long number,

@@ -1,6 +1,6 @@
 package io.leasehold.harness.up;
 
-import io.leasehold.harness.up.ClusterView.Happening;
+import io.leasehold.harness.up.ClusterView.HistoryEntry;
 import io.leasehold.harness.wire.EventText;
 import io.leasehold.harness.wire.EventView;
 import io.leasehold.text.Quoted;
@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * What has happened last. All nodes tell of the same changes, each when it comes to them; here each
- * is once, as soon as the first has told of it. Confined to the loop.
+ * The most recent events. Every node reports each change as it applies it, and only the first
+ * report is kept. Confined to the event loop.
  */
 final class History {
 
@@ -21,7 +21,7 @@ final class History {
   private static final int KNOWN_MAX = 10_000;
 
   private final LongSupplier wallMillis;
-  private final Deque<Happening> kept = new ArrayDeque<>();
+  private final Deque<HistoryEntry> kept = new ArrayDeque<>();
   private final Set<List<Object>> known = new LinkedHashSet<>();
   private long last;
   private long changes;
@@ -31,26 +31,26 @@ final class History {
   }
 
   /**
-   * Takes an event in.
+   * Records an event unless it is a duplicate.
    *
-   * @param teller the node that tells of it
-   * @return whether it is news
+   * @param source the node that reported the event
+   * @return whether the event is new
    */
-  boolean heard(String teller, EventView event) {
+  boolean onEvent(String source, EventView event) {
     return switch (event.event()) {
       case "current", "free", "behind" -> false;
       case "lost" -> {
         add("lost", EventText.of(event));
         yield true;
       }
-      case "leader" -> leader(teller, event);
+      case "leader" -> leader(source, event);
       default -> change(event);
     };
   }
 
-  private boolean leader(String teller, EventView event) {
+  private boolean leader(String source, EventView event) {
     if (event.leader() == null) {
-      add("no-leader", teller + " has no leader");
+      add("no-leader", source + " has no leader");
       return true;
     }
     boolean isNew =
@@ -97,26 +97,26 @@ final class History {
     return isNew;
   }
 
-  /** Adds something that no node told of. */
+  /** Appends an entry without checking for duplicates. */
   void add(String kind, String text) {
     last++;
-    kept.addLast(new Happening(last, wallMillis.getAsLong(), kind, text));
+    kept.addLast(new HistoryEntry(last, wallMillis.getAsLong(), kind, text));
     if (kept.size() > KEPT_MAX) {
       kept.removeFirst();
     }
   }
 
-  /** What came after the one with a number, as far as it is kept. */
-  List<Happening> after(long number) {
-    return kept.stream().filter(happening -> happening.number() > number).toList();
+  /** Returns the retained entries after the given sequence number. */
+  List<HistoryEntry> after(long number) {
+    return kept.stream().filter(entry -> entry.number() > number).toList();
   }
 
-  /** The number of the last one; 0 when there is none. */
+  /** Returns the latest sequence number, or 0 if there are no entries. */
   long last() {
     return last;
   }
 
-  /** How many changes of leases there were. */
+  /** Returns the number of lease changes so far. */
   long changes() {
     return changes;
   }

@@ -15,15 +15,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The connections between the nodes, each through a relay of this process, so that a node can be
- * cut off from all others. Safe for many threads.
+ * Routes the connections between nodes through relays in this process, so that a node can be
+ * partitioned from the others. Thread-safe.
  */
 final class Links implements AutoCloseable {
 
-  private static final LinkCondition SILENT = LinkCondition.parse("stall both");
+  private static final LinkCondition STALLED = LinkCondition.parse("stall both");
 
   private final Map<Link, Relay> relays = new LinkedHashMap<>();
-  private final Set<String> cutOff = ConcurrentHashMap.newKeySet();
+  private final Set<String> partitioned = ConcurrentHashMap.newKeySet();
   private final Ports ports;
 
   private record Link(String from, String to) {}
@@ -56,12 +56,12 @@ final class Links implements AutoCloseable {
     return new InetSocketAddress(HostPort.LOOPBACK, port);
   }
 
-  /** The name of the node with a number from 0 on. */
+  /** Returns the id of the node with a zero-based index. */
   static String id(int node) {
     return "n" + (node + 1);
   }
 
-  /** All members, as a node is to reach them. */
+  /** Returns a node's member list, in which its peers have the addresses of their relays. */
   List<Member> membersFor(int node) {
     List<Member> members = new ArrayList<>();
     for (int to = 0; to < ports.nodes(); to++) {
@@ -71,27 +71,27 @@ final class Links implements AutoCloseable {
     return members;
   }
 
-  /** Cuts a node off: what it sends does not arrive, nor what it is sent. Idempotent. */
+  /** Partitions a node by stalling its traffic in both directions. Idempotent. */
   void cut(String node) {
-    if (cutOff.add(node)) {
+    if (partitioned.add(node)) {
       relays.forEach(
           (link, relay) -> {
             if (link.from().equals(node) || link.to().equals(node)) {
-              relay.impose(node, SILENT);
+              relay.impose(node, STALLED);
             }
           });
     }
   }
 
-  /** Connects it again. Idempotent. */
+  /** Ends a node's partition. Idempotent. */
   void heal(String node) {
-    if (cutOff.remove(node)) {
+    if (partitioned.remove(node)) {
       relays.values().forEach(relay -> relay.lift(node));
     }
   }
 
   boolean isCutOff(String node) {
-    return cutOff.contains(node);
+    return partitioned.contains(node);
   }
 
   @Override

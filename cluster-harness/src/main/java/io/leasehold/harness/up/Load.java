@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * A small load: on each node an owner that acquires one of two leases again and again, and releases
- * it. Confined to the loop.
+ * A small load generator: an owner on each node repeatedly acquires and releases one of two leases.
+ * Confined to the event loop.
  */
 final class Load {
 
@@ -31,7 +31,7 @@ final class Load {
     this.timer = timer;
   }
 
-  /** Begins. Idempotent. */
+  /** Starts the load. Idempotent. */
   void start() {
     if (isOn) {
       return;
@@ -44,7 +44,7 @@ final class Load {
     }
   }
 
-  /** Begins nothing more. Idempotent. */
+  /** Stops the load after the cycles in progress. Idempotent. */
   void stop() {
     isOn = false;
   }

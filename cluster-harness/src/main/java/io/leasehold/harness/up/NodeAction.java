@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What can be done to a node from outside. */
+/** An action that the page can apply to a node. */
 enum NodeAction {
   KILL("was killed"),
   START("was started"),
@@ -23,12 +23,12 @@ enum NodeAction {
     return Arrays.stream(values()).filter(action -> action.word().equals(word)).findFirst();
   }
 
-  /** As it is asked for. */
+  /** Returns the action's name in request paths. */
   String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** What the node is, or does, once it is done. */
+  /** Returns the text that reports the completed action, such as "was killed". */
   String done() {
     return done;
   }

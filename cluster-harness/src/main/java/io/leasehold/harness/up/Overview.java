@@ -19,15 +19,15 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of the whole cluster. The nodes' events are always read; how they are is only asked
- * while somebody looks. Confined to the loop.
+ * Collects the state of the cluster. Events are always read, but nodes are polled only while a page
+ * is open. Confined to the event loop.
  */
 final class Overview {
 
   private static final Duration TICK = Duration.ofMillis(500);
   private static final Duration LEASES_MAX = Duration.ofSeconds(3);
 
-  /** Each question to a majority costs a log entry, so they are few. */
+  /** Limits the rate of health checks, because each costs a log entry. */
   private static final int TICKS_PER_SAMPLE = 2;
 
   private static final Duration BETWEEN_LEASES = Duration.ofMillis(150);
@@ -40,7 +40,7 @@ final class Overview {
   private final Waits waits;
   private final History history;
   private final Runnable onChange;
-  private final List<NodeLook> nodes;
+  private final List<NodeMonitor> nodes;
   private final Deque<Sample> samples = new ArrayDeque<>();
   private boolean isWatched;
   private boolean isLoaded;
@@ -50,14 +50,14 @@ final class Overview {
   private @Nullable List<LeaseRow> leases;
   private long leasesAtNanos = System.nanoTime();
   private @Nullable String leasesNote;
-  private @Nullable CompletableFuture<?> leasesAsked;
+  private @Nullable CompletableFuture<?> leasesRequest;
   private boolean leasesWanted;
 
-  /** What samples are the differences of. */
+  /** A reading of the counters. A sample is the difference between two readings. */
   private record Measure(long atNanos, long applied, long changes) {}
 
   /**
-   * @param onChange run, on the loop, when there is something new to see
+   * @param onChange runs on the event loop after each update
    */
   Overview(
       Playground playground,
@@ -74,34 +74,34 @@ final class Overview {
     this.onChange = onChange;
     this.nodes =
         playground.ids().stream()
-            .map(id -> new NodeLook(id, playground, loop, event -> heard(id, event)))
+            .map(id -> new NodeMonitor(id, playground, loop, event -> onEvent(id, event)))
             .toList();
   }
 
-  /** Begins to look, and goes on for ever. */
+  /** Runs one polling cycle and schedules the next. */
   void tick() {
-    nodes.forEach(NodeLook::listen);
+    nodes.forEach(NodeMonitor::listen);
     if (isWatched && ticks++ % TICKS_PER_SAMPLE == 0) {
-      look();
+      refresh();
       sample();
     } else if (isWatched) {
-      nodes.forEach(node -> node.askStatus(onChange));
+      nodes.forEach(node -> node.pollStatus(onChange));
     }
     var unused = timer.schedule(TICK, this::tick);
   }
 
-  /** Asks all nodes how they are now. */
-  void look() {
-    nodes.forEach(node -> node.ask(onChange));
-    askLeases();
+  /** Polls all nodes and the leases immediately. */
+  void refresh() {
+    nodes.forEach(node -> node.poll(onChange));
+    pollLeases();
   }
 
-  /** Whether somebody looks from now on. */
+  /** Sets whether any page is open. */
   void setWatched(boolean now) {
     if (now && !isWatched) {
       before = null;
-      leases = null; // as old as the last look
-      look();
+      leases = null; // stale since the last page closed
+      refresh();
     }
     isWatched = now;
   }
@@ -111,17 +111,17 @@ final class Overview {
     onChange.run();
   }
 
-  private void heard(String node, EventView event) {
-    if (history.heard(node, event)) {
+  private void onEvent(String node, EventView event) {
+    if (history.onEvent(node, event)) {
       onChange.run();
       if (isWatched) {
-        askLeases();
+        pollLeases();
       }
     }
   }
 
-  private void askLeases() {
-    if (leasesAsked != null) {
+  private void pollLeases() {
+    if (leasesRequest != null) {
       leasesWanted = true;
       return;
     }
@@ -134,12 +134,11 @@ final class Overview {
     }
     CompletableFuture<List<LeaseRow>> answer =
         playground.client(node.get()).withTimeout(LEASES_MAX).list();
-    leasesAsked = answer;
-    var unused =
-        answer.whenComplete((now, failure) -> loop.execute(() -> heardLeases(now, failure)));
+    leasesRequest = answer;
+    var unused = answer.whenComplete((now, failure) -> loop.execute(() -> onLeases(now, failure)));
   }
 
-  private void heardLeases(@Nullable List<LeaseRow> now, @Nullable Throwable failure) {
+  private void onLeases(@Nullable List<LeaseRow> now, @Nullable Throwable failure) {
     if (now != null) {
       leases = now;
       leasesAtNanos = System.nanoTime();
@@ -148,13 +147,13 @@ final class Overview {
       leasesNote = "Showing the last known holders: " + message(failure);
     }
     onChange.run();
-    var unused = timer.schedule(BETWEEN_LEASES, this::askLeasesAgain);
+    var unused = timer.schedule(BETWEEN_LEASES, this::pollLeasesAgain);
   }
 
-  private void askLeasesAgain() {
-    leasesAsked = null;
+  private void pollLeasesAgain() {
+    leasesRequest = null;
     if (leasesWanted) {
-      askLeases();
+      pollLeases();
     }
   }
 
@@ -165,37 +164,40 @@ final class Overview {
     return failure == null ? "unknown" : String.valueOf(failure.getMessage());
   }
 
-  /** A node that serves, the leader if it does. */
+  /** Returns a serving node, preferably the leader. */
   Optional<String> serving() {
     String leader = leader();
     Optional<String> leading =
         nodes.stream()
             .filter(node -> node.isServing() && node.id().equals(leader))
-            .map(NodeLook::id)
+            .map(NodeMonitor::id)
             .findFirst();
     return leading.isPresent()
         ? leading
-        : nodes.stream().filter(NodeLook::isServing).map(NodeLook::id).findFirst();
+        : nodes.stream().filter(NodeMonitor::isServing).map(NodeMonitor::id).findFirst();
   }
 
-  /** Who leads as the newest term has it. */
+  /** Returns the leader of the newest known term. */
   private @Nullable String leader() {
     StatusView newest = newest();
     return newest == null ? null : newest.leader();
   }
 
-  /** A node that is cut off may take itself for the leader of an older term. */
+  /**
+   * Returns the status with the newest term. Skips partitioned nodes, which may be stale leaders.
+   */
   private @Nullable StatusView newest() {
     StatusView newest = null;
-    for (NodeLook node : nodes) {
-      StatusView said = node.isRunning() && !playground.isCutOff(node.id()) ? node.status() : null;
+    for (NodeMonitor node : nodes) {
+      StatusView reported =
+          node.isRunning() && !playground.isCutOff(node.id()) ? node.status() : null;
       boolean isNewer =
-          said != null
+          reported != null
               && (newest == null
-                  || said.term() > newest.term()
-                  || (said.term() == newest.term() && newest.leader() == null));
+                  || reported.term() > newest.term()
+                  || (reported.term() == newest.term() && newest.leader() == null));
       if (isNewer) {
-        newest = said;
+        newest = reported;
       }
     }
     return newest;
@@ -204,9 +206,9 @@ final class Overview {
   private void sample() {
     long applied = 0;
     Map<String, Double> latency = new HashMap<>();
-    for (NodeLook node : nodes) {
-      StatusView said = node.status();
-      applied = Math.max(applied, said == null ? 0 : said.appliedIndex());
+    for (NodeMonitor node : nodes) {
+      StatusView reported = node.status();
+      applied = Math.max(applied, reported == null ? 0 : reported.appliedIndex());
       Double millis = node.latencyMillis();
       if (millis != null && node.isRunning()) {
         latency.put(node.id(), millis);
@@ -229,7 +231,7 @@ final class Overview {
     }
   }
 
-  /** The samples after the one with a number, as far as they are kept. */
+  /** Returns the retained samples after the given sequence number. */
   List<Sample> samplesAfter(long number) {
     return samples.stream().filter(sample -> sample.number() > number).toList();
   }
@@ -244,7 +246,7 @@ final class Overview {
         run,
         leader(),
         newest == null ? 0 : newest.term(),
-        nodes.stream().map(NodeLook::view).toList(),
+        nodes.stream().map(NodeMonitor::view).toList(),
         leases == null ? null : ShownLeases.of(leases, filter),
         (System.nanoTime() - leasesAtNanos) / 1_000_000,
         leasesNote,

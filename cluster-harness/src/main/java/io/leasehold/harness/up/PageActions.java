@@ -19,11 +19,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What the page's buttons do. Confined to the loop. */
+/** Handles the requests of the page's buttons. Confined to the event loop. */
 final class PageActions {
 
-  /** How long the page is kept waiting for an acquire that waits in line. */
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
+  /** The delay after which a pending acquire is reported to the page as waiting. */
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration WAIT_MAX = Duration.ofHours(1);
 
@@ -36,7 +36,7 @@ final class PageActions {
   private final Timer timer;
 
   /**
-   * @param control runs what blocks for a moment, one at a time
+   * @param control runs short blocking tasks sequentially
    */
   PageActions(
       Playground playground,
@@ -55,10 +55,10 @@ final class PageActions {
     this.timer = timer;
   }
 
-  /** What has been done, for the page to say. */
+  /** The response to a completed action, with a message for the page to show. */
   record Done(String message) {}
 
-  /** Does something to a node's process or its connections. */
+  /** Applies a {@link NodeAction} to a node. */
   void node(Exchange exchange, String id, String word) {
     RequestFields unusedFields = exchange.fields();
     checkedNode(id);
@@ -71,7 +71,7 @@ final class PageActions {
     exchange.then(
         done,
         (nothing, failure) -> {
-          overview.look();
+          overview.refresh();
           if (failure != null) {
             exchange.refuse(refusal(failure));
             return;
@@ -97,16 +97,18 @@ final class PageActions {
             .client(id)
             .acquireUntilShutdown(claim.name(), claim.owner(), fields.duration("ttl"), wait);
     waits.add(claim);
-    Once told = new Once();
-    var unusedTimer = timer.schedule(ANSWER_MAX, () -> tellWaiting(exchange, claim, told, answer));
+    Once responded = new Once();
+    var unusedTimer =
+        timer.schedule(RESPONSE_TIMEOUT, () -> reportWaiting(exchange, claim, responded, answer));
     var unused =
         answer.whenComplete(
-            (got, failure) -> loop.execute(() -> acquired(exchange, claim, told, got, failure)));
+            (got, failure) ->
+                loop.execute(() -> acquired(exchange, claim, responded, got, failure)));
   }
 
-  private static void tellWaiting(
-      Exchange exchange, Claim claim, Once told, CompletableFuture<AcquireAnswer> answer) {
-    if (!answer.isDone() && told.now()) {
+  private static void reportWaiting(
+      Exchange exchange, Claim claim, Once responded, CompletableFuture<AcquireAnswer> answer) {
+    if (!answer.isDone() && responded.now()) {
       exchange.answer(new Done(who(claim) + " is waiting for " + Quoted.text(claim.name()) + "."));
     }
   }
@@ -114,14 +116,14 @@ final class PageActions {
   private void acquired(
       Exchange exchange,
       Claim claim,
-      Once told,
+      Once responded,
       @Nullable AcquireAnswer got,
       @Nullable Throwable failure) {
     waits.remove(claim);
-    overview.look();
+    overview.refresh();
     if (got == null) {
       Refusal refusal = refusal(failure);
-      if (told.now()) {
+      if (responded.now()) {
         exchange.refuse(refusal);
       } else {
         overview
@@ -137,7 +139,7 @@ final class PageActions {
       return;
     }
     String outcome = who(claim) + outcome(claim, got);
-    if (told.now()) {
+    if (responded.now()) {
       exchange.answer(new Done(outcome + "."));
     } else if (!got.acquired()) {
       overview.history().add("refused", outcome);
@@ -220,7 +222,7 @@ final class PageActions {
     exchange.then(
         stage,
         (value, failure) -> {
-          overview.look();
+          overview.refresh();
           if (value == null) {
             exchange.refuse(refusal(failure));
           } else {
@@ -239,7 +241,7 @@ final class PageActions {
                         "no node is serving; start or heal a majority of the nodes")));
   }
 
-  /** A node that cannot answer is not asked: the page would only wait. */
+  /** Rejects requests for a stopped or paused node, which would only keep the page waiting. */
   private String running(String id) {
     switch (playground.state(checkedNode(id))) {
       case DOWN -> throw Refusal.unavailable(id + " is not running; start it first");
@@ -270,7 +272,7 @@ final class PageActions {
             ? "the request failed for an unknown reason"
             : cause.getMessage();
     if (cause instanceof NodeCallException call && call.status() == 0) {
-      return Refusal.indeterminate("the node is not responding"); // its advice is for command lines
+      return Refusal.indeterminate("the node is not responding"); // omits the CLI advice
     }
     if (cause instanceof NodeCallException call && call.error().equals("invalid")) {
       return Refusal.invalid("request", message);
@@ -283,7 +285,7 @@ final class PageActions {
         : Refusal.indeterminate(message);
   }
 
-  /** True once. */
+  /** Returns true only on the first call. */
   private static final class Once {
     private boolean isOver;
 
@@ -294,7 +296,7 @@ final class PageActions {
     }
   }
 
-  /** Where each button's request goes. */
+  /** The handler of one button's request. */
   interface Action {
     void serve(Exchange exchange);
   }

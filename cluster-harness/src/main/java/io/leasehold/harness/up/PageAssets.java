@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 
-/** The files that the page is made of. Immutable. */
+/** The page's static files. Immutable. */
 final class PageAssets {
 
   private static final Map<String, String> TYPES =
@@ -20,7 +20,7 @@ final class PageAssets {
 
   private final Map<String, Asset> all;
 
-  /** A file and its type. */
+  /** A file's content type and text. */
   record Asset(String type, String text) {}
 
   private PageAssets(Map<String, Asset> all) {
@@ -33,7 +33,7 @@ final class PageAssets {
     return new PageAssets(all);
   }
 
-  /** The file of a name; the page itself has none. */
+  /** Finds a file by name. The empty name selects the page itself. */
   Optional<Asset> find(String name) {
     return Optional.ofNullable(all.get(name.isEmpty() ? "page.html" : name));
   }

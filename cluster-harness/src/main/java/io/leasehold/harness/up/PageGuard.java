@@ -6,16 +6,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets nobody but the page itself in. The server listens on loopback, but any page in the same
- * browser can send requests there: a name of its own that leads to loopback (DNS rebinding) shows
- * in the Host header, and a request from another page in the Origin header. Immutable.
+ * Rejects requests from other web pages. The server listens on loopback, but any page in the same
+ * browser can send requests there. The Host header reveals DNS rebinding, and the Origin header
+ * reveals cross-origin requests. Immutable.
  */
 final class PageGuard {
 
   private final Set<String> hosts;
 
   /**
-   * @param port that the server listens on
+   * @param port the server's port
    */
   PageGuard(int port) {
     this.hosts =
@@ -25,14 +25,14 @@ final class PageGuard {
   }
 
   /**
-   * Looks at a request.
+   * Validates a request.
    *
-   * @param isChange whether it is to change something
-   * @param host its Host header
-   * @param origin its Origin header
-   * @param site its Sec-Fetch-Site header
-   * @param contentType its Content-Type header
-   * @return why it is refused; empty when it is not
+   * @param isChange whether the request changes state
+   * @param host the Host header
+   * @param origin the Origin header
+   * @param site the Sec-Fetch-Site header
+   * @param contentType the Content-Type header
+   * @return the reason for rejecting the request; empty if it is allowed
    */
   Optional<String> fault(
       boolean isChange,

@@ -14,17 +14,17 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * The server of the page: the page's files, one stream of what it shows, and what its buttons do.
- * The browser talks to nobody else. Safe for many threads.
+ * Serves the page's static files, its update stream and its actions. The browser contacts no other
+ * server. Thread-safe.
  */
 final class PageHttp implements HttpPort.Service, AutoCloseable {
 
-  /** Nothing from elsewhere, nothing inline, in nobody's frame. */
+  /** Forbids external resources, inline code and framing. */
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-  /** A report is a page of its own with its script inside: it may run, but not as this page. */
+  /** Allows a report's inline script, but in a sandbox without this page's origin. */
   private static final String POLICY_OF_REPORTS =
       "sandbox allow-scripts; default-src 'none'; script-src 'unsafe-inline'; style-src"
           + " 'unsafe-inline'; img-src data:";
@@ -64,9 +64,9 @@ final class PageHttp implements HttpPort.Service, AutoCloseable {
   }
 
   /**
-   * Starts to listen.
+   * Starts the server.
    *
-   * @throws HttpStartException when it cannot listen there, with one sentence that says why
+   * @throws HttpStartException if the address cannot be bound; the message is one sentence
    */
   static PageHttp start(HostPort at, Playground playground, Reports reports) {
     PageHttp http = new PageHttp(playground, reports);
@@ -76,7 +76,6 @@ final class PageHttp implements HttpPort.Service, AutoCloseable {
     return http;
   }
 
-  /** The port it listens on. */
   int port() {
     return port.port();
   }

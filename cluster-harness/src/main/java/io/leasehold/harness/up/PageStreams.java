@@ -2,7 +2,7 @@ package io.leasehold.harness.up;
 
 import io.leasehold.harness.http.Exchange;
 import io.leasehold.harness.http.Refusal;
-import io.leasehold.harness.up.ClusterView.Happening;
+import io.leasehold.harness.up.ClusterView.HistoryEntry;
 import io.leasehold.harness.up.ClusterView.Sample;
 import io.leasehold.harness.wire.Wire;
 import io.leasehold.time.Timer;
@@ -14,15 +14,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The open pages. Each is sent the newest state, and what has happened since it was sent something
- * last; one that reads slowly skips states. Confined to the loop.
+ * The update streams of the open pages. Each update has the latest state and the events since the
+ * page's previous update. A slow reader skips states. Confined to the event loop.
  */
 final class PageStreams {
 
   private static final int PAGES_MAX = 16;
 
-  /** Short enough to seem at once, long enough for what comes together to go together. */
-  private static final Duration TOGETHER = Duration.ofMillis(40);
+  /** Short enough to seem immediate, and long enough to batch related changes. */
+  private static final Duration BATCH_DELAY = Duration.ofMillis(40);
 
   private final Timer timer;
   private final Map<Exchange, Page> pages = new LinkedHashMap<>();
@@ -32,7 +32,7 @@ final class PageStreams {
     this.timer = timer;
   }
 
-  /** One open page, and what it has been sent. */
+  /** An open page, and the sequence numbers of the last event and sample sent to it. */
   private static final class Page {
     private final HttpServerResponse response;
     private final String filter;
@@ -68,7 +68,7 @@ final class PageStreams {
     send(page, overview);
   }
 
-  /** Has all pages sent what is new, soon. */
+  /** Schedules an update of all open pages. */
   void changed(Overview overview) {
     if (isDue || pages.isEmpty()) {
       return;
@@ -76,7 +76,7 @@ final class PageStreams {
     isDue = true;
     var unused =
         timer.schedule(
-            TOGETHER,
+            BATCH_DELAY,
             () -> {
               isDue = false;
               pages.values().forEach(page -> send(page, overview));
@@ -85,10 +85,10 @@ final class PageStreams {
 
   private static void send(Page page, Overview overview) {
     if (page.response.closed() || page.response.ended() || page.response.writeQueueFull()) {
-      return; // what it has not been sent, it is sent with the next state
+      return; // the next update includes the skipped events
     }
     StringBuilder text = new StringBuilder();
-    List<Happening> happenings = overview.history().after(page.happenings);
+    List<HistoryEntry> happenings = overview.history().after(page.happenings);
     if (!happenings.isEmpty()) {
       page.happenings = happenings.get(happenings.size() - 1).number();
       frame(text, "happenings", Wire.text(happenings));

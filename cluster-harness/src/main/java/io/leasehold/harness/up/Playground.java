@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A cluster of node processes that are killed, paused and cut off by hand. However this process
- * ends, none of them stays. Safe for many threads.
+ * A cluster of node processes that the user can kill, pause and partition. No node outlives this
+ * process. Thread-safe.
  */
 final class Playground implements AutoCloseable {
 
@@ -34,14 +34,14 @@ final class Playground implements AutoCloseable {
     this.cluster = cluster;
   }
 
-  /** What is the case with a node's process. */
+  /** The state of a node's process. */
   enum Condition {
     DOWN,
     RUNNING,
     PAUSED
   }
 
-  /** Opens the cluster in a folder, of which nothing runs yet. */
+  /** Prepares the cluster in a data directory, without starting its nodes. */
   static Playground open(ClusterFolder folder) {
     Ports ports = folder.ports();
     Links links = Links.open(ports);
@@ -68,9 +68,9 @@ final class Playground implements AutoCloseable {
   }
 
   /**
-   * Waits until all serve.
+   * Waits until all nodes serve.
    *
-   * @throws IllegalStateException when one does not start; says what it said
+   * @throws IllegalStateException if a node does not start; the message has its stderr or log path
    */
   void awaitServing() {
     cluster.awaitServing();
@@ -89,12 +89,11 @@ final class Playground implements AutoCloseable {
     return cluster.client(id);
   }
 
-  /** The process that runs, or ran last, as that node. */
+  /** Returns the node's current or most recent process. */
   NodeProcess process(String id) {
     return cluster.process(id);
   }
 
-  /** How a node is. */
   Condition state(String id) {
     NodeProcess process = cluster.process(id);
     if (!process.isAlive()) {
@@ -107,23 +106,24 @@ final class Playground implements AutoCloseable {
     return links.isCutOff(id);
   }
 
-  /** Why a node that is down is down. */
+  /** Describes why a node's process has exited. */
   String whyDown(String id) {
     synchronized (lock) {
       if (killed.contains(id)) {
         return "The process was killed.";
       }
     }
-    String said = cluster.process(id).errorText();
-    String last = said.substring(said.lastIndexOf('\n') + 1);
+    String stderr = cluster.process(id).errorText();
+    String last = stderr.substring(stderr.lastIndexOf('\n') + 1);
     return "The process exited unexpectedly%s See %s"
         .formatted(last.isBlank() ? "." : ": " + last, cluster.process(id).log());
   }
 
   /**
-   * Does something to a node; returns when it is done.
+   * Applies an action to a node, and blocks until it is complete.
    *
-   * @throws IllegalStateException when it cannot be done as things are, with one sentence
+   * @throws IllegalStateException if the current state does not allow it; the message is one
+   *     sentence
    */
   void act(String id, NodeAction action) {
     synchronized (lock) {
@@ -159,7 +159,7 @@ final class Playground implements AutoCloseable {
     return process;
   }
 
-  /** Kills all nodes; their data stays if its folder does. Idempotent. */
+  /** Kills all nodes, and deletes their data if the directory is temporary. Idempotent. */
   @Override
   public void close() {
     synchronized (lock) {
@@ -169,7 +169,7 @@ final class Playground implements AutoCloseable {
       isClosed = true;
       cluster.killAll();
       links.close();
-      folder.leave();
+      folder.deleteIfTemporary();
     }
   }
 }

@@ -10,11 +10,11 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * The ports that a cluster keeps from one start to the next: for each node one for the members, one
- * for HTTP, and one for each link to it from another node.
+ * The ports that a cluster keeps across restarts. Each node has a Raft port, an HTTP port, and a
+ * relay port for the link from each other node.
  *
- * @param nodes how many nodes there are
- * @param all the ports, the members' first, then those for HTTP, then the links'
+ * @param nodes the node count
+ * @param all the Raft ports, then the HTTP ports, then the relay ports
  */
 record Ports(int nodes, List<Integer> all) {
 
@@ -26,7 +26,7 @@ record Ports(int nodes, List<Integer> all) {
     }
   }
 
-  /** Free ones for a new cluster. */
+  /** Finds free ports for a new cluster. */
   static Ports find(int nodes) {
     return new Ports(nodes, FreePorts.find(count(nodes)));
   }
@@ -35,7 +35,7 @@ record Ports(int nodes, List<Integer> all) {
     return nodes * (nodes + 1);
   }
 
-  /** The same ones, but for those that something else uses now. */
+  /** Returns these ports, with free ones replacing any that are now in use. */
   Ports stillFree() {
     List<Integer> taken = all.stream().filter(port -> !isFree(port)).toList();
     if (taken.isEmpty()) {
@@ -50,17 +50,17 @@ record Ports(int nodes, List<Integer> all) {
     return new Ports(nodes, kept);
   }
 
-  /** Where the node with a number from 0 on takes the others' connections. */
+  /** Returns the Raft port of the node with a zero-based index. */
   int member(int node) {
     return all.get(node);
   }
 
-  /** Where its HTTP interface listens. */
+  /** Returns the HTTP port of the node with a zero-based index. */
   int http(int node) {
     return all.get(nodes + node);
   }
 
-  /** Where one node reaches another. */
+  /** Returns the port of the relay from one node to another. */
   int link(int from, int to) {
     return all.get(2 * nodes + from * (nodes - 1) + (to > from ? to - 1 : to));
   }

@@ -10,14 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * The reports of chaos runs: the one in a folder, or those in the folders in it, the newest first.
- * Safe for many threads.
- */
+/** Lists the chaos reports in a directory or its subdirectories, newest first. Thread-safe. */
 final class Reports {
 
-  /** How a chaos run names the folder of its report when it is given none. */
-  private static final String BY_DEFAULT = "leasehold-chaos-report-";
+  /** The name prefix of a chaos run's default report directory. */
+  private static final String DEFAULT_PREFIX = "leasehold-chaos-report-";
 
   private static final String FILE = "report.html";
   private static final int MAX = 20;
@@ -33,29 +30,29 @@ final class Reports {
   /**
    * A link to a report.
    *
-   * @param name of the run's folder
-   * @param atMillis when it was written, by the wall clock
+   * @param name the name of the run's directory
+   * @param atMillis the report's modification time
    */
   record Link(String name, long atMillis) {}
 
-  /** The reports in this folder, or in folders in it. */
+  /** Returns the reports in this directory or its subdirectories. */
   static Reports in(Path folder) {
     return new Reports(folder.toAbsolutePath(), true);
   }
 
-  /** The reports of runs that were given no folder. */
+  /** Returns the reports of runs that used the default directory. */
   static Reports found() {
     return new Reports(Path.of(System.getProperty("java.io.tmpdir")), false);
   }
 
-  /** Which there are now; none when the folder cannot be read. */
+  /** Lists the current reports; empty if the directory cannot be read. */
   List<Link> list() {
-    if (isGiven && isOfARun(folder)) {
+    if (isGiven && hasReport(folder)) {
       return List.of(new Link(name(folder), written(folder)));
     }
     try (Stream<Path> inside = Files.list(folder)) {
       return inside
-          .filter(this::isOfARun)
+          .filter(this::hasReport)
           .map(run -> new Link(name(run), written(run)))
           .sorted(Comparator.comparingLong(Link::atMillis).reversed())
           .limit(MAX)
@@ -69,12 +66,12 @@ final class Reports {
   Optional<Path> file(String name) {
     return list().stream()
         .filter(link -> link.name().equals(name))
-        .map(link -> (isOfARun(folder) ? folder : folder.resolve(name)).resolve(FILE))
+        .map(link -> (hasReport(folder) ? folder : folder.resolve(name)).resolve(FILE))
         .findFirst();
   }
 
-  private boolean isOfARun(Path run) {
-    return (isGiven || String.valueOf(run.getFileName()).startsWith(BY_DEFAULT))
+  private boolean hasReport(Path run) {
+    return (isGiven || String.valueOf(run.getFileName()).startsWith(DEFAULT_PREFIX))
         && Files.isRegularFile(run.resolve(FILE), LinkOption.NOFOLLOW_LINKS);
   }
 

@@ -9,19 +9,19 @@ import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 
-/** A cluster to play with and its page, from their start until the process is asked to end. */
+/** Runs an interactive local cluster and its web page until the process is stopped. */
 public final class Up {
 
   private Up() {}
 
   /**
-   * Runs it; does not return unless it cannot start.
+   * Starts the cluster and the page, then blocks indefinitely.
    *
-   * @param folder where the data is, and stays; empty for a temporary folder
-   * @param reports a folder of chaos reports; empty for those that are found
-   * @throws IllegalArgumentException when one of these is wrong, with one sentence
-   * @throws io.leasehold.harness.http.HttpStartException when it cannot listen there
-   * @throws IllegalStateException when a node does not start; says what it said
+   * @param folder the persistent data directory; empty for a temporary one
+   * @param reports a directory of chaos reports; empty for their default location
+   * @throws IllegalArgumentException if an argument is invalid; the message is one sentence
+   * @throws io.leasehold.harness.http.HttpStartException if the HTTP address cannot be bound
+   * @throws IllegalStateException if a node does not start; the message has its stderr or log path
    */
   public static void run(
       OptionalInt nodes,

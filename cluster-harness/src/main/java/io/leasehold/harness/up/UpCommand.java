@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Runs a cluster to play with. */
+/** The {@code up} command. */
 @Command(
     name = "up",
     mixinStandardHelpOptions = true,
@@ -63,13 +63,14 @@ public final class UpCommand implements ExtraCommand {
   @Override
   public Integer call() {
     if (nodes != null && (nodes < 1 || nodes > NODES_MAX)) {
-      throw wrong("--nodes must be 1 to " + NODES_MAX + ": " + nodes);
+      throw usageError("--nodes must be 1 to " + NODES_MAX + ": " + nodes);
     }
     if (!LOOPBACK.contains(http.host())) {
-      throw wrong("--http must be a loopback address because the page can kill processes: " + http);
+      throw usageError(
+          "--http must be a loopback address because the page can kill processes: " + http);
     }
     if (reports != null && !Files.isDirectory(reports)) {
-      throw wrong("--reports is not a directory: " + reports);
+      throw usageError("--reports is not a directory: " + reports);
     }
     try {
       Up.run(
@@ -80,11 +81,11 @@ public final class UpCommand implements ExtraCommand {
           spec.commandLine().getOut());
       return 0;
     } catch (HttpStartException | IllegalArgumentException e) {
-      throw wrong(String.valueOf(e.getMessage()));
+      throw usageError(String.valueOf(e.getMessage()));
     }
   }
 
-  private ParameterException wrong(String message) {
+  private ParameterException usageError(String message) {
     return new ParameterException(spec.commandLine(), message);
   }
 }

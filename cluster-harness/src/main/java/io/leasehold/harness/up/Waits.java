@@ -4,7 +4,7 @@ import io.leasehold.harness.up.ClusterView.Claim;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Acquires from the page that have no answer yet. Confined to the loop. */
+/** The pending acquires that the page started. Confined to the event loop. */
 final class Waits {
 
   static final int MAX = 200;

@@ -1,4 +1,4 @@
-/** A cluster of node processes to play with, and its page in the browser. */
+/** An interactive cluster of local node processes, and its web page. */
 @NullMarked
 package io.leasehold.harness.up;
 

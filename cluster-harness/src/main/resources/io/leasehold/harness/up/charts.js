@@ -1,6 +1,6 @@
 "use strict";
 
-/* Line charts in SVG: a time of two minutes, the newest on the right. */
+/* SVG line charts of the last two minutes, with the newest sample on the right. */
 const Charts = (() => {
   const SVG = "http://www.w3.org/2000/svg";
   const SPAN = 120;
@@ -15,7 +15,7 @@ const Charts = (() => {
     return made;
   }
 
-  /** The smallest round number that is not below a value. */
+  /** Rounds a value up to a round axis limit. */
   function roundUp(value) {
     const power = Math.pow(10, Math.floor(Math.log10(Math.max(value, 1e-9))));
     return [1, 2, 2.5, 5, 10].map((factor) => factor * power).find((step) => step >= value);
@@ -25,7 +25,7 @@ const Charts = (() => {
    * Makes a chart inside an element.
    *
    * lines: name, color (a CSS variable), dash, and value(sample), which is undefined for a gap.
-   * format: how a value is written.
+   * format: converts a value to text.
    */
   function chart(inside, title, least, format) {
     const svg = shape("svg", { role: "img", "aria-label": title });

@@ -1,9 +1,9 @@
 "use strict";
 
 /*
- * What the page shows comes over one stream: states, happenings, samples. Elements are kept and
- * changed in place, so that nothing flickers and the focus stays where it is. Every text goes in as
- * text: names of leases and owners are whatever somebody chose.
+ * States, events and samples arrive over one stream. Elements are updated in place, to avoid
+ * flicker and keep the focus. Strings are inserted as text, never as HTML, because lease names
+ * and owners are untrusted input.
  */
 (() => {
   const byId = (id) => document.getElementById(id);
@@ -46,7 +46,7 @@
     return `var(--n${Math.max(0, index) % 9})`;
   }
 
-  /* ---- what the buttons do ---- */
+  /* ---- actions ---- */
 
   let hideSaid = 0;
 
@@ -60,7 +60,7 @@
     }, isBad ? 12000 : 6000);
   }
 
-  /** Sends what a button asks for; it stays focused and is deaf until there is an answer. */
+  /** Sends a button's request. The button keeps the focus but ignores clicks until the response. */
   async function send(button, path, body) {
     if (button.getAttribute("aria-disabled") === "true" || button.getAttribute("aria-busy") === "true") return;
     button.setAttribute("aria-busy", "true");
@@ -79,7 +79,7 @@
     }
   }
 
-  /** Without `up` no button can do anything. */
+  /** All buttons are disabled while the page is disconnected from `up`. */
   function enable(button, isEnabled) {
     const now = String(!isEnabled || !isConnected);
     if (button.getAttribute("aria-disabled") !== now) button.setAttribute("aria-disabled", now);
@@ -123,7 +123,7 @@
     return card;
   }
 
-  /** A label for the eye, and one that names the node for who only hears it. */
+  /** Sets the visible label, and a screen reader label that also names the node. */
   function label(button, word, id) {
     say(button, word);
     if (button.getAttribute("aria-label") !== `${word} ${id}`) button.setAttribute("aria-label", `${word} ${id}`);
@@ -183,7 +183,7 @@
 
   const rows = new Map();
 
-  /** Whether the leases are as the store has them, not as they were last seen. */
+  /** Whether the listed leases are current, as opposed to the last known ones. */
   function isCurrent() {
     return isConnected && !state.leasesNote && state.nodes.some(isServing);
   }
@@ -268,7 +268,7 @@
     countDown();
   }
 
-  /** Counts on from when the leases were read; what is past its end stands at zero until the store says more. */
+  /** Counts down from the last read. An elapsed TTL stays at zero until the next update. */
   function countDown() {
     if (!state) return;
     mark(byId("leases"), "old", String(!isCurrent()));
@@ -424,7 +424,7 @@
 
   function showState(next) {
     if (run !== null && run !== next.run) {
-      // Another `up` on the same port: what was seen of the former one is not of this cluster.
+      // A new `up` is using the same port, so discard the previous cluster's nodes.
       nodes.clear();
       byId("nodes").replaceChildren();
     }
@@ -464,7 +464,7 @@
     const on = (name, task) =>
       stream.addEventListener(name, (message) => task(JSON.parse(message.data)));
     stream.onopen = () => {
-      // A stream begins with all that is kept, so what was there before goes.
+      // A new stream replays all retained events and samples, so clear the old ones.
       isFirst = true;
       samples = [];
       events = [];
@@ -501,7 +501,7 @@
     });
   });
 
-  /** Each node begins with an owner of its own, until somebody writes another. */
+  /** Each node has its own default owner, until the user enters one. */
   let isOwnerChosen = false;
   document.forms.acquire.elements.owner.addEventListener("input", () => { isOwnerChosen = true; });
   document.forms.acquire.elements.node.addEventListener("change", (event) => {

@@ -19,7 +19,7 @@ import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 
-/** A Chromium without a window, as Debian packs it. */
+/** A headless Chromium, as packaged by Debian. */
 final class Browser implements AutoCloseable {
 
   private static final List<String> FOLDERS = List.of("/usr/bin", "/usr/lib/chromium", "/snap/bin");
@@ -30,12 +30,12 @@ final class Browser implements AutoCloseable {
     this.driver = driver;
   }
 
-  /** Whether there is one on this machine. */
-  static boolean isThere() {
+  /** Returns whether Chromium and its driver are installed. */
+  static boolean isInstalled() {
     return chromium().isPresent() && chromedriver().isPresent();
   }
 
-  /** Starts it. Nothing is downloaded, for the paths are given. */
+  /** Starts the browser. Explicit paths keep Selenium from downloading anything. */
   static Browser start() {
     ChromeOptions options = new ChromeOptions();
     options.setBinary(chromium().orElseThrow().toFile());
@@ -83,7 +83,7 @@ final class Browser implements AutoCloseable {
     return driver.findElements(By.cssSelector(css));
   }
 
-  /** The text that is seen, or an empty one while no such element is. */
+  /** Returns an element's text; empty if the element is missing or hidden. */
   String text(String css) {
     Object text =
         driver.executeScript(
@@ -92,7 +92,7 @@ final class Browser implements AutoCloseable {
     return String.valueOf(text);
   }
 
-  /** The button that goes by a name. */
+  /** Finds a button by its ARIA label or text. */
   WebElement button(String name) {
     Object button =
         run(
@@ -104,12 +104,11 @@ final class Browser implements AutoCloseable {
     return (WebElement) requireNonNull(button, name);
   }
 
-  /** Runs a script of the test in the page. */
+  /** Runs JavaScript in the page. */
   @Nullable Object run(String script, Object... arguments) {
     return driver.executeScript(script, arguments);
   }
 
-  /** The element that the keyboard's next key goes to. */
   WebElement focused() {
     return driver.switchTo().activeElement();
   }
@@ -126,8 +125,8 @@ final class Browser implements AutoCloseable {
         Map.of("width", width, "height", 1400, "deviceScaleFactor", 1, "mobile", false));
   }
 
-  /** Keeps a picture of the whole page among what the build puts out. */
-  void picture(String name) {
+  /** Saves a full-page screenshot in target/screenshots. */
+  void screenshot(String name) {
     try {
       Path folder = Files.createDirectories(Path.of("target", "screenshots"));
       Object height = run("return document.documentElement.scrollHeight");
@@ -149,8 +148,8 @@ final class Browser implements AutoCloseable {
     }
   }
 
-  /** What was amiss by the browser's console since this was asked last. */
-  List<String> complaints() {
+  /** Returns the browser's console messages since the previous call. */
+  List<String> consoleMessages() {
     return driver.manage().logs().get("browser").getAll().stream()
         .map(entry -> entry.getLevel() + " " + entry.getMessage())
         .toList();

@@ -2,7 +2,7 @@ package io.leasehold.harness.up;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leasehold.harness.up.ClusterView.Happening;
+import io.leasehold.harness.up.ClusterView.HistoryEntry;
 import io.leasehold.harness.wire.EventView;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -12,45 +12,46 @@ final class HistoryTest {
   private final History history = new History(() -> 7);
 
   @Test
-  void whatAllNodesTellIsThereOnce() {
-    assertThat(history.heard("n1", event("granted", 1))).isTrue();
-    assertThat(history.heard("n2", event("granted", 1))).isFalse();
-    assertThat(history.heard("n2", event("released", 1))).isTrue();
-    assertThat(history.heard("n1", event("granted", 2))).isTrue();
+  void eventReportedBySeveralNodesIsRecordedOnce() {
+    assertThat(history.onEvent("n1", event("granted", 1))).isTrue();
+    assertThat(history.onEvent("n2", event("granted", 1))).isFalse();
+    assertThat(history.onEvent("n2", event("released", 1))).isTrue();
+    assertThat(history.onEvent("n1", event("granted", 2))).isTrue();
 
     assertThat(history.after(0))
-        .extracting(Happening::kind)
+        .extracting(HistoryEntry::kind)
         .containsExactly("granted", "released", "granted");
     assertThat(history.changes()).isEqualTo(3);
     assertThat(history.after(2))
-        .containsExactly(new Happening(3, 7, "granted", "\"printer\" granted to a on n1, token 2"));
+        .containsExactly(
+            new HistoryEntry(3, 7, "granted", "\"printer\" granted to a on n1, token 2"));
   }
 
   @Test
-  void statesAtTheBeginningOfAStreamAreNoNews() {
-    assertThat(history.heard("n1", event("current", 1))).isFalse();
-    assertThat(history.heard("n1", event("free", null))).isFalse();
+  void initialStateEventsAreIgnored() {
+    assertThat(history.onEvent("n1", event("current", 1))).isFalse();
+    assertThat(history.onEvent("n1", event("free", null))).isFalse();
     assertThat(history.after(0)).isEmpty();
   }
 
   @Test
-  void leaderIsToldOnceForEachTerm() {
-    assertThat(history.heard("n1", EventView.leader("n1", 1))).isTrue();
-    assertThat(history.heard("n2", EventView.leader("n1", 1))).isFalse();
-    assertThat(history.heard("n2", EventView.leader(null, 1))).isTrue();
-    assertThat(history.heard("n2", EventView.leader("n1", 2))).isTrue();
+  void leaderIsRecordedOncePerTerm() {
+    assertThat(history.onEvent("n1", EventView.leader("n1", 1))).isTrue();
+    assertThat(history.onEvent("n2", EventView.leader("n1", 1))).isFalse();
+    assertThat(history.onEvent("n2", EventView.leader(null, 1))).isTrue();
+    assertThat(history.onEvent("n2", EventView.leader("n1", 2))).isTrue();
 
     assertThat(history.after(0))
-        .extracting(Happening::text)
+        .extracting(HistoryEntry::text)
         .containsExactly(
             "n1 is the leader, term 1", "n2 has no leader", "n1 is the leader, term 2");
     assertThat(history.changes()).isZero();
   }
 
   @Test
-  void onlyTheLastAreKept() {
+  void oldestEventsAreDroppedAtTheLimit() {
     for (long token = 1; token <= History.KEPT_MAX + 5; token++) {
-      history.heard("n1", event("granted", token));
+      history.onEvent("n1", event("granted", token));
     }
 
     assertThat(history.after(0))
@@ -62,14 +63,14 @@ final class HistoryTest {
 
   @Test
   void workersAreListedButTheirPartitionsAreOnlyCounted() {
-    history.heard("n1", event("granted", "orders/workers/n2#1f", "n2#1f", 1));
-    assertThat(history.heard("n1", event("granted", "orders/partitions/0", "n2#1f", 2))).isTrue();
-    history.heard("n1", event("expired", "orders/partitions/0", "n2#1f", 2));
-    history.heard("n1", event("expired", "orders/workers/n2#1f", "n2#1f", 1));
-    history.heard("n1", event("granted", "orders/partitions/0", "user", 3));
+    history.onEvent("n1", event("granted", "orders/workers/n2#1f", "n2#1f", 1));
+    assertThat(history.onEvent("n1", event("granted", "orders/partitions/0", "n2#1f", 2))).isTrue();
+    history.onEvent("n1", event("expired", "orders/partitions/0", "n2#1f", 2));
+    history.onEvent("n1", event("expired", "orders/workers/n2#1f", "n2#1f", 1));
+    history.onEvent("n1", event("granted", "orders/partitions/0", "user", 3));
 
     assertThat(history.after(0))
-        .extracting(Happening::text)
+        .extracting(HistoryEntry::text)
         .containsExactly(
             "n2 joined the workers of \"orders\"",
             "n2 left the workers of \"orders\": lease expired",

@@ -7,10 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.openqa.selenium.WebElement;
 
-/** The basics of a page that everybody can use, looked into in the browser. */
+/** Basic accessibility checks that run in the browser. */
 final class PageAudit {
 
-  /** WCAG 2.2, 1.4.3: of each text that is seen, the contrast to what is behind it. */
+  /** Computes each visible text's contrast with its background (WCAG 2.2, 1.4.3). */
   private static final String LOW_CONTRASTS =
       """
       const channel = (v) => { v /= 255; return v <= 0.04045 ? v / 12.92 : ((v + 0.055) / 1.055) ** 2.4; };
@@ -68,12 +68,12 @@ final class PageAudit {
     this.browser = browser;
   }
 
-  /** Texts that stand out too little from what is behind them, each with its contrast. */
+  /** Returns the texts with insufficient contrast, each with its ratio. */
   List<String> lowContrasts() {
     return strings(browser.run(LOW_CONTRASTS));
   }
 
-  /** Controls that a screen reader has no name for. */
+  /** Returns the controls without an accessible name. */
   List<String> namelessControls() {
     List<String> nameless = new ArrayList<>();
     for (WebElement control :
@@ -85,7 +85,7 @@ final class PageAudit {
     return nameless;
   }
 
-  /** Names that two buttons share, so that hearing one does not tell which it is. */
+  /** Returns duplicate button names, which a screen reader user could not tell apart. */
   List<String> ambiguousButtons() {
     return strings(
         browser.run(
@@ -96,9 +96,7 @@ final class PageAudit {
             """));
   }
 
-  /**
-   * Ids that are there twice, references to ids that are not there, levels of headings left out.
-   */
+  /** Returns duplicate ids, references to missing ids, and skipped heading levels. */
   List<String> brokenStructure() {
     return strings(
         browser.run(
@@ -120,7 +118,7 @@ final class PageAudit {
             """));
   }
 
-  /** What the page, or a part of it, has to be scrolled sideways for. */
+  /** Returns the elements that require horizontal scrolling. */
   List<String> tooWide() {
     return strings(
         browser.run(

@@ -19,7 +19,7 @@ final class PageGuardTest {
   private final PageGuard guard = new PageGuard(8080);
 
   @Test
-  void pageItselfMayLookAndChange() {
+  void sameOriginReadsAndChangesAreAllowed() {
     assertThat(guard.fault(false, HOST, null, "none", null)).isEmpty();
     assertThat(guard.fault(false, "localhost:8080", null, null, null)).isEmpty();
     assertThat(guard.fault(true, HOST, ORIGIN, "same-origin", JSON)).isEmpty();
@@ -27,28 +27,34 @@ final class PageGuardTest {
     assertThat(new PageGuard(80).fault(false, "localhost", null, null, null)).isEmpty();
   }
 
-  static Stream<Arguments> strangers() {
+  static Stream<Arguments> forbiddenRequests() {
     return Stream.of(
         argumentSet("no host", false, null, null, null, null),
-        argumentSet("a name that leads to loopback", false, "evil.example:8080", null, null, null),
+        argumentSet("a read by DNS rebinding", false, "evil.example:8080", null, null, null),
         argumentSet(
-            "its change", true, "evil.example:8080", "http://evil.example:8080", null, JSON),
+            "a change by DNS rebinding",
+            true,
+            "evil.example:8080",
+            "http://evil.example:8080",
+            null,
+            JSON),
         argumentSet("another port", false, "127.0.0.1:8081", null, null, null),
-        argumentSet("a name that begins alike", false, "127.0.0.1:8080.evil", null, null, null),
-        argumentSet("another page", true, HOST, "http://evil.example", "cross-site", JSON),
-        argumentSet("another page that only looks", false, HOST, "http://evil.example", null, null),
+        argumentSet("a host with a valid prefix", false, "127.0.0.1:8080.evil", null, null, null),
+        argumentSet("a cross-site change", true, HOST, "http://evil.example", "cross-site", JSON),
+        argumentSet("a cross-origin read", false, HOST, "http://evil.example", null, null),
         argumentSet("another port's page", true, HOST, "http://127.0.0.1:9000", "same-site", JSON),
-        argumentSet("another name of it", true, HOST, "http://localhost:8080", "same-site", JSON),
-        argumentSet("a report, or a file", true, HOST, "null", "cross-site", JSON),
-        argumentSet("a program", true, HOST, null, null, JSON),
-        argumentSet("a browser that knows better", true, HOST, ORIGIN, "cross-site", JSON),
+        argumentSet(
+            "another loopback origin", true, HOST, "http://localhost:8080", "same-site", JSON),
+        argumentSet("a sandbox or file origin", true, HOST, "null", "cross-site", JSON),
+        argumentSet("no origin", true, HOST, null, null, JSON),
+        argumentSet("a cross-site fetch header", true, HOST, ORIGIN, "cross-site", JSON),
         argumentSet("a form", true, HOST, ORIGIN, "same-origin", "text/plain"),
-        argumentSet("nothing", true, HOST, ORIGIN, "same-origin", null));
+        argumentSet("no content type", true, HOST, ORIGIN, "same-origin", null));
   }
 
   @ParameterizedTest
-  @MethodSource("strangers")
-  void nobodyElseMay(
+  @MethodSource("forbiddenRequests")
+  void foreignHostOriginOrContentTypeIsRejected(
       boolean isChange,
       @Nullable String host,
       @Nullable String origin,

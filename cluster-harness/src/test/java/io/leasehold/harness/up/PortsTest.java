@@ -30,7 +30,7 @@ final class PortsTest {
   }
 
   @Test
-  void portThatSomethingElseUsesIsReplacedAndNoOther() throws IOException {
+  void onlyPortsInUseAreReplaced() throws IOException {
     Ports ports = Ports.find(2);
     try (ServerSocket other =
         new ServerSocket(ports.http(1), 1, InetAddress.getByName("127.0.0.1"))) {
@@ -45,7 +45,7 @@ final class PortsTest {
   }
 
   @Test
-  void wrongNumberIsRefused() {
+  void wrongPortCountIsRejected() {
     assertThatIllegalArgumentException().isThrownBy(() -> new Ports(2, List.of(1, 2, 3)));
   }
 }

@@ -15,7 +15,7 @@ final class ReportsTest {
   @TempDir Path folder;
 
   @Test
-  void reportsOfRunsAreListedTheNewestFirst() throws IOException {
+  void reportsAreListedNewestFirst() throws IOException {
     Path first = report(folder.resolve("monday"), 1_000);
     report(folder.resolve("tuesday"), 2_000);
     Files.createDirectories(folder.resolve("empty"));
@@ -28,7 +28,7 @@ final class ReportsTest {
   }
 
   @Test
-  void folderOfOneRunIsListedAlone() throws IOException {
+  void directoryWithItsOwnReportListsOnlyThatReport() throws IOException {
     Path run = folder.resolve("run");
     Path file = report(run, 1_000);
     report(run.resolve("inside"), 2_000);
@@ -38,7 +38,7 @@ final class ReportsTest {
   }
 
   @Test
-  void nothingElseIsGivenOut() throws IOException {
+  void filesOutsideTheReportDirectoryAreNotServed() throws IOException {
     Path outside = report(folder.resolve("outside"), 1_000);
     Path runs = Files.createDirectories(folder.resolve("runs"));
     Path link = Files.createDirectories(runs.resolve("link"));

@@ -28,7 +28,7 @@ final class UpIT {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @Test
-  void folderIsUsedAgainAndANodeCanBeCutOff() throws Exception {
+  void partitionedNodeLosesItsLeaseAndRestartReusesTheDataDirectory() throws Exception {
     Path folder = temporary.resolve("kept");
     String token;
     List<Long> nodes;
@@ -36,22 +36,21 @@ final class UpIT {
       nodes = up.nodes();
       token = granted(up, acquire("n1"));
       assertThat(post(up, "nodes/n1/cut", "{}").body()).contains("n1 was partitioned");
-      awaitState(
-          up, state -> state.at("/leases/held").asInt(-1) == 0, "the expiry of what n1 held");
+      awaitState(up, state -> state.at("/leases/held").asInt(-1) == 0, "the expiry of n1's lease");
       assertThat(granted(up, acquire("n2"))).isGreaterThan(token);
       assertThat(post(up, "nodes/n1/heal", "{}").statusCode()).isEqualTo(200);
       awaitState(
           up,
           state ->
               Stream.of(0, 1, 2).allMatch(n -> state.at("/nodes/" + n + "/isHealthy").asBoolean()),
-          "health after the cut");
+          "recovery from the partition");
       token = granted(up, acquire("n1").replace("printer", "other"));
       up.terminate();
     }
     assertThat(nodes).hasSize(3).allMatch(UpProcess::isGone);
 
     try (UpProcess up = UpProcess.start(temporary, "--http=0", "--dir=" + folder)) {
-      assertThat(up.nodes()).as("as many as before").hasSize(3);
+      assertThat(up.nodes()).as("the nodes after the restart").hasSize(3);
       assertThat(granted(up, acquire("n3").replace("printer", "third"))).isGreaterThan(token);
       up.terminate();
     }
@@ -59,7 +58,7 @@ final class UpIT {
   }
 
   @Test
-  void strangersAreRefusedAndNothingStaysBehind() throws Exception {
+  void invalidRequestsAreRejectedAndKillLeavesNoProcess() throws Exception {
     List<Long> nodes;
     try (UpProcess up = UpProcess.start(temporary, "--http=0", "--nodes=1")) {
       nodes = up.nodes();
@@ -89,11 +88,11 @@ final class UpIT {
       up.kill();
     }
 
-    await("the end of its node").until(() -> nodes.stream().allMatch(UpProcess::isGone));
+    await("the node exits").until(() -> nodes.stream().allMatch(UpProcess::isGone));
   }
 
   @Test
-  void reportsRunApartFromThePage() throws Exception {
+  void reportsAreServedInASandbox() throws Exception {
     Path run = Files.createDirectories(temporary.resolve("runs/monday"));
     Files.writeString(run.resolve("report.html"), "<!doctype html><title>run</title>");
     try (UpProcess up =
@@ -123,7 +122,7 @@ final class UpIT {
         .formatted(node);
   }
 
-  /** The token of an acquire, which is repeated while the page is only told that it waits. */
+  /** Repeats an acquire while the response says that it is waiting, and returns the token. */
   private String granted(UpProcess up, String acquire) {
     return await("a grant")
         .until(() -> post(up, "acquire", acquire).body(), answer -> answer.contains("token "))
@@ -141,12 +140,12 @@ final class UpIT {
         BodyHandlers.ofString());
   }
 
-  private interface Fact {
-    boolean isSeenIn(JsonNode state);
+  private interface StateCondition {
+    boolean matches(JsonNode state);
   }
 
-  /** Reads the page's stream until a state shows a fact. */
-  private void awaitState(UpProcess up, Fact fact, String what) throws Exception {
+  /** Reads the page's stream until a state satisfies the condition. */
+  private void awaitState(UpProcess up, StateCondition condition, String what) throws Exception {
     HttpResponse<Stream<String>> stream =
         http.send(
             HttpRequest.newBuilder(URI.create(up.url() + "stream")).build(),
@@ -157,7 +156,7 @@ final class UpIT {
       for (Iterator<String> each = lines.iterator(); each.hasNext(); ) {
         String line = each.next();
         if (isState
-            && fact.isSeenIn(Wire.read(line.substring("data: ".length()), JsonNode.class))) {
+            && condition.matches(Wire.read(line.substring("data: ".length()), JsonNode.class))) {
           return;
         }
         isState = line.equals("event: state");

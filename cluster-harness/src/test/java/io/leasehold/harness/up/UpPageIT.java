@@ -32,7 +32,7 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 
-/** The page of {@code up} in a real browser. Its pictures are kept in target/screenshots. */
+/** Tests the page of {@code up} in a real browser. Screenshots are saved in target/screenshots. */
 final class UpPageIT {
 
   private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -44,7 +44,7 @@ final class UpPageIT {
   @BeforeAll
   static void start() throws IOException {
     assumeTrue(
-        Browser.isThere(),
+        Browser.isInstalled(),
         "the page is NOT TESTED: there is no Chromium here (Debian: apt-get install chromium"
             + " chromium-driver)");
     opened = Browser.start();
@@ -70,7 +70,7 @@ final class UpPageIT {
     browser.colors("light");
     browser.open(requireNonNull(started).url());
     awaitText("#summary", "3 of 3 nodes serving");
-    await("the leases of the test before, whose rows come after the summary, are released")
+    await("the previous test's leases, which load after the summary, are released")
         .atMost(Duration.ofSeconds(20))
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(500))
@@ -79,12 +79,12 @@ final class UpPageIT {
               click("^Release");
               return browser.text("#no-leases").contains("No other leases");
             });
-    List<String> unusedComplaints = browser.complaints();
+    List<String> unusedMessages = browser.consoleMessages();
   }
 
-  /** The next test finds the cluster whole, whatever became of this one. */
+  /** Restores the cluster for the next test, even if this one failed. */
   @AfterEach
-  void mend() {
+  void healCluster() {
     click("^(Start|Resume|Heal)");
   }
 
@@ -99,7 +99,7 @@ final class UpPageIT {
   }
 
   @Test
-  void killedNodeIsSeenToLoseItsLeaseAndItsPartitions() {
+  void pageShowsAKilledNodeLosingItsLeaseAndPartitions() {
     awaitShares(Map.of("n1", 8L, "n2", 8L, "n3", 8L));
     String holder = follower("");
     String waiter = follower(holder);
@@ -110,7 +110,7 @@ final class UpPageIT {
     awaitText("#leases", "1");
     String first = browser.text("#leases .number");
     browser.run("window.scrollTo(0, 0)");
-    browser.picture("held-light");
+    browser.screenshot("held-light");
 
     browser.button("Kill " + holder).click();
 
@@ -126,18 +126,18 @@ final class UpPageIT {
     awaitText("#shares", holder + ": 0");
     awaitText("#events", holder + " left the workers of \"orders\"");
     browser.colors("dark");
-    browser.picture("killed-dark");
+    browser.screenshot("killed-dark");
     assertThat(audit.lowContrasts()).isEmpty();
 
     activate("Start " + holder);
 
     awaitShares(Map.of("n1", 8L, "n2", 8L, "n3", 8L));
     assertThat(browser.text("#leases") + browser.text("#events")).doesNotContain("orders/");
-    assertThat(browser.complaints()).isEmpty();
+    assertThat(browser.consoleMessages()).isEmpty();
   }
 
   @Test
-  void leaseIsAcquiredAndReleasedByKeysAlone() {
+  void leaseIsAcquiredAndReleasedUsingOnlyTheKeyboard() {
     press(Keys.TAB);
     assertThat(browser.focused().getText()).isEqualTo("Skip to the content");
     tabTo("name");
@@ -145,7 +145,7 @@ final class UpPageIT {
     press(Keys.TAB);
     retype("carl");
     assertThat(browser.run("return getComputedStyle(document.activeElement).outlineStyle"))
-        .as("the mark of the focus")
+        .as("the focus outline")
         .isEqualTo("solid");
 
     press(Keys.ENTER);
@@ -162,7 +162,7 @@ final class UpPageIT {
   }
 
   @Test
-  void everybodyCanUseIt() {
+  void pagePassesAccessibilityChecks() {
     acquire("audited", "archive", "n1", "30s", "0s");
     awaitText("#leases", "audited");
     activate("Pause n2");
@@ -173,13 +173,13 @@ final class UpPageIT {
     assertThat(audit.namelessControls()).isEmpty();
     assertThat(audit.ambiguousButtons()).isEmpty();
     assertThat(audit.brokenStructure()).isEmpty();
-    assertThat(audit.lowContrasts()).as("in the light").isEmpty();
+    assertThat(audit.lowContrasts()).as("light theme").isEmpty();
     browser.colors("dark");
-    assertThat(audit.lowContrasts()).as("in the dark").isEmpty();
+    assertThat(audit.lowContrasts()).as("dark theme").isEmpty();
     browser.width(390);
-    assertThat(audit.tooWide()).as("too wide for a telephone").isEmpty();
+    assertThat(audit.tooWide()).as("too wide for a phone").isEmpty();
     assertThat(browser.button("Revoke audited").isDisplayed()).isTrue();
-    browser.picture("telephone-dark");
+    browser.screenshot("telephone-dark");
     browser.width(1280);
     activate("Resume n2");
     awaitText("article[aria-labelledby='node-n2'] .pill", "serving");
@@ -188,7 +188,7 @@ final class UpPageIT {
   }
 
   @Test
-  void onlyWhatCanBeDoneIsEnabled() {
+  void unavailableActionsAreDisabled() {
     acquire("kept", "indexer", "n1", "20s", "0s");
     awaitText("#leases", "indexer on n1");
     assertThat(isEnabled("Release kept")).isTrue();
@@ -210,7 +210,7 @@ final class UpPageIT {
     assertThat(browser.text("#leases .left")).isEqualTo("unknown");
     assertThat(browser.text("#partitions-hint")).contains("last known owners");
     assertThat(audit.lowContrasts()).isEmpty();
-    browser.picture("no-majority-light");
+    browser.screenshot("no-majority-light");
 
     activate("Resume n3");
 
@@ -220,7 +220,7 @@ final class UpPageIT {
   }
 
   @Test
-  void namesAreTextWhateverTheyAre() {
+  void htmlInNamesIsShownAsText() {
     String hostile = "<img src=x onerror=document.title='broken'>";
     HostPort node = nodeAddress();
     NodeClient.await(
@@ -238,7 +238,7 @@ final class UpPageIT {
   }
 
   @Test
-  void ofManyLeasesThoseGrantedLastAreListed() {
+  void longListShowsTheNewestLeasesAndFilterFindsOlderOnes() {
     NodeClient node = NodeClient.of(nodeAddress());
     List<String> names =
         IntStream.rangeClosed(0, ShownLeases.ROWS_MAX).mapToObj(i -> "job-" + i).toList();
@@ -277,13 +277,13 @@ final class UpPageIT {
         .until(() -> !browser.text("#rate .legend").matches("(?s).*lease changes/s (0|–).*"));
     browser.find("#hide-load").sendKeys(Keys.SPACE);
     awaitText("#events", "\"load-1\" granted");
-    browser.picture("load-light");
+    browser.screenshot("load-light");
     activate("Stop the load");
     awaitText("#load", "Run a small load");
   }
 
   @Test
-  void pageOutlivesARestartOfItsServer() throws IOException, InterruptedException {
+  void pageReconnectsAfterItsServerRestarts() throws IOException, InterruptedException {
     List<Long> nodes;
     int port;
     try (UpProcess former = UpProcess.start(temporary, "--http", "0", "--nodes", "1")) {
@@ -299,9 +299,8 @@ final class UpPageIT {
     }
 
     awaitText("#link", "reconnecting");
-    await("the end of its node, although it was paused")
-        .until(() -> nodes.stream().allMatch(UpProcess::isGone));
-    browser.picture("gone-light");
+    await("the paused node exits").until(() -> nodes.stream().allMatch(UpProcess::isGone));
+    browser.screenshot("gone-light");
     try (UpProcess next =
         UpProcess.start(temporary, "--http", String.valueOf(port), "--nodes", "1")) {
       awaitText("#link", "live");
@@ -368,7 +367,7 @@ final class UpPageIT {
         .orElseThrow();
   }
 
-  /** Where the leader's HTTP is, out of what the page was sent. */
+  /** Returns the HTTP address of the first node on the page. */
   private HostPort nodeAddress() {
     Object address = browser.run("return document.querySelector('article .address').textContent");
     return HostPort.parse(String.valueOf(address));

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The command {@code up} as somebody starts it: from the jar. */
+/** Runs {@code up} from the packaged jar, as a user would. */
 final class UpProcess implements AutoCloseable {
 
   private static final Path JAR = Path.of("target", "cluster-harness.jar").toAbsolutePath();
@@ -31,7 +31,7 @@ final class UpProcess implements AutoCloseable {
     this.nodes = nodes;
   }
 
-  /** Starts it, and waits until it says that all is there. */
+  /** Starts the command and waits until it prints the page's URL. */
   static UpProcess start(Path temporary, String... options) throws IOException {
     assertThat(JAR).as("made by mvn package").isRegularFile();
     List<String> command =
@@ -50,26 +50,25 @@ final class UpProcess implements AutoCloseable {
         return new UpProcess(process, page.group(1), nodes);
       }
     }
-    throw new AssertionError("`up` has ended instead of running");
+    throw new AssertionError("`up` exited before it was ready");
   }
 
-  /** Where its page is. */
   String url() {
     return url;
   }
 
-  /** The processes of its nodes, as they were started. */
+  /** Returns the process ids that the nodes had at startup. */
   List<Long> nodes() {
     return nodes;
   }
 
-  /** Asks it to end, as Ctrl-C does. */
+  /** Sends SIGTERM, which has the same effect as Ctrl-C, and waits for the exit. */
   void terminate() throws InterruptedException {
     process.destroy();
-    assertThat(process.waitFor(20, TimeUnit.SECONDS)).as("its end").isTrue();
+    assertThat(process.waitFor(20, TimeUnit.SECONDS)).as("`up` exits").isTrue();
   }
 
-  /** Ends it with SIGKILL. */
+  /** Sends SIGKILL and waits for the exit. */
   void kill() throws InterruptedException {
     process.destroyForcibly().waitFor();
   }
@@ -80,6 +79,6 @@ final class UpProcess implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly(); // its nodes end with it
+    process.destroyForcibly(); // the nodes exit with their parent
   }
 }

@@ -13,18 +13,18 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What is known of one node, from asking it again and again. Confined to the loop. */
-final class NodeLook {
+/** Polls one node and keeps its latest status and health. Confined to the event loop. */
+final class NodeMonitor {
 
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final String id;
   private final Playground playground;
   private final Executor loop;
   private final NodeClient client;
   private final Consumer<EventView> onEvent;
-  private @Nullable CompletableFuture<?> statusAsked;
-  private @Nullable CompletableFuture<?> healthAsked;
+  private @Nullable CompletableFuture<?> statusRequest;
+  private @Nullable CompletableFuture<?> healthRequest;
   private @Nullable CompletableFuture<Void> stream;
   private @Nullable StatusView status;
   private @Nullable Boolean isHealthy;
@@ -33,13 +33,13 @@ final class NodeLook {
   private long pid;
 
   /**
-   * @param onEvent is told of what the node tells, on the loop
+   * @param onEvent receives the node's events on the event loop
    */
-  NodeLook(String id, Playground playground, Executor loop, Consumer<EventView> onEvent) {
+  NodeMonitor(String id, Playground playground, Executor loop, Consumer<EventView> onEvent) {
     this.id = id;
     this.playground = playground;
     this.loop = loop;
-    this.client = playground.client(id).withTimeout(ANSWER_MAX);
+    this.client = playground.client(id).withTimeout(RESPONSE_TIMEOUT);
     this.onEvent = onEvent;
   }
 
@@ -47,7 +47,7 @@ final class NodeLook {
     return id;
   }
 
-  /** Whether the node's process runs and is not stopped. */
+  /** Returns whether the node's process is running and not paused. */
   boolean isRunning() {
     return playground.state(id) == Playground.Condition.RUNNING;
   }
@@ -57,7 +57,7 @@ final class NodeLook {
     return isRunning() && !playground.isCutOff(id) && Boolean.TRUE.equals(isHealthy);
   }
 
-  /** What it said last of itself; null when it says nothing. */
+  /** Returns the latest status; null if the node does not respond. */
   @Nullable StatusView status() {
     return status;
   }
@@ -66,7 +66,7 @@ final class NodeLook {
     return latencyMillis;
   }
 
-  /** Sees to it that the node's events are read while it runs. */
+  /** Opens the node's event stream if the node is running and no stream is open. */
   void listen() {
     if (!isRunning() || stream != null) {
       return;
@@ -78,45 +78,44 @@ final class NodeLook {
   }
 
   /**
-   * Asks the node what it knows of itself and whether a majority answers it, unless it has yet to
-   * answer the last time.
+   * Requests the node's status and health, except where the previous request is still pending.
    *
-   * @param onAnswer run, on the loop, when there is something new to see
+   * @param onUpdate runs on the event loop after each update
    */
-  void ask(Runnable onAnswer) {
-    askStatus(onAnswer);
-    if (!isRunning() || isUnderWay(healthAsked)) {
+  void poll(Runnable onUpdate) {
+    pollStatus(onUpdate);
+    if (!isRunning() || isPending(healthRequest)) {
       return;
     }
     long start = System.nanoTime();
     CompletableFuture<HealthView> health = client.health();
-    healthAsked = health;
+    healthRequest = health;
     var unused =
         health.whenComplete(
             (now, failure) -> {
               double millis = (System.nanoTime() - start) / 1e6;
-              loop.execute(() -> heardHealth(now, failure, millis, onAnswer));
+              loop.execute(() -> onHealth(now, failure, millis, onUpdate));
             });
   }
 
-  /** Asks the node only what it knows of itself. */
-  void askStatus(Runnable onAnswer) {
+  /** Requests only the node's local status, which needs no quorum. */
+  void pollStatus(Runnable onUpdate) {
     boolean isDown = playground.state(id) == Playground.Condition.DOWN;
     if (isDown || pid != playground.process(id).pid()) {
       forget();
       pid = playground.process(id).pid();
     }
-    if (!isRunning() || isUnderWay(statusAsked)) {
+    if (!isRunning() || isPending(statusRequest)) {
       return;
     }
-    CompletableFuture<StatusView> said = client.status();
-    statusAsked = said;
+    CompletableFuture<StatusView> reported = client.status();
+    statusRequest = reported;
     var unused =
-        said.whenComplete((now, failure) -> loop.execute(() -> heardStatus(now, onAnswer)));
+        reported.whenComplete((now, failure) -> loop.execute(() -> onStatus(now, onUpdate)));
   }
 
-  private static boolean isUnderWay(@Nullable CompletableFuture<?> question) {
-    return question != null && !question.isDone();
+  private static boolean isPending(@Nullable CompletableFuture<?> request) {
+    return request != null && !request.isDone();
   }
 
   private void forget() {
@@ -126,15 +125,15 @@ final class NodeLook {
     latencyMillis = null;
   }
 
-  private void heardStatus(@Nullable StatusView now, Runnable onAnswer) {
+  private void onStatus(@Nullable StatusView now, Runnable onUpdate) {
     if (isRunning()) {
       status = now;
-      onAnswer.run();
+      onUpdate.run();
     }
   }
 
-  private void heardHealth(
-      @Nullable HealthView now, @Nullable Throwable failure, double millis, Runnable onAnswer) {
+  private void onHealth(
+      @Nullable HealthView now, @Nullable Throwable failure, double millis, Runnable onUpdate) {
     if (!isRunning()) {
       return;
     }
@@ -144,30 +143,30 @@ final class NodeLook {
       latencyMillis = millis;
     } else {
       latencyMillis = null;
-      boolean isSilent = failure instanceof NodeCallException call && call.status() == 0;
-      if (isSilent && isHealthy == null) {
-        note = null; // it is starting
+      boolean isUnreachable = failure instanceof NodeCallException call && call.status() == 0;
+      if (isUnreachable && isHealthy == null) {
+        note = null; // the node is still starting
       } else {
         isHealthy = false;
         note = failure == null ? null : failure.getMessage();
       }
     }
-    onAnswer.run();
+    onUpdate.run();
   }
 
   NodeView view() {
     Playground.Condition process = playground.state(id);
     boolean isDown = process == Playground.Condition.DOWN;
-    StatusView said = isDown ? null : status;
+    StatusView reported = isDown ? null : status;
     return new NodeView(
         id,
         process.name().toLowerCase(Locale.ROOT),
         playground.isCutOff(id),
         isDown ? null : playground.process(id).pid(),
         client.at().toString(),
-        said == null ? null : said.role(),
-        said == null ? 0 : said.term(),
-        said == null ? 0 : said.appliedIndex(),
+        reported == null ? null : reported.role(),
+        reported == null ? 0 : reported.term(),
+        reported == null ? 0 : reported.appliedIndex(),
         process == Playground.Condition.RUNNING ? isHealthy : null,
         isDown ? playground.whyDown(id) : note,
         process == Playground.Condition.RUNNING ? latencyMillis : null);
