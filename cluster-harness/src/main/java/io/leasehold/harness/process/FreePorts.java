@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports of this machine that nobody uses. They lie below the range that the system gives to
- * outgoing connections, so that none of those takes the port of a node that is down for a moment.
+ * Finds unused local ports. They are below the ephemeral range, so that an outgoing connection
+ * cannot take the port of a node that is briefly down.
  *
- * <p>Nor does another cluster, of this process or another: a port is reserved by holding the UDP
- * port of its number, from which nothing is read.
+ * <p>To keep other clusters in any process from taking a port, it is reserved by binding the UDP
+ * port with the same number. Nothing is read from that socket.
  */
 public final class FreePorts {
 
@@ -23,14 +23,16 @@ public final class FreePorts {
   private static final int LAST = 32_000;
   private static final int TRIES_MAX = 2_000;
 
-  /** So many of those given last stay reserved: whoever has them may not use them yet. */
+  /**
+   * The number of recently returned ports that stay reserved, because they may not be bound yet.
+   */
   private static final int RESERVED_MAX = 500;
 
   private static final Deque<DatagramSocket> RESERVED = new ArrayDeque<>();
 
   private FreePorts() {}
 
-  /** Finds different free ports. Safe for many threads. */
+  /** Finds distinct free ports. Thread-safe. */
   public static synchronized List<Integer> find(int count) {
     List<Integer> ports = new ArrayList<>();
     for (int tries = 0; ports.size() < count; tries++) {
@@ -48,7 +50,7 @@ public final class FreePorts {
     return List.copyOf(ports);
   }
 
-  /** Ports that stay reserved until it is closed, however many others are found. */
+  /** Keeps ports reserved until it is closed, however many other ports are found. */
   public static final class Reservation implements AutoCloseable {
 
     private final List<DatagramSocket> sockets = new ArrayList<>();
@@ -71,7 +73,10 @@ public final class FreePorts {
     return RESERVED.removeLast();
   }
 
-  /** UDP first: even a look at a port that another has reserved might keep its node off it. */
+  /**
+   * Binds UDP first, because probing a TCP port that is reserved elsewhere could make its node's
+   * bind fail.
+   */
   static synchronized boolean reserve(int port) {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     try {

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Node processes on loopback that form one cluster. However this process ends, none of them stays.
- * Safe for many threads; faults are made by one at a time.
+ * A cluster of node processes on loopback, none of which outlives this process. Thread-safe, but
+ * only one thread at a time may inject faults.
  */
 public final class LocalCluster implements AutoCloseable {
 
@@ -44,8 +44,8 @@ public final class LocalCluster implements AutoCloseable {
   /**
    * Starts nodes n1, n2 … and waits until they have a leader and serve.
    *
-   * @param folder where their data goes; not removed in the end
-   * @throws IllegalStateException when one does not start; says what it said
+   * @param folder the parent of the data directories; not deleted on close
+   * @throws IllegalStateException if a node does not start; the message has its stderr or log path
    */
   public static LocalCluster start(Path folder, int nodes) {
     return start(plan(folder, nodes, NodePlan.SMALL_JVM));
@@ -63,7 +63,7 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /** A cluster of which nothing runs yet. */
+  /** Creates a cluster without starting its nodes. */
   public static LocalCluster of(List<NodePlan> nodes) {
     LocalCluster cluster = new LocalCluster(nodes);
     Runtime.getRuntime().addShutdownHook(cluster.killAtExit);
@@ -108,7 +108,7 @@ public final class LocalCluster implements AutoCloseable {
     return client;
   }
 
-  /** The process that runs, or ran last, as that node. */
+  /** Returns the node's current or most recent process. */
   public synchronized NodeProcess process(String id) {
     NodeProcess process = running.get(id);
     if (process == null) {
@@ -126,7 +126,7 @@ public final class LocalCluster implements AutoCloseable {
     return leaderOtherThan("");
   }
 
-  /** As {@link #leader()}, but waits for another one than the given. */
+  /** As {@link #leader()}, but waits for a leader other than {@code former}. */
   public String leaderOtherThan(String former) {
     return Patience.until(
         "agreement on a leader",
@@ -153,28 +153,28 @@ public final class LocalCluster implements AutoCloseable {
         () -> isHealthy(id) ? Optional.of(true) : Optional.empty());
   }
 
-  /** Ends a node with SIGKILL. */
+  /** Kills a node with SIGKILL. */
   public void kill(String id) {
     process(id).kill();
   }
 
-  /** Stops a node with SIGSTOP. */
+  /** Pauses a node with SIGSTOP. */
   public void pause(String id) {
     process(id).pause();
   }
 
-  /** Lets a paused node go on. */
+  /** Resumes a paused node with SIGCONT. */
   public void resume(String id) {
     process(id).resume();
   }
 
-  /** Starts a node that was killed, on its old folder, and waits until it serves. */
+  /** Starts a stopped node on its existing data directory, and waits until it serves. */
   public void restart(String id) {
     launch(id);
     awaitServing(id);
   }
 
-  /** Starts a node that does not run, and does not wait until it serves. */
+  /** Starts a stopped node, without waiting until it serves. */
   public void launch(String id) {
     NodePlan plan = plan(id);
     synchronized (this) {
@@ -190,7 +190,7 @@ public final class LocalCluster implements AutoCloseable {
     flags.put(id, List.of(further));
   }
 
-  /** How a node is started. */
+  /** Returns a node's launch settings. */
   public synchronized NodePlan plan(String id) {
     NodePlan plan = plans.get(id);
     if (plan == null) {
@@ -199,18 +199,18 @@ public final class LocalCluster implements AutoCloseable {
     return plan;
   }
 
-  /** Counts a node in that is to become a member. It does not run yet. */
+  /** Registers a node that will become a member, without starting it. */
   public synchronized void include(NodePlan plan) {
     plans.put(plan.id(), plan);
     clients.put(plan.id(), NodeClient.of(plan.http()));
   }
 
-  /** Counts a node out that is a member no more; its process stays what it is. */
+  /** Unregisters a removed member, without stopping its process. */
   public synchronized void exclude(String id) {
     plans.remove(id);
   }
 
-  /** Starts all nodes that do not run, together, and waits until all serve. */
+  /** Starts all stopped nodes concurrently, and waits until every node serves. */
   public void startAll() {
     for (String id : ids()) {
       if (!isRunning(id)) {
@@ -220,17 +220,17 @@ public final class LocalCluster implements AutoCloseable {
     awaitServing();
   }
 
-  /** Ends all nodes with SIGKILL. Idempotent. */
+  /** Kills all nodes with SIGKILL. Idempotent. */
   public void killAll() {
     running().forEach(NodeProcess::kill);
   }
 
-  /** The files to look into when something went wrong. */
+  /** Returns the nodes' log files. */
   public synchronized List<Path> logs() {
     return plans.values().stream().map(NodePlan::log).toList();
   }
 
-  /** Ends all nodes, in order where possible. Idempotent. */
+  /** Stops all nodes, gracefully where possible. Idempotent. */
   @Override
   public void close() {
     Collection<NodeProcess> all = running();
@@ -245,7 +245,7 @@ public final class LocalCluster implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(killAtExit);
     } catch (IllegalStateException exiting) {
-      // the hook is what runs now, or will: nothing of it is left to do
+      // The JVM is shutting down. The hook will find no process left to kill.
     }
   }
 
@@ -279,16 +279,16 @@ public final class LocalCluster implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** Asks all at a time: one that is paused keeps nobody waiting but itself. */
+  /** Queries the nodes concurrently, so that a paused node does not delay the other requests. */
   private List<StatusView> statuses() {
-    List<CompletableFuture<StatusView>> asked =
+    List<CompletableFuture<StatusView>> pending =
         running().stream().map(node -> client(node.id()).withTimeout(STATUS_MAX).status()).toList();
     List<StatusView> views = new ArrayList<>();
-    for (CompletableFuture<StatusView> answer : asked) {
+    for (CompletableFuture<StatusView> response : pending) {
       try {
-        views.add(NodeClient.await(answer));
+        views.add(NodeClient.await(response));
       } catch (NodeCallException unknown) {
-        // It has no vote in who leads.
+        // An unreachable node does not count toward the majority.
       }
     }
     return views;

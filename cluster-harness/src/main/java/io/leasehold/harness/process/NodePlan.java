@@ -10,15 +10,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How a node process is started.
+ * The launch settings of a node process.
  *
  * @param cluster the cluster's name
- * @param id the node's name
- * @param members all of the cluster
- * @param folder its data folder
- * @param http where its HTTP interface listens
- * @param electionTimeout how long it waits for the leader at least before it wants to lead itself
- * @param jvmOptions options of its JVM
+ * @param id the node's id
+ * @param members all members of the cluster
+ * @param folder the data directory
+ * @param http the address of the HTTP API
+ * @param electionTimeout the minimum time without a leader before the node starts an election
+ * @param jvmOptions the options of the node's JVM
  */
 public record NodePlan(
     String cluster,
@@ -30,18 +30,18 @@ public record NodePlan(
     List<String> jvmOptions) {
 
   /**
-   * More than a node on a machine of its own needs: several nodes that share a busy one would
-   * otherwise take a leader that waits for a processor for dead.
+   * An election timeout for nodes that share a busy machine. With a shorter one, they would start
+   * an election whenever the leader waits for CPU.
    */
   public static final Duration PATIENT_ELECTION = Duration.ofMillis(400);
 
-  /** A small JVM that starts fast: what a node of three on one machine needs. */
+  /** Options for a small JVM that starts quickly, so that three nodes fit on one machine. */
   public static final List<String> SMALL_JVM =
       List.of(
           "-Xmx128m",
           "-Xss512k",
           "-XX:+UseSerialGC",
-          // Above what a node loads, so that starting does not end in a full collection.
+          // Exceeds a node's class metadata, so that startup does not trigger a full GC.
           "-XX:MetaspaceSize=96m",
           "-XX:TieredStopAtLevel=1",
           "-XX:+ExitOnOutOfMemoryError");
@@ -51,7 +51,7 @@ public record NodePlan(
     jvmOptions = List.copyOf(jvmOptions);
   }
 
-  /** Where the others reach it. */
+  /** Returns the node's Raft address. */
   public String address() {
     return members.stream()
         .filter(member -> member.id().equals(id))
@@ -60,27 +60,27 @@ public record NodePlan(
         .orElseThrow();
   }
 
-  /** Where it logs to. */
+  /** Returns the node's log file. */
   public Path log() {
     return folder.resolve("node.log");
   }
 
-  /** Where its member of the store keeps its state. */
+  /** Returns the directory of the node's replica. */
   public Path store() {
     return NodeOptions.storeIn(folder);
   }
 
-  /** This plan with other options for the JVM. */
+  /** Returns a copy with other JVM options. */
   public NodePlan withJvmOptions(List<String> newOptions) {
     return new NodePlan(cluster, id, members, folder, http, electionTimeout, newOptions);
   }
 
-  /** This plan for a cluster of another name. */
+  /** Returns a copy with another cluster name. */
   public NodePlan withCluster(String newCluster) {
     return new NodePlan(newCluster, id, members, folder, http, electionTimeout, jvmOptions);
   }
 
-  /** This plan on another folder. */
+  /** Returns a copy with another data directory. */
   public NodePlan withFolder(Path newFolder) {
     return new NodePlan(cluster, id, members, newFolder, http, electionTimeout, jvmOptions);
   }

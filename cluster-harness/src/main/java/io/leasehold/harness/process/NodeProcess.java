@@ -19,8 +19,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node as a child process of this one, started from the same classes or jar on the same Java.
- * It ends by itself when this process is gone. Safe for many threads.
+ * A node in a child process, with this process's JDK and class path. The child exits when this
+ * process does. Thread-safe.
  */
 public final class NodeProcess implements AutoCloseable {
 
@@ -31,7 +31,7 @@ public final class NodeProcess implements AutoCloseable {
   private final Path errors;
   private @Nullable PauseGuard pause;
   private final CompletableFuture<String> ready = new CompletableFuture<>();
-  private final List<String> said = new CopyOnWriteArrayList<>();
+  private final List<String> outputLines = new CopyOnWriteArrayList<>();
 
   private NodeProcess(NodePlan plan, Process process, Path errors) {
     this.plan = plan;
@@ -40,9 +40,9 @@ public final class NodeProcess implements AutoCloseable {
   }
 
   /**
-   * Starts the process; does not wait for it to be ready.
+   * Starts the process, without waiting until it is ready.
    *
-   * @throws UncheckedIOException when this machine cannot start it
+   * @throws UncheckedIOException if the process cannot be created
    */
   public static NodeProcess start(NodePlan plan) {
     return start(plan, List.of());
@@ -54,7 +54,7 @@ public final class NodeProcess implements AutoCloseable {
     return start(plan, folder.resolveSibling(folder.getFileName() + ".err"), flags);
   }
 
-  /** As {@link #start(NodePlan)}, with another file for what it writes to stderr. */
+  /** As {@link #start(NodePlan)}, with stderr redirected to the given file. */
   static NodeProcess start(NodePlan plan, Path errors) {
     return start(plan, errors, List.of());
   }
@@ -80,22 +80,20 @@ public final class NodeProcess implements AutoCloseable {
     }
   }
 
-  /** What it was started with. */
   public NodePlan plan() {
     return plan;
   }
 
-  /** The node's name. */
   public String id() {
     return plan.id();
   }
 
-  /** Where its HTTP interface is. */
+  /** Returns the address of the node's HTTP API. */
   public HostPort http() {
     return plan.http();
   }
 
-  /** A client for it. */
+  /** Returns a new HTTP client for the node. */
   public NodeClient client() {
     return NodeClient.of(plan.http());
   }
@@ -108,25 +106,26 @@ public final class NodeProcess implements AutoCloseable {
     return process.isAlive();
   }
 
-  /** Its log file. */
+  /** Returns the node's log file. */
   public Path log() {
     return plan.log();
   }
 
-  /** What it has written to stdout so far, line by line. */
-  List<String> said() {
-    return List.copyOf(said);
+  /** Returns the lines written to stdout so far. */
+  List<String> outputLines() {
+    return List.copyOf(outputLines);
   }
 
-  /** What it wrote to stderr; normally empty. */
+  /** Returns the file that receives stderr, which is normally empty. */
   public Path errors() {
     return errors;
   }
 
   /**
-   * Waits until it serves HTTP; its cluster may still be without a leader then.
+   * Waits until the node serves HTTP. The cluster may not have a leader yet.
    *
-   * @throws IllegalStateException when it ended instead, or it takes too long; says what it said
+   * @throws IllegalStateException if the node exits or the wait times out; the message has its
+   *     stderr or log path
    */
   public void awaitReady(Duration limit) {
     try {
@@ -144,13 +143,13 @@ public final class NodeProcess implements AutoCloseable {
     }
   }
 
-  /** Ends it with SIGKILL; returns when it is gone. Idempotent. */
+  /** Sends SIGKILL and waits for the exit. Idempotent. */
   public void kill() {
     process.destroyForcibly();
     awaitExit(KILL_MAX);
   }
 
-  /** Stops it where it stands (SIGSTOP): nothing in it runs until {@link #resume()}. */
+  /** Pauses the process with SIGSTOP until {@link #resume()} is called. */
   public synchronized void pause() {
     if (pause == null) {
       PauseGuard guard = PauseGuard.stop(pid());
@@ -159,7 +158,7 @@ public final class NodeProcess implements AutoCloseable {
     }
   }
 
-  /** Lets it go on after {@link #pause()}. */
+  /** Resumes the process after {@link #pause()}. */
   public synchronized void resume() {
     if (pause != null) {
       pause.goOn();
@@ -167,12 +166,13 @@ public final class NodeProcess implements AutoCloseable {
     }
   }
 
-  /** Whether it is stopped where it stands. */
   public synchronized boolean isPaused() {
     return pause != null && isAlive();
   }
 
-  /** Asks it to end in order (SIGTERM); one that is paused would not hear it and is killed. */
+  /**
+   * Requests a graceful shutdown with SIGTERM. A paused process cannot handle it, and is killed.
+   */
   public void terminate() {
     if (isPaused()) {
       kill();
@@ -182,10 +182,10 @@ public final class NodeProcess implements AutoCloseable {
   }
 
   /**
-   * Waits for its end.
+   * Waits for the process to exit.
    *
-   * @return its exit code
-   * @throws IllegalStateException when it is still there after the limit
+   * @return the exit code
+   * @throws IllegalStateException if the wait times out
    */
   public int awaitExit(Duration limit) {
     try {
@@ -200,7 +200,7 @@ public final class NodeProcess implements AutoCloseable {
     }
   }
 
-  /** Everything it has written to stderr. */
+  /** Returns everything written to stderr so far. */
   public String errorText() {
     try {
       return Files.readString(errors, StandardCharsets.UTF_8).strip();
@@ -209,7 +209,7 @@ public final class NodeProcess implements AutoCloseable {
     }
   }
 
-  /** Kills it if it is still there. Idempotent. */
+  /** Kills the process if it is still running. Idempotent. */
   @Override
   public void close() {
     if (process.isAlive()) {
@@ -217,11 +217,11 @@ public final class NodeProcess implements AutoCloseable {
     }
   }
 
-  /** Keeps the few lines that it says, one of them that it is ready. */
+  /** Collects the few lines of stdout, and detects the line that reports readiness. */
   private void readOutput() {
     try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        said.add(line);
+        outputLines.add(line);
         if (line.startsWith(plan.id() + " ready: ")) {
           ready.complete(line);
         }

@@ -6,34 +6,34 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Waiting for a fact about other processes, which can only be looked at again and again. */
+/** Polls for conditions in other processes. */
 public final class Patience {
 
-  private static final Duration BETWEEN_LOOKS = Duration.ofMillis(25);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
   private Patience() {}
 
   /**
-   * Looks until there is something.
+   * Polls until the supplier returns a value.
    *
    * @param what names the awaited event in the timeout message
-   * @throws IllegalStateException when the limit has passed
+   * @throws IllegalStateException if the wait times out
    */
-  public static <T> T until(String what, Duration limit, Supplier<Optional<T>> look) {
+  public static <T> T until(String what, Duration limit, Supplier<Optional<T>> poll) {
     long start = System.nanoTime();
     while (true) {
-      Optional<T> seen = look.get();
+      Optional<T> seen = poll.get();
       if (seen.isPresent()) {
         return seen.get();
       }
       if (System.nanoTime() - start > limit.toNanos()) {
         throw new IllegalStateException(what + ": timed out after " + limit.toMillis() + " ms");
       }
-      rest(BETWEEN_LOOKS);
+      rest(POLL_INTERVAL);
     }
   }
 
-  /** Lets a moment pass between two looks; returns at once when there is none to pass. */
+  /** Sleeps for the duration; returns immediately if it is zero or negative. */
   public static void rest(Duration pause) {
     if (!pause.isNegative() && !pause.isZero()) {
       var afterwards = CompletableFuture.delayedExecutor(pause.toNanos(), TimeUnit.NANOSECONDS);

@@ -6,9 +6,8 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Keeps a process stopped where it stands. A stopped process cannot notice that the one which
- * started it is gone, so this small shell waits beside it: when the pipe to it breaks, it kills
- * what it has stopped. Safe for many threads.
+ * Pauses a process through a watchdog shell. A paused process cannot detect its parent's exit, so
+ * the shell kills it when the pipe from the parent closes. Thread-safe.
  */
 public final class PauseGuard {
 
@@ -32,9 +31,9 @@ public final class PauseGuard {
   }
 
   /**
-   * Stops a process (SIGSTOP); returns when that is done.
+   * Pauses a process, and returns once SIGSTOP has been sent.
    *
-   * @throws IllegalStateException when it cannot be stopped
+   * @throws IllegalStateException if the process cannot be paused
    */
   public static PauseGuard stop(long pid) {
     try {
@@ -42,8 +41,8 @@ public final class PauseGuard {
           new ProcessBuilder("sh", "-c", SCRIPT, Long.toString(pid))
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
-      BufferedReader said = shell.inputReader(StandardCharsets.UTF_8);
-      if (!"stopped".equals(said.readLine())) {
+      BufferedReader output = shell.inputReader(StandardCharsets.UTF_8);
+      if (!"stopped".equals(output.readLine())) {
         throw new IllegalStateException("process " + pid + " cannot be stopped (SIGSTOP)");
       }
       return new PauseGuard(shell);
@@ -52,9 +51,9 @@ public final class PauseGuard {
     }
   }
 
-  /** Lets the process go on (SIGCONT); returns when that is done. */
+  /** Resumes the process, and returns once SIGCONT has been sent. */
   public void goOn() {
-    say("on");
+    send("on");
     try {
       if (shell.waitFor() != 0) {
         throw new IllegalStateException("cannot resume the paused process (SIGCONT)");
@@ -65,18 +64,18 @@ public final class PauseGuard {
     }
   }
 
-  /** Has nothing more to guard: the process is gone. Idempotent. */
+  /** Stops the watchdog after the paused process has exited. Idempotent. */
   void forget() {
     try {
-      say("off");
+      send("off");
     } catch (UncheckedIOException gone) {
-      // It has ended already.
+      // The watchdog has already exited.
     }
   }
 
-  private void say(String word) {
+  private void send(String command) {
     try {
-      shell.getOutputStream().write((word + "\n").getBytes(StandardCharsets.UTF_8));
+      shell.getOutputStream().write((command + "\n").getBytes(StandardCharsets.UTF_8));
       shell.getOutputStream().flush();
     } catch (IOException e) {
       throw new UncheckedIOException("the watchdog of a paused process has exited", e);

@@ -10,16 +10,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * How a part of this very program is started as a process of its own: on the same Java, from the
- * same classes. Those of the jar that have been archived beside it when it was built ({@link
- * Rehearsal}) are there in two thirds of the time.
+ * Builds the command that runs a main class in a new process, with this process's JDK and class
+ * path. If the build left a class data archive next to the jar ({@link Rehearsal}), classes load in
+ * two thirds of the time.
  */
 public final class Program {
 
-  /** Where the classes are, if not where this process has its own from. */
+  /** The system property that overrides the class path of child processes. */
   private static final String CLASS_PATH = "leasehold.class.path";
 
-  /** From here on Java warns of what Netty and RocksDB do, on the stderr that is the process'. */
+  /**
+   * The first Java version that warns on stderr about native and unsafe access by Netty and
+   * RocksDB.
+   */
   private static final int JAVA_WITH_WARNINGS = 24;
 
   private Program() {}
@@ -39,7 +42,7 @@ public final class Program {
                 command.addAll(
                     List.of(
                         "-XX:SharedArchiveFile=" + archive,
-                        // One that does not fit is no harm.
+                        // A mismatched archive is harmless, so suppress its warnings.
                         "-Xlog:cds=off",
                         "-Xlog:cds+dynamic=off")));
     command.addAll(jvmOptions);
@@ -57,7 +60,7 @@ public final class Program {
         .toList();
   }
 
-  /** That of the jar's classes and of this Java. */
+  /** Returns the class data archive for this jar and JVM version, if there is one. */
   private static Optional<Path> archive(List<Path> classes) {
     if (classes.size() != 1) {
       return Optional.empty();

@@ -11,37 +11,36 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node alone in this process, from its start over a lease or two to its end in order. Run when
- * the jar is built, by a Java that archives the classes that this needs (JEP 350, {@code
- * -XX:ArchiveClassesAtExit}).
+ * The training run for the class data archive (JEP 350, {@code -XX:ArchiveClassesAtExit}), which
+ * the build runs. Starts a single node in this process, uses a lease, and shuts down gracefully.
  */
 public final class Rehearsal {
 
   private static final Duration START_MAX = Duration.ofMinutes(1);
   private static final Duration TTL = Duration.ofSeconds(5);
-  private static final int NOT_PLAYED = 1;
+  private static final int EXIT_FAILURE = 1;
 
   private Rehearsal() {}
 
   /**
-   * Runs it, and ends this process. Where it cannot be played to its end there is an archive of
-   * less, or none, and nodes start as any program does: no reason to fail a build, or to hang it.
+   * Performs the training run and exits. A failure must neither fail nor hang the build, because
+   * nodes also start with a partial archive or none.
    *
-   * @param args the folder of the node; one that is there is from an earlier time, and is removed
+   * @param args the node's data directory, which is deleted first if an earlier run left it
    */
   public static void main(String[] args) {
     NodeLog.errorsOnly();
     try {
-      play(Path.of(args[0]));
+      train(Path.of(args[0]));
     } catch (Throwable e) { // The node would keep this process alive.
       System.err.println("the class data archive is incomplete because the training run failed:");
       e.printStackTrace();
-      Runtime.getRuntime().halt(NOT_PLAYED);
+      Runtime.getRuntime().halt(EXIT_FAILURE);
     }
     System.exit(0);
   }
 
-  private static void play(Path folder) throws IOException {
+  private static void train(Path folder) throws IOException {
     if (Files.exists(folder)) {
       WorkFolder.remove(folder);
     }

@@ -7,15 +7,15 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** A folder for a time, which is removed with all that is in it when it is closed. */
+/** A temporary directory that is deleted recursively on close. */
 public record WorkFolder(Path path) implements AutoCloseable {
 
-  /** Makes one among the temporary files, named after what it is for. */
+  /** Creates a directory, named after its purpose, in the system's temporary directory. */
   public static WorkFolder create(String purpose) {
     return createIn(Path.of(System.getProperty("java.io.tmpdir")), purpose);
   }
 
-  /** Makes one inside another folder. */
+  /** Creates a directory, named after its purpose, in {@code parent}. */
   public static WorkFolder createIn(Path parent, String purpose) {
     try {
       return new WorkFolder(Files.createTempDirectory(parent, "leasehold-" + purpose + "-"));
@@ -24,17 +24,17 @@ public record WorkFolder(Path path) implements AutoCloseable {
     }
   }
 
-  /** Removes it, but for what somebody still writes into it. */
+  /** Deletes the directory. Files may remain if a process is still writing to it. */
   @Override
   public void close() {
     try {
       remove(path);
     } catch (UncheckedIOException e) {
-      // What is left is where such things are, and harms nobody.
+      // Leftover temporary files are harmless.
     }
   }
 
-  /** Deletes a folder and all that is in it. */
+  /** Deletes a directory recursively. */
   public static void remove(Path folder) {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -1,4 +1,4 @@
-/** Clusters of real node processes on this machine: started, killed, paused and started again. */
+/** Starts, kills, pauses and restarts clusters of local node processes. */
 @NullMarked
 package io.leasehold.harness.process;
 

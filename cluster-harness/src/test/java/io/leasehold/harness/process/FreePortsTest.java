@@ -25,7 +25,7 @@ final class FreePortsTest {
   }
 
   @Test
-  void aPortStaysReservedWhileItsNodeIsDown() throws IOException {
+  void portStaysReservedWhileItsNodeIsDown() throws IOException {
     int port = FreePorts.find(1).get(0);
 
     new ServerSocket(port, 1, LOOPBACK).close();
@@ -34,7 +34,7 @@ final class FreePortsTest {
   }
 
   @Test
-  void aPortThatAnotherHasReservedOrListensOnIsNotGiven() throws IOException {
+  void portReservedOrBoundElsewhereCannotBeReserved() throws IOException {
     try (DatagramSocket reserved = new DatagramSocket(0, LOOPBACK);
         ServerSocket listening = new ServerSocket(0, 1, LOOPBACK)) {
       assertThat(FreePorts.reserve(reserved.getLocalPort())).isFalse();

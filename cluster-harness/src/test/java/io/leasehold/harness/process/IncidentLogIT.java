@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What somebody reads after an incident: the whole story, in a dozen lines on each node. */
+/** Checks that each node's log explains an incident in at most a dozen lines. */
 @Isolated
 final class IncidentLogIT {
 
   private static final Duration TTL = Duration.ofSeconds(2);
   private static final Duration WAIT = Duration.ofMinutes(1);
-  private static final Duration AWAY = Duration.ofSeconds(6);
+  private static final Duration DOWNTIME = Duration.ofSeconds(6);
   private static final int LINES_MAX = 12;
 
   @TempDir Path folder;
@@ -62,22 +62,22 @@ final class IncidentLogIT {
             lines.stream()
                 .collect(
                     groupingBy(line -> line.substring(24).replaceAll("[0-9]+", "N"), counting())))
-        .as("nothing is said again and again")
+        .as("repetitions of each message")
         .allSatisfy((line, times) -> assertThat(times).isLessThanOrEqualTo(3));
   }
 
-  private static void assertTells(List<String> lines, String... parts) {
+  private static void assertLogged(List<String> lines, String... parts) {
     for (String part : parts) {
       assertThat(lines).anySatisfy(line -> assertThat(line).contains(part));
     }
   }
 
-  private void awaitTold(String id, String... parts) {
-    await("the log of " + id).atMost(WAIT).untilAsserted(() -> assertTells(since(id), parts));
+  private void awaitLogged(String id, String... parts) {
+    await("the log of " + id).atMost(WAIT).untilAsserted(() -> assertLogged(since(id), parts));
   }
 
   @Test
-  void leaderAndHolderThatIsKilledAndComesBack() throws Exception {
+  void leaderCrashLogsTheElectionTheExpiryAndTheRecovery() throws Exception {
     String killed = cluster.leader();
     cluster.client(killed).acquire("job", "first", TTL, WAIT, false).join();
 
@@ -89,9 +89,9 @@ final class IncidentLogIT {
             .findFirst()
             .orElseThrow();
     cluster.client(other).acquire("job", "second", WAIT, WAIT, false).join();
-    await("it is away for a while")
-        .pollDelay(AWAY)
-        .atMost(AWAY.multipliedBy(2))
+    await("the killed node stays down")
+        .pollDelay(DOWNTIME)
+        .atMost(DOWNTIME.multipliedBy(2))
         .until(() -> !cluster.process(killed).isAlive());
     cluster.restart(killed);
     cluster.awaitServing(killed);
@@ -99,16 +99,16 @@ final class IncidentLogIT {
     for (String id : List.of(leader, other)) {
       List<String> lines = since(id);
       assertShort(lines);
-      assertTells(
+      assertLogged(
           lines,
           "node %s: %s leads".formatted(id, leader),
           killed + " did not renew in time: lease 'job' of 'first' expired");
     }
-    awaitTold(leader, killed + " does not respond", killed + " is responding again");
+    awaitLogged(leader, killed + " does not respond", killed + " is responding again");
   }
 
   @Test
-  void holderThatStandsStill() throws Exception {
+  void holderPauseLogsTheLossAndTheExpiry() throws Exception {
     String leader = cluster.leader();
     String paused =
         cluster.ids().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
@@ -117,11 +117,11 @@ final class IncidentLogIT {
     cluster.pause(paused);
     cluster.client(leader).acquire("job", "second", WAIT, WAIT, false).join();
     cluster.resume(paused);
-    awaitTold(paused, "Lost lease 'job' of 'first'", "was paused");
+    awaitLogged(paused, "Lost lease 'job' of 'first'", "was paused");
     cluster.awaitServing(paused);
 
     for (String id : cluster.ids()) {
-      awaitTold(id, paused + " did not renew in time: lease 'job' of 'first' expired");
+      awaitLogged(id, paused + " did not renew in time: lease 'job' of 'first' expired");
       assertShort(since(id));
     }
   }

@@ -34,14 +34,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What three running nodes export is what the document, the dashboard and the alerts name. */
+/** Compares the metrics of three running nodes with metrics.md, the dashboard and the alerts. */
 final class MetricsIT {
 
   private static final Path DOCS = Path.of("..", "docs");
   private static final Duration TTL = Duration.ofSeconds(10);
 
-  /** Longer than a member is silent before the others say so. */
-  private static final Duration SILENCE = Duration.ofSeconds(40);
+  /** Exceeds the time after which members report a peer as unresponsive. */
+  private static final Duration DETECTION_TIMEOUT = Duration.ofSeconds(40);
 
   @TempDir static Path folder;
   private static @Nullable LocalCluster started;
@@ -66,7 +66,9 @@ final class MetricsIT {
     return http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()).body();
   }
 
-  /** The families that are exported, with their types; a summary's greatest is part of it. */
+  /**
+   * Returns the type of each exported metric family. A summary includes its {@code _max} series.
+   */
   private static Map<String, String> families(String metrics) {
     Map<String, String> types = new TreeMap<>();
     found("(?m)^# TYPE (\\S+) (\\S+)$", metrics)
@@ -110,7 +112,7 @@ final class MetricsIT {
   }
 
   @Test
-  void documentHasWhatNodesExport() throws IOException, InterruptedException {
+  void exportedMetricsMatchTheDocumentedOnes() throws IOException, InterruptedException {
     for (String node : cluster.ids()) {
       Map<String, String> exported = families(metrics(node));
       exported.keySet().removeIf(name -> !name.startsWith("leasehold_"));
@@ -120,7 +122,7 @@ final class MetricsIT {
   }
 
   @Test
-  void dashboardAndAlertsAskForWhatNodesExport() throws IOException, InterruptedException {
+  void dashboardAndAlertsQueryOnlyExportedMetrics() throws IOException, InterruptedException {
     NodeClient.await(cluster.client("n1").acquire("printer", "a", TTL, Duration.ZERO, false));
     String exported = "";
     for (String node : cluster.ids()) {
@@ -129,21 +131,21 @@ final class MetricsIT {
     Set<String> series = new TreeSet<>();
     found("(?m)^([a-z]\\w*)[{ ]", exported).forEach(line -> series.add(line.group(1)));
 
-    Set<String> asked =
-        new TreeSet<>(named(Files.readString(DOCS.resolve("prometheus-alerts.yml"))));
+    Set<String> queried =
+        new TreeSet<>(metricNames(Files.readString(DOCS.resolve("prometheus-alerts.yml"))));
     for (String expression : expressions()) {
-      asked.addAll(named(expression));
+      queried.addAll(metricNames(expression));
     }
 
     series.addAll(documented(true).keySet()); // MetersDocumentTest compares these with a worker
-    asked.remove("leasehold_remote_connected"); // only clients export it; see RemoteLeasesIT
+    queried.remove("leasehold_remote_connected"); // only clients export it; see RemoteLeasesIT
 
-    assertThat(asked).hasSizeGreaterThan(30);
-    assertThat(series).containsAll(asked);
+    assertThat(queried).hasSizeGreaterThan(30);
+    assertThat(series).containsAll(queried);
   }
 
-  /** Metrics in an expression, or in a text that has some. */
-  private static Set<String> named(String text) {
+  /** Returns the metric names in a PromQL expression or other text. */
+  private static Set<String> metricNames(String text) {
     Set<String> names = new TreeSet<>();
     found("\\b((?:leasehold|ratis|jvm|process|system)_\\w+)", text)
         .forEach(name -> names.add(name.group(1)));
@@ -160,7 +162,7 @@ final class MetricsIT {
   }
 
   @Test
-  void everyAlertSaysWhatItMeansAndWhatToDo() throws IOException {
+  void everyAlertHasASeveritySummaryAndRemedy() throws IOException {
     String alerts = Files.readString(DOCS.resolve("prometheus-alerts.yml"));
     int rules = found("(?m)^      - alert: Leasehold\\w+$", alerts).size();
 
@@ -173,25 +175,25 @@ final class MetricsIT {
   }
 
   @Test
-  void membersThatServeSayWhoIsSilent() {
+  void pausedMemberIsReportedAsUnresponsiveByItsPeers() {
     String leader = cluster.leader();
-    String silent = leader.equals("n3") ? "n2" : "n3";
-    List<String> others = cluster.ids().stream().filter(id -> !id.equals(silent)).toList();
+    String paused = leader.equals("n3") ? "n2" : "n3";
+    List<String> others = cluster.ids().stream().filter(id -> !id.equals(paused)).toList();
     others.forEach(node -> awaitState(node, "READY"));
 
-    cluster.process(silent).pause();
+    cluster.process(paused).pause();
     try {
       for (String node : others) {
         HealthView health = awaitState(node, "DEGRADED");
         assertThat(health.healthy()).isTrue();
-        assertThat(health.warning()).startsWith("member " + silent + " has not responded for ");
+        assertThat(health.warning()).startsWith("member " + paused + " has not responded for ");
         assertThat(NodeClient.await(cluster.client(node).status()).members())
             .filteredOn(member -> member.warning() != null)
             .extracting(StatusView.MemberView::id)
-            .containsExactly(silent);
+            .containsExactly(paused);
       }
     } finally {
-      cluster.process(silent).resume();
+      cluster.process(paused).resume();
     }
 
     others.forEach(node -> awaitState(node, "READY"));
@@ -199,8 +201,8 @@ final class MetricsIT {
 
   private HealthView awaitState(String node, String state) {
     return await(node + " is " + state)
-        .atMost(SILENCE)
-        .ignoreExceptionsInstanceOf(NodeCallException.class) // where another one leads meanwhile
+        .atMost(DETECTION_TIMEOUT)
+        .ignoreExceptionsInstanceOf(NodeCallException.class) // possible during a leader change
         .until(
             () -> NodeClient.await(cluster.client(node).health()),
             health -> health.state().equals(state));

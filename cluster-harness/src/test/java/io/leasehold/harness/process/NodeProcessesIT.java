@@ -64,7 +64,7 @@ final class NodeProcessesIT {
   }
 
   @Test
-  void leaseGoesFromHolderToWaiterToOperator() {
+  void releaseAndRevocationHandTheLeaseToWaitersInOrder() {
     long first = token(acquire("n1", "life", "a", LONG, NO_WAIT));
     assertThat(NodeClient.await(acquire("n2", "life", "b", LONG, NO_WAIT)))
         .isEqualTo(new AcquireAnswer(false, null, new HolderView("a", "n1")));
@@ -72,7 +72,7 @@ final class NodeProcessesIT {
     awaitWaiters("life", 1);
     CompletableFuture<AcquireAnswer> c = acquire("n3", "life", "c", LONG, WAIT);
     awaitWaiters("life", 2);
-    assertThat(release("n2", "life", "z")).as("a stranger's release").isFalse();
+    assertThat(release("n2", "life", "z")).as("a release by a non-holder").isFalse();
 
     assertThat(release("n1", "life", "a")).isTrue();
 
@@ -131,7 +131,7 @@ final class NodeProcessesIT {
   }
 
   @Test
-  void eachNodeKilledAndRestartedLeavesTheOthersTheirLeases() {
+  void killingAndRestartingANodeKeepsTheOtherNodesLeases() {
     for (String victim : cluster.ids()) {
       Map<String, Long> held = new LinkedHashMap<>();
       for (String id : cluster.ids()) {
@@ -184,7 +184,7 @@ final class NodeProcessesIT {
   }
 
   @Test
-  void killedHolderIsSucceededByTheWaiterAndKnowsNothingOfItAfterwards() {
+  void killedHolderLosesItsLeaseToTheWaiterAndHoldsNothingAfterRestart() {
     String holder = follower();
     String waiter = followerOtherThan(holder);
     long first = token(acquire(holder, "heir", "a", SHORT, NO_WAIT));
@@ -200,7 +200,7 @@ final class NodeProcessesIT {
   }
 
   @Test
-  void pausedHolderWakesToALostLeaseAndIsToldOnce() {
+  void pausedHolderLosesItsLeaseAndIsNotifiedOnce() {
     String holder = follower();
     String waiter = followerOtherThan(holder);
     List<EventView> losses = new CopyOnWriteArrayList<>();
@@ -216,10 +216,10 @@ final class NodeProcessesIT {
 
     cluster.pause(holder);
     long unusedToken = token(waiting);
-    var asked = cluster.client(holder).find("paused", "a");
+    var pending = cluster.client(holder).find("paused", "a");
     cluster.resume(holder);
 
-    assertThat(NodeClient.await(asked).alive()).isFalse();
+    assertThat(NodeClient.await(pending).alive()).isFalse();
     await("the loss").until(() -> !losses.isEmpty());
     assertThat(release(waiter, "paused", "b")).isTrue();
     assertThat(losses).hasSize(1);
@@ -228,23 +228,23 @@ final class NodeProcessesIT {
   }
 
   @Test
-  void nodeWithoutAMajoritySaysSoAndLosesItsLeases() {
+  void nodeWithoutAQuorumLosesItsLeasesAndResponds503() {
     String alone = follower();
     long unusedToken = token(acquire(alone, "alone", "a", SHORT, NO_WAIT));
     cluster.ids().stream().filter(id -> !id.equals(alone)).forEach(cluster::kill);
 
     await("the loss").until(() -> !isAlive(alone, "alone", "a"));
-    NodeCallException unhealthy = refused(cluster.client(alone).health());
-    NodeCallException unanswered = refused(acquire(alone, "other", "a", SHORT, NO_WAIT));
+    NodeCallException unhealthy = failureOf(cluster.client(alone).health());
+    NodeCallException failedAcquire = failureOf(acquire(alone, "other", "a", SHORT, NO_WAIT));
 
     assertThat(unhealthy.status()).isEqualTo(503);
     assertThat(unhealthy).hasMessageNotContaining("\n");
-    assertThat(unanswered.status()).isEqualTo(503);
-    assertThat(unanswered.error()).isIn("unavailable", "indeterminate");
+    assertThat(failedAcquire.status()).isEqualTo(503);
+    assertThat(failedAcquire.error()).isIn("unavailable", "indeterminate");
   }
 
   @Test
-  void garbageGets400() throws IOException, InterruptedException {
+  void malformedBodyIsRejectedWith400() throws IOException, InterruptedException {
     URI acquire = URI.create(cluster.process("n1").http().uri() + "/leases/x/acquire");
     for (String body : List.of("", "garbage", "[]", "{}", "{\"owner\":1,\"ttl\":\"3s\"}")) {
       var request = HttpRequest.newBuilder(acquire).POST(BodyPublishers.ofString(body)).build();
@@ -301,7 +301,7 @@ final class NodeProcessesIT {
   }
 
   private void awaitWaiters(String lease, int count) {
-    await(count + " in line").until(() -> row("n1", lease).waiters() == count);
+    await(count + " waiters").until(() -> row("n1", lease).waiters() == count);
   }
 
   private String follower() {
@@ -316,14 +316,14 @@ final class NodeProcessesIT {
         .orElseThrow();
   }
 
-  private static long token(CompletableFuture<AcquireAnswer> answer) {
-    AcquireAnswer granted = NodeClient.await(answer);
+  private static long token(CompletableFuture<AcquireAnswer> response) {
+    AcquireAnswer granted = NodeClient.await(response);
     assertThat(granted.acquired()).isTrue();
     return requireNonNull(granted.fencingToken());
   }
 
-  private static NodeCallException refused(CompletableFuture<?> answer) {
+  private static NodeCallException failureOf(CompletableFuture<?> response) {
     return requireNonNull(
-        catchThrowableOfType(NodeCallException.class, () -> NodeClient.await(answer)));
+        catchThrowableOfType(NodeCallException.class, () -> NodeClient.await(response)));
   }
 }

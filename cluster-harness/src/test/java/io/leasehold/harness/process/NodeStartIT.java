@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a user can do wrong when starting a node ends in one sentence and a non-zero exit code. */
+/** Tests node startup. Each user error must produce a one-line message and a non-zero exit code. */
 final class NodeStartIT {
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -46,11 +46,11 @@ final class NodeStartIT {
   }
 
   @Test
-  void nodeWithoutTheOthersStartsAndIsNotHealthyAndEndsInOrder() {
+  void nodeWithoutPeersStartsUnhealthyAndShutsDownGracefully() {
     NodeProcess alone = start(plans.get(0));
     alone.awaitReady(LIMIT);
 
-    await("it has asked the others")
+    await("the node reports unreachable peers")
         .atMost(LIMIT)
         .untilAsserted(
             () ->
@@ -66,18 +66,18 @@ final class NodeStartIT {
   }
 
   @Test
-  void nodeThatWaitedSaysWhenItServes() {
+  void nodeWaitingForPeersReportsWhenItStartsServing() {
     NodeProcess first = start(plans.get(0));
     first.awaitReady(LIMIT);
-    await("why it waits").atMost(LIMIT).until(() -> first.said().size() == 2);
+    await("the 'waits' line").atMost(LIMIT).until(() -> first.outputLines().size() == 2);
     start(plans.get(1));
     start(plans.get(2));
 
-    await("that it serves").atMost(LIMIT).until(() -> first.said().size() == 3);
-    assertThat(first.said().get(0)).startsWith("n1 ready: http://127.0.0.1:");
-    assertThat(first.said().get(1)).startsWith("n1 waits: ").contains("n2");
-    assertThat(first.said().get(2)).matches("n1 serves: n[123] is the leader");
-    await("its health")
+    await("the 'serves' line").atMost(LIMIT).until(() -> first.outputLines().size() == 3);
+    assertThat(first.outputLines().get(0)).startsWith("n1 ready: http://127.0.0.1:");
+    assertThat(first.outputLines().get(1)).startsWith("n1 waits: ").contains("n2");
+    assertThat(first.outputLines().get(2)).matches("n1 serves: n[123] is the leader");
+    await("the node is healthy")
         .atMost(LIMIT)
         .ignoreExceptionsInstanceOf(NodeCallException.class)
         .until(() -> NodeClient.await(first.client().health()).healthy());
@@ -85,9 +85,9 @@ final class NodeStartIT {
   }
 
   @Test
-  void nodeThatIsAskedToEndWhileItStartsEndsInOrder() {
+  void sigtermDuringStartupShutsDownGracefully() {
     NodeProcess node = start(plans.get(0));
-    await("its start")
+    await("the first log output")
         .atMost(LIMIT)
         .until(() -> Files.exists(node.log()) && Files.size(node.log()) > 0);
 
@@ -98,31 +98,31 @@ final class NodeStartIT {
   }
 
   @Test
-  void takenMemberPort() throws IOException {
+  void raftPortInUseFailsStartup() throws IOException {
     try (ServerSocket taken = listenOn(plans.get(0).members().get(0).port())) {
       assertFailure(plans.get(0), 1, "port " + taken.getLocalPort());
     }
   }
 
   @Test
-  void takenHttpPort() throws IOException {
+  void httpPortInUseFailsStartupBeforeCreatingTheStore() throws IOException {
     try (ServerSocket taken = listenOn(plans.get(0).http().port())) {
       assertFailure(plans.get(0), 1, ":" + taken.getLocalPort());
     }
-    assertThat(plans.get(0).folder().resolve("store")).as("it has joined nobody").doesNotExist();
+    assertThat(plans.get(0).folder().resolve("store")).as("the store").doesNotExist();
   }
 
   @Test
-  void folderThatCannotBeMade() throws IOException {
+  void uncreatableDataDirectoryFailsStartup() throws IOException {
     Path file = Files.createFile(folder.resolve("file"));
 
     assertFailure(plans.get(0).withFolder(file.resolve("n1")), 1, file + "/n1");
   }
 
   @Test
-  void memberListWithoutThisNode() {
+  void memberListWithoutThisNodeIsAUsageError() {
     NodePlan plan = plans.get(0);
-    NodePlan stranger =
+    NodePlan nonMember =
         new NodePlan(
             plan.cluster(),
             "n9",
@@ -132,13 +132,13 @@ final class NodeStartIT {
             plan.electionTimeout(),
             plan.jvmOptions());
 
-    assertFailure(stranger, 2, "invalid --id: nodeId must be one of the members");
+    assertFailure(nonMember, 2, "invalid --id: nodeId must be one of the members");
   }
 
   @Test
-  void valueBeyondItsLimits() {
+  void electionTimeoutOutOfRangeIsAUsageError() {
     NodePlan plan = plans.get(0);
-    NodePlan impatient =
+    NodePlan invalid =
         new NodePlan(
             plan.cluster(),
             plan.id(),
@@ -148,11 +148,11 @@ final class NodeStartIT {
             Duration.ofMillis(1),
             plan.jvmOptions());
 
-    assertFailure(impatient, 2, "electionTimeoutMin must be from");
+    assertFailure(invalid, 2, "electionTimeoutMin must be from");
   }
 
   @Test
-  void memberOfAnUnknownHost() {
+  void unresolvableOwnHostFailsStartup() {
     NodePlan plan = plans.get(0);
     List<Member> members = new ArrayList<>(plan.members());
     members.set(0, new Member("n1", "no-such-host.invalid", 7101));
@@ -170,7 +170,7 @@ final class NodeStartIT {
   }
 
   @Test
-  void membersOnANetworkWithoutTls() {
+  void nonLoopbackMemberWithoutTlsFailsStartup() {
     NodePlan plan = plans.get(0);
     List<Member> members = new ArrayList<>(plan.members());
     members.set(1, new Member("n2", "10.0.0.2", 7101));
@@ -188,7 +188,7 @@ final class NodeStartIT {
   }
 
   @Test
-  void httpOnANetworkWithoutAToken() {
+  void nonLoopbackHttpWithoutATokenFailsStartup() {
     NodePlan plan = plans.get(0);
     NodePlan exposed =
         new NodePlan(
@@ -204,7 +204,7 @@ final class NodeStartIT {
   }
 
   @Test
-  void twoNodesWithOneIdOrOneFolder() {
+  void idOrDataDirectoryOfARunningNodeFailsStartup() {
     NodeProcess first = start(plans.get(0));
     first.awaitReady(LIMIT);
 
@@ -225,7 +225,7 @@ final class NodeStartIT {
   }
 
   @Test
-  void folderOfAnotherNodeOrCluster() {
+  void dataDirectoryOfAnotherNodeOrClusterFailsStartup() {
     NodeProcess first = start(plans.get(0));
     first.awaitReady(LIMIT);
     first.kill();
@@ -245,7 +245,7 @@ final class NodeStartIT {
   }
 
   @Test
-  void stateThatCannotBeRead() throws IOException {
+  void corruptLeaseTableFailsStartup() throws IOException {
     NodePlan alone = LocalCluster.plan(folder, 1, NodePlan.SMALL_JVM).get(0);
     NodeProcess first = start(alone);
     first.awaitReady(LIMIT);
@@ -264,13 +264,15 @@ final class NodeStartIT {
     assertFailure(alone, 1, store.toString());
   }
 
-  /** In the identity, in Ratis' own check, and with nothing left at all. */
+  /**
+   * Covers a completely full disk, and failures in the identity file and in Ratis' own space check.
+   */
   @ParameterizedTest(name = "{0} kB of 16 MB are free")
   @ValueSource(ints = {0, 4, 64, 4_000})
-  void diskThatIsFull(int freeKilobytes) throws Exception {
+  void fullDiskFailsStartupUntilSpaceIsFreed(int freeKilobytes) throws Exception {
     Path disk = Files.createDirectory(folder.resolve("disk"));
     assumeThat(run("mount", "-t", "tmpfs", "-o", "size=16m", "tmpfs", disk.toString()))
-        .as("mounting a small file system: that takes root")
+        .as("mounting a small file system requires root")
         .isZero();
     try {
       Path ballast = disk.resolve("ballast");
