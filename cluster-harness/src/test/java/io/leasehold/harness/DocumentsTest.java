@@ -58,7 +58,7 @@ final class DocumentsTest {
   }
 
   @Test
-  void casesThatSourcesReferToAreInTheDocument() {
+  void casesCitedBySourcesExist() {
     Set<String> referred = places("CASES");
 
     assertThat(referred).hasSizeGreaterThan(60);
@@ -66,7 +66,7 @@ final class DocumentsTest {
   }
 
   @Test
-  void placesOfTheProofThatSourcesReferToAreInTheDocument() {
+  void proofSectionsCitedBySourcesExist() {
     Set<String> referred = places("CORRECTNESS");
 
     assertThat(referred).contains("P8", "lemma 1");
@@ -74,7 +74,7 @@ final class DocumentsTest {
   }
 
   @Test
-  void placesThatCasesAndGuideReferToAreInTheOtherDocuments() throws IOException {
+  void rulesCitedByCasesAndGuideExist() throws IOException {
     Path contract = TOP.resolve("docs/contract.md");
     Set<String> known = found("(?m)^\\*\\*(R\\d+) ", Files.readString(contract));
     known.addAll(placesOfCorrectness());
@@ -83,7 +83,7 @@ final class DocumentsTest {
   }
 
   @Test
-  void rulesOfHistoriesAreThoseOfTheJudge() {
+  void documentedHistoryRulesMatchTheChecker() {
     Map<String, String> inDocument =
         Pattern.compile("(?m)^\\| ([A-Z]+\\d*) \\| ([^|]+) \\|")
             .matcher(correctness)
@@ -95,11 +95,11 @@ final class DocumentsTest {
   }
 
   @Test
-  void classesAndTestsThatTheDocumentsNameAreThere() {
+  void classesAndTestsCitedByDocumentsExist() {
     Set<String> named = found("`([A-Z][a-z]\\w+(?:#\\w+)?)`", cases + correctness + guide);
 
     assertThat(named).hasSizeGreaterThan(100);
-    assertThat(named).filteredOn(name -> !isThere(name)).isEmpty();
+    assertThat(named).filteredOn(name -> !exists(name)).isEmpty();
   }
 
   @Test
@@ -131,7 +131,7 @@ final class DocumentsTest {
         .containsExactly("a.md: gone.png", "a.md: b.md#top", "a.md: #comment", "a.md: gone.md");
   }
 
-  private static boolean isThere(String named) {
+  private static boolean exists(String named) {
     String[] typeAndMember = named.split("#");
     String file = File.separator + typeAndMember[0] + ".java";
     Pattern member =
@@ -149,14 +149,17 @@ final class DocumentsTest {
     return places;
   }
 
-  /** Rows begin with their number, or with the numbers of several cases. */
+  /** Returns the case numbers in the first column of the tables. A row may have several. */
   private static Set<String> inRowsOf(String document) {
     return found("(?m)^\\| ([\\d, ]+) \\|", document).stream()
         .flatMap(row -> Arrays.stream(row.split(", ")))
         .collect(toSet());
   }
 
-  /** Returns the places that sources cite, by file name in any case or by bare upper-case name. */
+  /**
+   * Returns the sections of a document that sources cite, by file name in any case or by bare
+   * upper-case name.
+   */
   private static Set<String> places(String document) {
     Pattern reference =
         Pattern.compile("\\b(?:(?i:" + document + "\\.md)|" + document + ")" + PLACES);

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** The command line as people and programs run it: each command from the jar. */
+/** Runs each command from the packaged jar in its own process. */
 final class CommandLineIT {
 
   @Test
@@ -40,7 +40,7 @@ final class CommandLineIT {
   }
 
   @Test
-  void everyCommandOfTheJarTellsAnErrorInOneLine() {
+  void everyCommandReportsAnUnknownOptionInOneLine() {
     List<String> commands = commands("", LeaseholdCommand.commandLine()).toList();
 
     commands.parallelStream()
@@ -57,7 +57,7 @@ final class CommandLineIT {
   }
 
   @Test
-  void jsonOfTheJarIsOneObjectALineWithoutColours() {
+  void jsonOutputIsOneObjectPerLineWithoutColours() {
     try (HttpNodes nodes = new HttpNodes()) {
       String http = "--http=" + nodes.address("n1");
       NodeClient.await(
@@ -91,7 +91,7 @@ final class CommandLineIT {
   }
 
   @Test
-  void watchOfTheJarPrintsJsonAsItComes() throws IOException {
+  void watchPrintsJsonEventsWithoutBuffering() throws IOException {
     try (HttpNodes nodes = new HttpNodes()) {
       NodeClient.await(
           nodes.client("n1").acquire("printer", "a", Duration.ofSeconds(3), Duration.ZERO));
@@ -109,7 +109,7 @@ final class CommandLineIT {
     }
   }
 
-  /** A command and all below it, each by its words with a blank behind each. */
+  /** Returns the full names of a command and all its subcommands, with a space after each word. */
   private static Stream<String> commands(String words, CommandLine command) {
     return Stream.concat(
         Stream.of(words),

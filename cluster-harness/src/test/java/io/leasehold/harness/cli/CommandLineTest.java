@@ -23,7 +23,7 @@ final class CommandLineTest {
 
   private static final String MEMBERS = "--members=n1=127.0.0.1:7101,n2=127.0.0.1:7102";
 
-  static Stream<Arguments> wrongUsages() {
+  static Stream<Arguments> usageErrors() {
     return Stream.of(
         row("an unknown command", "lease"),
         row("an unknown option", "demo", "--jsn"),
@@ -31,16 +31,23 @@ final class CommandLineTest {
         row("a missing option", "leases"),
         row("a missing name", "revoke", "--http=1"),
         row("a missing address", "transfer", "--to=n1"),
-        row("members of nobody", "members"),
-        row("a member that is none", "members", "add", "n4", "--http=1"),
-        row("nobody to add", "members", "add", "--http=1"),
-        row("nobody to remove", "members", "remove", "--http=1"),
-        row("a snapshot of something", "snapshot", "--http=1", "x"),
-        row("a snapshot of nobody", "snapshot"),
-        row("a backup into nothing", "snapshot", "save", "--http=1"),
-        row("a restore without a name", "snapshot", "restore", "f", "--id=n1", MEMBERS, "--dir=d"),
+        row("members without an address", "members"),
+        row("a malformed member", "members", "add", "n4", "--http=1"),
+        row("add without a member", "members", "add", "--http=1"),
+        row("remove without a member", "members", "remove", "--http=1"),
+        row("a snapshot with an extra argument", "snapshot", "--http=1", "x"),
+        row("a snapshot without an address", "snapshot"),
+        row("a backup without a file", "snapshot", "save", "--http=1"),
         row(
-            "a restore of a stranger",
+            "a restore without a cluster",
+            "snapshot",
+            "restore",
+            "f",
+            "--id=n1",
+            MEMBERS,
+            "--dir=d"),
+        row(
+            "a restore of a non-member",
             "snapshot",
             "restore",
             "f",
@@ -48,19 +55,19 @@ final class CommandLineTest {
             MEMBERS,
             "--dir=d",
             "--cluster=c"),
-        row("a status of nobody", "status"),
+        row("status without an address", "status"),
         row("no nodes", "up", "--nodes=0"),
         row("too many nodes", "up", "--nodes=10"),
-        row("nodes that are no number", "up", "--nodes=three"),
-        row("a page for everybody", "up", "--http=0.0.0.0:8080"),
-        row("reports that are not there", "up", "--reports=/nowhere/at/all"),
-        row("a folder that is a file", "up", "--http=0", "--dir=pom.xml"),
-        row("a drill that is none", "drill", "fire"),
+        row("a non-numeric node count", "up", "--nodes=three"),
+        row("a non-loopback page address", "up", "--http=0.0.0.0:8080"),
+        row("a missing report directory", "up", "--reports=/nowhere/at/all"),
+        row("a file as data directory", "up", "--http=0", "--dir=pom.xml"),
+        row("an unknown drill", "drill", "fire"),
         row("a seed for a fixed drill", "drill", "backup", "--seed=1"),
         row("no steps", "drill", "random", "--steps=0"),
         row("a forbidden replay", "drill", "random", "--replay=start 1; wipe n1"),
         row("a replay with a seed", "drill", "random", "--replay=start 1", "--seed=1"),
-        row("a comparison with nothing", "compare", "--http=1"),
+        row("compare with one address", "compare", "--http=1"),
         row("a bad address", "leases", "--http=nowhere"),
         row("a bad port", "leases", "--http=127.0.0.1:99999"),
         row("a bad token", "revoke", "x", "--http=1", "--token=seven"),
@@ -73,14 +80,14 @@ final class CommandLineTest {
             "--members=n1=a:1,n2=a:1",
             "--dir=d",
             "--http=1"),
-        row("a stranger", "node", "--id=n9", MEMBERS, "--dir=d", "--http=1"),
-        row("no folder", "node", "--id=n1", MEMBERS, "--http=1"),
+        row("a non-member id", "node", "--id=n9", MEMBERS, "--dir=d", "--http=1"),
+        row("no data directory", "node", "--id=n1", MEMBERS, "--http=1"),
         row("a bad level", "node", "--id=n1", MEMBERS, "--dir=d", "--http=1", "--log-level=ALL"));
   }
 
   @ParameterizedTest
-  @MethodSource("wrongUsages")
-  void wrongUsageIsOneLineAndCode2(List<String> args) {
+  @MethodSource("usageErrors")
+  void usageErrorPrintsOneLineAndExits2(List<String> args) {
     Run run = Run.of(args.toArray(String[]::new));
 
     assertThat(run.code()).isEqualTo(2);
@@ -90,7 +97,7 @@ final class CommandLineTest {
   }
 
   @Test
-  void whatWasNotUnderstoodIsNamed() {
+  void usageErrorNamesTheInvalidArgument() {
     assertThat(Run.of("leases", "--htp", "x").err())
         .isEqualTo("leasehold leases: unknown option --htp (see leasehold leases --help)\n");
     assertThat(Run.of("lease").err())
@@ -101,7 +108,7 @@ final class CommandLineTest {
   }
 
   @Test
-  void nothingIsWrongUsageToo() {
+  void missingCommandPrintsUsageAndExits2() {
     Run run = Run.of();
 
     assertThat(run.code()).isEqualTo(2);
@@ -137,7 +144,7 @@ final class CommandLineTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"status", "leases", "watch", "revoke", "members", "transfer", "snapshot"})
-  void nobodyThereIsOneSentence(String command) throws IOException {
+  void refusedConnectionIsReportedInOneSentence(String command) throws IOException {
     int port;
     try (ServerSocket closedAgain = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       port = closedAgain.getLocalPort();
@@ -155,7 +162,7 @@ final class CommandLineTest {
   }
 
   @Test
-  void portOfSomethingElseIsAskedFor() throws IOException {
+  void nonHttpServerIsReportedAsAPossiblyWrongAddress() throws IOException {
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       CompletableFuture<Void> speaksAnotherProtocol =
           CompletableFuture.runAsync(

@@ -87,7 +87,7 @@ final class ConnectIT {
   }
 
   @Test
-  void optionsAloneReachTheChosenMember() {
+  void snapshotIsTakenOnTheMemberSelectedByOptions() {
     Run run =
         Run.of(
             "snapshot",
@@ -186,7 +186,7 @@ final class ConnectIT {
   }
 
   @Test
-  void clientWithoutTheRightIsRejectedAndChangesNothing() {
+  void nonAdminClientIsRejectedAndChangesNothing() {
     Lease lease = hold("kept");
     Path file = root.resolve("forbidden.zip");
     List<Member> before = cluster.node("n1").status().members();
@@ -217,7 +217,7 @@ final class ConnectIT {
   }
 
   @Test
-  void runTellsATakenLeaseFromARejection() {
+  void conflictExitCodeAppliesToAHeldLeaseButNotToARejectedClient() {
     hold("nightly");
     Map<String, String> rejected = new HashMap<>(cluster.environment("app"));
     rejected.putAll(Map.of("LEASEHOLD_CLUSTER", "other", "LEASEHOLD_REQUEST_TIMEOUT", "500ms"));

@@ -25,7 +25,7 @@ final class EmbeddedDirectoryIT {
 
   @TempDir static Path root;
 
-  /** Its directory belongs to a stopped embedded member that holds the lease nightly. */
+  /** A node whose data directory belongs to a stopped embedded member with the lease "nightly". */
   private static NodePlan plan;
 
   @BeforeAll
@@ -71,7 +71,7 @@ final class EmbeddedDirectoryIT {
   }
 
   @Test
-  void noStoreIsCreatedBesideTheNodesOfUp() throws Exception {
+  void clusterDirectoryOfUpIsRejectedAsADataDirectory() throws Exception {
     Path cluster = root.resolve("cluster");
     Files.createFile(cluster.resolve("up.lock"));
 

@@ -10,13 +10,13 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What keeps {@code up} from starting; nothing is started then. */
+/** Tests the errors that {@code up} reports before it starts any node. */
 final class UpCommandTest {
 
   @TempDir Path folder;
 
   @Test
-  void portInUseIsToldInOneLine() throws IOException {
+  void portInUseIsReportedInOneLine() throws IOException {
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       Run run = Run.of("up", "--http=" + other.getLocalPort());
 
@@ -28,7 +28,7 @@ final class UpCommandTest {
   }
 
   @Test
-  void folderOfAnotherNumberOfNodesIsRefused() throws IOException {
+  void directoryWithAnotherNodeCountIsRejected() throws IOException {
     Files.writeString(
         folder.resolve("cluster.json"),
         "{\"nodes\":2,\"all\":[13001,13002,13003,13004,13005,13006]}");
@@ -40,7 +40,7 @@ final class UpCommandTest {
   }
 
   @Test
-  void damagedFolderIsRefused() throws IOException {
+  void corruptClusterFileIsRejected() throws IOException {
     Files.writeString(folder.resolve("cluster.json"), "{\"nodes\":2,\"all\":[1]}");
 
     Run run = Run.of("up", "--http=0", "--dir=" + folder);

@@ -159,7 +159,7 @@ final class RunIT {
   }
 
   @Test
-  void processOneReapsOrphans() throws Exception {
+  void runAsPid1ReapsOrphans() throws Exception {
     List<String> container = List.of("unshare", "-Urp", "--kill-child", "--mount-proc");
     Process probe = new ProcessBuilder(Tools.concat(container, List.of("true"))).start();
     assumeTrue(probe.waitFor() == 0, "user namespaces are not available");

@@ -146,7 +146,7 @@ final class RunStopIT {
 
   @Test
   @Order(Integer.MAX_VALUE)
-  void waitOutlastsAnUnreachableClusterButTheCommandDoesNot() throws Exception {
+  void unreachableClusterIsRetriedWhileWaitingButStopsARunningCommand() throws Exception {
     await().until(() -> early.runs().err().contains("retrying"));
     List<ProcessHandle> tree;
     try (RunMember late = new RunMember(directory, early.port())) {
