@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What is held is saved, the cluster is lost, and a new one begins with what was saved. */
+/** Saves a backup, kills the cluster, and restores the backup into a new cluster. */
 final class BackupScene {
 
-  /** More than three nodes need to start on a busy machine. */
+  /** Outlasts the startup of three nodes on a busy machine. */
   private static final Duration TTL = Duration.ofMinutes(10);
 
-  /** So little that its end can be waited for. */
+  /** Short enough for the drill to wait for its expiry. */
   private static final Duration SHORT_TTL = Duration.ofSeconds(20);
 
   private static final int LEASES = 5;
@@ -52,28 +52,28 @@ final class BackupScene {
     stage.say("One more lease is acquired, with token " + last + ", and all nodes are killed.");
 
     try (LocalCluster restored = LocalCluster.of(plans(file))) {
-      stage.alsoLogs(restored);
+      stage.addLogs(restored);
       restored.startAll();
       String leader = restored.leader();
       stage.say("Three new nodes are restored from the backup; " + leader + " is the leader.");
-      long look = System.nanoTime(); // before the node looks: what is left is counted from then
+      long readAt = System.nanoTime(); // taken before the node computes the remaining TTL
       List<LeaseRow> held = NodeClient.await(restored.client(leader).list());
-      stage.promise(
+      stage.check(
           names(held).equals(saved),
           "The new cluster has all %s saved leases".formatted(saved.size()),
           "");
       AcquireAnswer fresh =
           NodeClient.await(restored.client(leader).acquire("later", "x", TTL, Duration.ZERO));
-      stage.promise(
+      stage.check(
           token(fresh) > last,
           "Its first token, %s, is greater than the old cluster's last".formatted(token(fresh)),
           "");
       AcquireAnswer taken =
           NodeClient.await(
               restored.client(leader).acquire("short", "x", TTL, SHORT_TTL.multipliedBy(2)));
-      Duration ended = Stage.since(look);
+      Duration ended = Stage.since(readAt);
       Duration left = remaining(held, "short");
-      stage.promise(
+      stage.check(
           taken.acquired() && ended.compareTo(left) >= 0,
           "A restored lease without a live holder expires on time, not early",
           "%s were left, and it was granted again after %s"
@@ -90,7 +90,7 @@ final class BackupScene {
         .orElseThrow(() -> new SceneFailedException("no holder for lease " + lease));
   }
 
-  /** As many nodes of another cluster, each of which has been made from the file. */
+  /** Plans three nodes of a new cluster, and restores each one's data from the backup file. */
   private List<NodePlan> plans(Path file) {
     List<NodePlan> plans =
         LocalCluster.plan(folder.resolve("restored"), 3, NodePlan.SMALL_JVM).stream()
@@ -116,10 +116,10 @@ final class BackupScene {
     return rows.stream().map(LeaseRow::name).collect(Collectors.toSet());
   }
 
-  static long token(AcquireAnswer answer) {
-    if (answer.fencingToken() == null) {
+  static long token(AcquireAnswer response) {
+    if (response.fencingToken() == null) {
       throw new SceneFailedException("a free lease was not granted");
     }
-    return answer.fencingToken();
+    return response.fencingToken();
   }
 }

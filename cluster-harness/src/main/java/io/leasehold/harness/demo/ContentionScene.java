@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Three contenders ask at the same moment; the losers wait in line and are served in order. */
+/** Three owners request a lease concurrently. The losers then queue and are served in order. */
 final class ContentionScene {
 
   private static final String LEASE = "printer";
@@ -24,21 +24,21 @@ final class ContentionScene {
   }
 
   /**
-   * Plays it.
+   * Runs the scene.
    *
-   * @return who holds the lease in the end, on a node that does not lead, and who waits for it
+   * @return the final holder, which is on a follower, and the remaining waiter
    */
   Outcome play() {
     stage.scene("contention", "Three contenders, one winner");
     stage.say("a on n1, b on n2 and c on n3 request the lease \"printer\" (TTL 3 s) concurrently.");
     long start = System.nanoTime();
-    Map<String, AcquireAnswer> answers = askTogether();
+    Map<String, AcquireAnswer> responses = acquireConcurrently();
     Duration took = Stage.since(start);
 
     List<String> winners =
-        answers.keySet().stream().filter(id -> token(answers.get(id)) > 0).toList();
+        responses.keySet().stream().filter(id -> token(responses.get(id)) > 0).toList();
     String names = winners.stream().map(Stage::who).collect(Collectors.joining(", "));
-    stage.promise(
+    stage.check(
         winners.size() == 1,
         "Exactly one acquires it: " + names,
         "three responses in " + Figures.of(took));
@@ -46,75 +46,74 @@ final class ContentionScene {
       throw new SceneFailedException("the contention had " + winners.size() + " winners");
     }
     String winner = winners.get(0);
-    List<String> believers =
+    List<String> validHolders =
         stage.cluster().ids().stream().filter(id -> stage.isAlive(id, LEASE)).toList();
-    stage.promise(
-        believers.equals(winners), "checkAlive() is true only for " + Stage.who(winner), "");
-    return handOver(winner, token(answers.get(winner)));
+    stage.check(
+        validHolders.equals(winners), "checkAlive() is true only for " + Stage.who(winner), "");
+    return handOver(winner, token(responses.get(winner)));
   }
 
-  private Map<String, AcquireAnswer> askTogether() {
-    Map<String, CompletableFuture<AcquireAnswer>> asked = new LinkedHashMap<>();
+  private Map<String, AcquireAnswer> acquireConcurrently() {
+    Map<String, CompletableFuture<AcquireAnswer>> pending = new LinkedHashMap<>();
     for (String id : stage.cluster().ids()) {
-      asked.put(id, stage.acquire(id, LEASE, Stage.TTL, Duration.ZERO));
+      pending.put(id, stage.acquire(id, LEASE, Stage.TTL, Duration.ZERO));
     }
-    Map<String, AcquireAnswer> answers = new LinkedHashMap<>();
-    asked.forEach((id, answer) -> answers.put(id, NodeClient.await(answer)));
-    return answers;
+    Map<String, AcquireAnswer> responses = new LinkedHashMap<>();
+    pending.forEach((id, response) -> responses.put(id, NodeClient.await(response)));
+    return responses;
   }
 
   private Outcome handOver(String winner, long firstToken) {
-    List<String> line = stage.leaderLast().stream().filter(id -> !id.equals(winner)).toList();
-    String first = line.get(0);
-    String second = line.get(1);
-    var firstAnswer = enqueue(first, 1);
-    var secondAnswer = enqueue(second, 2);
+    List<String> waiters = stage.leaderLast().stream().filter(id -> !id.equals(winner)).toList();
+    String first = waiters.get(0);
+    String second = waiters.get(1);
+    var firstResponse = enqueue(first, 1);
+    var secondResponse = enqueue(second, 2);
     stage.say(
         "%s and %s join the queue, in that order. %s releases."
             .formatted(Stage.who(first), Stage.who(second), Stage.who(winner)));
 
     long start = System.nanoTime();
     boolean released = stage.release(winner, LEASE);
-    AcquireAnswer granted = NodeClient.await(firstAnswer);
+    AcquireAnswer granted = NodeClient.await(firstResponse);
     Duration took = Stage.since(start);
-    stage.promise(
-        released && granted.acquired() && !secondAnswer.isDone(),
+    stage.check(
+        released && granted.acquired() && !secondResponse.isDone(),
         "The lease goes to the first waiter, " + Stage.who(first),
         "released and handed over in " + Figures.of(took));
     long secondToken = token(granted);
-    stage.promise(
+    stage.check(
         secondToken > firstToken,
         "The fencing token increased from %s to %s".formatted(firstToken, secondToken),
         "");
-    return new Outcome(LEASE, first, second, secondToken, secondAnswer);
+    return new Outcome(LEASE, first, second, secondToken, secondResponse);
   }
 
-  private CompletableFuture<AcquireAnswer> enqueue(String id, int place) {
-    CompletableFuture<AcquireAnswer> answer =
+  private CompletableFuture<AcquireAnswer> enqueue(String id, int position) {
+    CompletableFuture<AcquireAnswer> response =
         stage.acquire(id, LEASE, Stage.TTL, Duration.ofMinutes(1));
     Patience.until(
         "queueing of " + Stage.who(id),
         Duration.ofSeconds(10),
         () ->
-            NodeClient.await(stage.node(id).find(LEASE)).waiters() >= place
+            NodeClient.await(stage.node(id).find(LEASE)).waiters() >= position
                 ? Optional.of(true)
                 : Optional.empty());
-    return answer;
+    return response;
   }
 
-  /** The token of a grant; 0 of a no. */
-  private static long token(@Nullable AcquireAnswer answer) {
-    return answer == null || answer.fencingToken() == null ? 0 : answer.fencingToken();
+  /** Returns the fencing token, or 0 if the lease was not granted. */
+  private static long token(@Nullable AcquireAnswer response) {
+    return response == null || response.fencingToken() == null ? 0 : response.fencingToken();
   }
 
   /**
-   * How the scene ends.
+   * The state of the lease at the end of the scene.
    *
-   * @param lease the lease
-   * @param holder the node whose owner holds it
-   * @param waiter the node whose owner waits for it
-   * @param token the holder's
-   * @param waiting what the waiter will be answered
+   * @param holder the holder's node
+   * @param waiter the waiter's node
+   * @param token the holder's fencing token
+   * @param waiting the pending response to the waiter's acquire
    */
   record Outcome(
       String lease,

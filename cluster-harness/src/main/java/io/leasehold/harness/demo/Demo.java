@@ -4,7 +4,7 @@ import io.leasehold.harness.process.LocalCluster;
 import io.leasehold.harness.process.NodeProcess;
 import java.time.Duration;
 
-/** The whole demonstration, from three new processes to their end. */
+/** Runs all scenes of the demo on three new node processes. */
 public final class Demo {
 
   private final Narrator narrator;
@@ -14,9 +14,9 @@ public final class Demo {
   }
 
   /**
-   * Plays it. However this process ends, no process stays behind.
+   * Runs the demo. No node process outlives this process.
    *
-   * @return whether every promise held
+   * @return whether every check passed
    */
   public boolean play() {
     return new Play(narrator, "demo").of((stage, folder) -> play(stage));
@@ -31,7 +31,7 @@ public final class Demo {
     new EndScene(stage).play();
   }
 
-  /** Starts all nodes, and tells which they are. */
+  /** Starts all nodes, and prints their process ids and addresses. */
   static void start(Stage stage) {
     LocalCluster cluster = stage.cluster();
     long start = System.nanoTime();

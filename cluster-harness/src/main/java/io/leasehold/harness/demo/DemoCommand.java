@@ -6,7 +6,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Shows what it is all about. */
+/** The {@code demo} command. */
 @Command(
     name = "demo",
     mixinStandardHelpOptions = true,

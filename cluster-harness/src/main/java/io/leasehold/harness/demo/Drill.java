@@ -5,9 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/**
- * What those who operate a cluster have to be able to do, done on three processes of this machine.
- */
+/** Operational procedures that are rehearsed on three local node processes. */
 public enum Drill {
   ROLLING_RESTART("restart every node in turn under load; no lease is lost") {
     @Override
@@ -55,9 +53,9 @@ public enum Drill {
   abstract Play.Script script();
 
   /**
-   * Does it. However this process ends, no process stays behind.
+   * Runs the drill. No node process outlives this process.
    *
-   * @return whether every promise held
+   * @return whether every check passed
    */
   public boolean play(Narrator narrator) {
     return new Play(narrator, "drill")
@@ -73,12 +71,12 @@ public enum Drill {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** What is done, for people. */
+  /** Returns a one-line description of the drill. */
   public String meaning() {
     return meaning;
   }
 
-  /** Finds one by its name on the command line. */
+  /** Finds a drill by its name on the command line. */
   public static Optional<Drill> of(String word) {
     return Arrays.stream(values()).filter(drill -> drill.word().equals(word)).findFirst();
   }

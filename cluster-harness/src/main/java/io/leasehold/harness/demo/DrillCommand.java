@@ -10,7 +10,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Does on three processes of this machine what those who operate a cluster have to do. */
+/** The {@code drill} command. */
 @Command(
     name = "drill",
     mixinStandardHelpOptions = true,

@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** All nodes see the same, and one that is asked to end leaves nothing held. */
+/**
+ * Checks that all nodes list the same leases, and that a graceful shutdown releases a node's
+ * leases.
+ */
 final class EndScene {
 
   private static final Duration TTL = Duration.ofSeconds(30);
@@ -30,8 +33,8 @@ final class EndScene {
       boolean unusedGranted =
           NodeClient.await(stage.acquire(leaving, "job-" + i, TTL, Duration.ZERO)).acquired();
     }
-    List<List<Hold>> views = viewsOfOneMoment(nodes);
-    stage.promise(
+    List<List<Hold>> views = consistentViews(nodes);
+    stage.check(
         views.stream().distinct().count() == 1 && countOf(leaving, views.get(0)) >= LEASES,
         "All three nodes see the same %s leases, with the same holders and tokens"
             .formatted(views.get(0).size()),
@@ -43,15 +46,15 @@ final class EndScene {
     process.terminate();
     int code = process.awaitExit(EXIT_MAX);
     Duration took = Stage.since(start);
-    stage.promise(
+    stage.check(
         code == 0 && countOf(leaving, holdsSeenBy(nodes.get(1))) == 0,
         "kill -TERM %s: %s releases its %s leases and exits with code 0"
             .formatted(process.pid(), leaving, held),
         "within " + Figures.of(took));
   }
 
-  /** What each node sees, while nothing changes from the first look to the last. */
-  private List<List<Hold>> viewsOfOneMoment(List<String> nodes) {
+  /** Lists the leases on each node, and retries if they changed between the first and last read. */
+  private List<List<Hold>> consistentViews(List<String> nodes) {
     List<List<Hold>> views = List.of();
     for (int tries = 0; tries < TRIES_MAX; tries++) {
       views = nodes.stream().map(this::holdsSeenBy).toList();

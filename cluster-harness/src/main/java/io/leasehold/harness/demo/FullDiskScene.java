@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** A node's disk fills up: it says so and leaves the others to it; then there is room again. */
+/**
+ * Fills a node's disk, checks that only this node stops serving, then frees space and restarts it.
+ */
 final class FullDiskScene {
 
-  private static final Duration NOTICED_MAX = Duration.ofMinutes(1);
+  private static final Duration DETECTION_TIMEOUT = Duration.ofMinutes(1);
   private static final int DISK_MEGABYTES = 96;
 
   private final Stage stage;
@@ -49,30 +51,30 @@ final class FullDiskScene {
       Path ballast = store.resolve("ballast");
       fill(ballast);
       stage.say("The disk of %s is full. All nodes are under load.".formatted(full));
-      String said = awaitStopped(full);
-      stage.promise(
-          said.contains("full"),
+      String failure = awaitStopped(full);
+      stage.check(
+          failure.contains("full"),
           full + " reports the full disk and stops serving",
           "after " + Figures.of(Stage.since(start)));
-      stage.say("Status: " + said);
-      holdings.promiseHeld(others);
+      stage.say("Status: " + failure);
+      holdings.checkHeld(others);
 
       stage.cluster().kill(full);
       delete(ballast);
       long again = System.nanoTime();
       stage.cluster().restart(full);
-      stage.promise(
+      stage.check(
           true,
           "After freeing space and a restart, %s is serving again".formatted(full),
           "after " + Figures.of(Stage.since(again)));
-      holdings.promiseHeld(others);
-      load.promiseServed();
+      holdings.checkHeld(others);
+      load.checkServed();
     }
     holdings.acquire(full);
-    stage.promiseSame(stage.cluster().ids());
+    stage.checkSameTables(stage.cluster().ids());
   }
 
-  /** The node is stopped, and started again with what it had on a disk of its own. */
+  /** Restarts the node with its data on a small tmpfs. */
   private void moveToSmallDisk(String node, Path store) {
     stage.cluster().process(node).terminate();
     int unused = stage.cluster().process(node).awaitExit(Stage.START_MAX);
@@ -113,7 +115,7 @@ final class FullDiskScene {
         out.write(zeros);
       }
     } catch (IOException e) {
-      // Full, as it should be.
+      // Expected: the disk is now full.
     }
   }
 
@@ -125,11 +127,11 @@ final class FullDiskScene {
     }
   }
 
-  /** What the node says of itself once it has stopped. */
+  /** Waits until the node's status reports a failure, and returns its description. */
   private String awaitStopped(String node) {
     return Patience.until(
         node + " reporting its full disk",
-        NOTICED_MAX,
+        DETECTION_TIMEOUT,
         () -> {
           try {
             return Optional.ofNullable(NodeClient.await(stage.node(node).status()).failure());

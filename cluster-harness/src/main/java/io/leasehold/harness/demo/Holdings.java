@@ -9,17 +9,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Leases that nodes hold for a whole scene, and their tokens, so that a loss shows. */
+/** Leases that nodes hold throughout a scene. Their tokens are recorded to detect a loss. */
 final class Holdings {
 
   static final Duration TTL = Duration.ofSeconds(10);
 
-  /** Of each node. */
+  /** The number of leases per node. */
   static final int LEASES = 10;
 
   private final Stage stage;
 
-  /** Of each lease that is held: its token. */
+  /** The fencing tokens by lease name. */
   private final Map<String, Long> tokens = new TreeMap<>();
 
   Holdings(Stage stage) {
@@ -34,20 +34,19 @@ final class Holdings {
     return leases;
   }
 
-  /** Has a node acquire its leases. */
   void acquire(String node) {
     for (String lease : leasesOf(node)) {
-      AcquireAnswer answer = NodeClient.await(stage.acquire(node, lease, TTL, TTL));
-      if (!answer.acquired() || answer.fencingToken() == null) {
+      AcquireAnswer response = NodeClient.await(stage.acquire(node, lease, TTL, TTL));
+      if (!response.acquired() || response.fencingToken() == null) {
         throw new SceneFailedException(node + " did not acquire lease " + lease);
       }
-      tokens.put(lease, answer.fencingToken());
+      tokens.put(lease, response.fencingToken());
     }
   }
 
-  /** Puts to the test that nodes hold all theirs as before. */
-  void promiseHeld(List<String> nodes) {
-    stage.promise(
+  /** Checks that the nodes still hold all their leases, with the same tokens. */
+  void checkHeld(List<String> nodes) {
+    stage.check(
         nodes.stream().allMatch(this::holdsAll),
         "The %s leases of %s are still held, with the same tokens"
             .formatted(LEASES * nodes.size(), String.join(" and ", nodes)),

@@ -8,9 +8,10 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Tells it to programs: one JSON object a line, with {@code millis} since the start, {@code scene},
- * {@code kind} (scene, say, promise, end) and {@code text}; a promise has {@code held} and {@code
- * detail}, the end the counts {@code held} and {@code broken}. Confined to one thread.
+ * Prints one JSON object per line, with the fields {@code millis} since the start, {@code scene},
+ * {@code kind} (scene, say, promise, end) and {@code text}. A {@code promise} is the result of a
+ * check, and adds {@code held} and {@code detail}. The {@code end} line counts the passed and
+ * failed checks in {@code held} and {@code broken}. Confined to one thread.
  */
 public final class JsonNarrator implements Narrator {
 
@@ -20,7 +21,7 @@ public final class JsonNarrator implements Narrator {
   private String scene = "start";
 
   /**
-   * @param nanos elapsed time
+   * @param nanos a monotonic clock
    */
   public JsonNarrator(PrintWriter out, LongSupplier nanos) {
     this.out = out;

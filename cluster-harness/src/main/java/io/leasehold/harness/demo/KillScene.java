@@ -5,7 +5,7 @@ import io.leasehold.harness.wire.AcquireAnswer;
 import io.leasehold.harness.wire.LeaseRow;
 import java.time.Duration;
 
-/** The holder's process dies without a word; the waiter gets the lease after its time to live. */
+/** Kills the holder's process, and checks that the waiter gets the lease only after the TTL. */
 final class KillScene {
 
   private final Stage stage;
@@ -20,8 +20,8 @@ final class KillScene {
     String holder = before.holder();
     String waiter = before.waiter();
 
-    // From before the look: what the store says is left counts from a later moment than this.
-    long looked = System.nanoTime();
+    // Taken before the read, because the store computes the remaining TTL at a later time.
+    long readAt = System.nanoTime();
     LeaseRow row = NodeClient.await(stage.node(waiter).find(lease));
     Long left = row.remainingMillis();
     if (row.holder() == null || left == null || !row.holder().node().equals(holder)) {
@@ -38,13 +38,13 @@ final class KillScene {
                 Figures.of(Duration.ofMillis(left))));
 
     AcquireAnswer granted = NodeClient.await(before.waiting());
-    Duration took = Stage.since(looked);
-    stage.promise(
+    Duration took = Stage.since(readAt);
+    stage.check(
         granted.acquired() && took.toMillis() >= left,
         "%s takes over only after the TTL has expired".formatted(Stage.who(waiter)),
         "after " + Figures.of(took));
     Long token = granted.fencingToken();
-    stage.promise(
+    stage.check(
         token != null && token > before.token(),
         ("The token increased to %s, so a fenced resource rejects the dead holder's"
                 + " late writes")
@@ -56,7 +56,7 @@ final class KillScene {
     stage.say(
         "%s restarts on its data directory and is serving after %s."
             .formatted(holder, Figures.of(Stage.since(restarted))));
-    stage.promise(
+    stage.check(
         !stage.isAlive(holder, lease),
         "After the restart, %s no longer considers its old lease valid"
             .formatted(Stage.who(holder)),

@@ -9,19 +9,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The store's leader dies; whoever holds a lease on the other nodes does not notice. */
+/** Kills the Raft leader, and checks that holders on the other nodes keep their leases. */
 final class LeaderScene {
 
-  /** Many times what an election takes, as the settings advise. */
+  /** Many times the duration of an election, as recommended for a TTL. */
   private static final Duration TTL = Duration.ofSeconds(9);
 
   private static final int LEASES_PER_NODE = 10;
-  private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final Stage stage;
   private final List<Hold> holds = new ArrayList<>();
-  private int looks;
-  private int doubts;
+  private int samples;
+  private int failedSamples;
 
   LeaderScene(Stage stage) {
     this.stage = stage;
@@ -46,19 +46,19 @@ final class LeaderScene {
         "kill -9 %s: the leader, %s, dies."
             .formatted(stage.cluster().process(leader).pid(), leader));
 
-    String next = lookUntilAnotherLeads(leader);
+    String next = sampleUntilLeaderChanges(leader);
     stage.say("%s is the new leader after %s.".formatted(next, Figures.of(Stage.since(killed))));
     boolean granted = survivors.stream().allMatch(this::isGrantedANewLease);
-    stage.promise(
+    stage.check(
         granted,
         "The store grants new leases under its new leader",
         Figures.of(Stage.since(killed)) + " after the kill");
-    look();
-    stage.promise(
-        doubts == 0,
+    sample();
+    stage.check(
+        failedSamples == 0,
         "None of the %s leases was lost, and checkAlive() stayed true".formatted(holds.size()),
-        looks + " samples");
-    stage.promise(
+        samples + " samples");
+    stage.check(
         holds.stream().allMatch(this::hasItsToken), "Every lease kept its fencing token", "");
 
     long restarted = System.nanoTime();
@@ -71,8 +71,8 @@ final class LeaderScene {
   private void acquireAll(String node) {
     for (int i = 0; i < LEASES_PER_NODE; i++) {
       String lease = "shard-" + holds.size();
-      AcquireAnswer answer = NodeClient.await(stage.acquire(node, lease, TTL, Duration.ZERO));
-      Long token = answer.fencingToken();
+      AcquireAnswer response = NodeClient.await(stage.acquire(node, lease, TTL, Duration.ZERO));
+      Long token = response.fencingToken();
       if (token == null) {
         throw new SceneFailedException(Stage.who(node) + " was not granted " + lease);
       }
@@ -80,21 +80,21 @@ final class LeaderScene {
     }
   }
 
-  private String lookUntilAnotherLeads(String former) {
+  private String sampleUntilLeaderChanges(String former) {
     CompletableFuture<String> next =
         CompletableFuture.supplyAsync(() -> stage.cluster().leaderOtherThan(former));
     while (!next.isDone()) {
-      look();
-      Patience.rest(BETWEEN_LOOKS);
+      sample();
+      Patience.rest(POLL_INTERVAL);
     }
     return next.join();
   }
 
-  private void look() {
+  private void sample() {
     for (Hold hold : holds) {
-      looks++;
+      samples++;
       if (!stage.isAlive(hold.node(), hold.lease())) {
-        doubts++;
+        failedSamples++;
       }
     }
   }

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Callers that acquire and release leases of their own on all nodes, for as long as this is open. A
- * call that fails is made again on the next node.
+ * Clients that each acquire and release their own lease in a loop, until the load is closed. A
+ * failed request is retried on the next node.
  */
 final class Load implements AutoCloseable {
 
@@ -24,7 +24,7 @@ final class Load implements AutoCloseable {
   private final AtomicLong cycles = new AtomicLong();
   private final AtomicLong lastNanos = new AtomicLong(System.nanoTime());
   private final AtomicLong longestNanos = new AtomicLong();
-  private volatile boolean over;
+  private volatile boolean closed;
 
   private Load(Stage stage) {
     this.stage = stage;
@@ -45,7 +45,7 @@ final class Load implements AutoCloseable {
 
   private void call(int number) {
     String lease = "load-" + number;
-    for (int at = number; !over; ) {
+    for (int at = number; !closed; ) {
       NodeClient node = nodes.get(at % nodes.size());
       try {
         if (NodeClient.await(node.acquireUntilShutdown(lease, "load", TTL, Duration.ZERO))
@@ -71,9 +71,9 @@ final class Load implements AutoCloseable {
     LockSupport.parkNanos(PAUSE_NANOS);
   }
 
-  /** Puts to the test that they got leases, and tells the longest time in which nobody did. */
-  void promiseServed() {
-    stage.promise(
+  /** Checks that the clients made progress, and reports the longest gap between two cycles. */
+  void checkServed() {
+    stage.check(
         cycles.get() > 0,
         "Clients kept acquiring and releasing: %s cycles".formatted(cycles.get()),
         "longest gap: " + Figures.of(Duration.ofNanos(longestNanos.get())));
@@ -81,7 +81,7 @@ final class Load implements AutoCloseable {
 
   @Override
   public void close() {
-    over = true;
+    closed = true;
     for (Thread caller : callers) {
       try {
         caller.join();

@@ -5,7 +5,7 @@ import java.nio.charset.Charset;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Option;
 
-/** The option of commands that tell what happens. */
+/** The output format option of the {@code demo} and {@code drill} commands. */
 final class Narration {
 
   @Option(names = "--json", description = "Print one JSON object per line.")
@@ -17,7 +17,7 @@ final class Narration {
         : new TextNarrator(out, outputCharset(), Ansi.AUTO.enabled(), System::nanoTime);
   }
 
-  /** What stdout is written in, which from Java 18 on may differ from the default charset. */
+  /** Returns the charset of stdout, which may differ from the default charset since Java 18. */
   private static Charset outputCharset() {
     String name = System.getProperty("stdout.encoding", System.getProperty("native.encoding"));
     return name == null ? Charset.defaultCharset() : Charset.forName(name);

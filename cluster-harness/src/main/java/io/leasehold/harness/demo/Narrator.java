@@ -2,13 +2,13 @@ package io.leasehold.harness.demo;
 
 import java.time.Duration;
 
-/** Tells a watcher what happens. */
+/** Reports the progress of a demo or drill. */
 public interface Narrator {
 
-  /** A new scene begins. */
+  /** Reports the start of a scene. */
   void scene(String id, String title);
 
-  /** Something happens. */
+  /** Reports an event. */
   void say(String text);
 
   /** Prints text that must stay on one line, such as a command to copy. */
@@ -16,9 +16,9 @@ public interface Narrator {
     say(text);
   }
 
-  /** A promise was put to the test. */
+  /** Reports the result of a check; {@code held} is true if it passed. */
   void promise(boolean held, String text, String detail);
 
-  /** The end. */
+  /** Reports the numbers of passed and failed checks, and the total time. */
   void end(int held, int broken, Duration total);
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** The holder's process stands still for longer than its time to live, then goes on. */
+/** Pauses the holder's process for longer than the TTL, then resumes it. */
 final class PauseScene {
 
   private static final String LEASE = "ledger";
@@ -44,29 +44,29 @@ final class PauseScene {
         "kill -STOP %s: %s is paused, as in a long garbage collection."
             .formatted(stage.cluster().process(holder).pid(), holder));
     AcquireAnswer second = NodeClient.await(waiting);
-    stage.promise(
+    stage.check(
         second.acquired(),
         "%s takes over while %s is paused".formatted(Stage.who(contender), holder),
         Figures.of(Stage.since(paused)) + " after the pause began");
 
-    // Asked while it stands still, so that this is the first thing it is asked when it wakes.
-    CompletableFuture<HandleView> asked = stage.node(holder).find(LEASE, Stage.owner(holder));
+    // Sent during the pause, so that it is the first request that the node handles on resuming.
+    CompletableFuture<HandleView> pending = stage.node(holder).find(LEASE, Stage.owner(holder));
     stage.cluster().resume(holder);
-    HandleView woken = NodeClient.await(asked);
-    stage.promise(
-        !woken.alive(),
+    HandleView resumed = NodeClient.await(pending);
+    stage.check(
+        !resumed.alive(),
         "kill -CONT: %s resumes, and its first checkAlive() is false".formatted(holder),
         "paused for " + Figures.of(Stage.since(paused)));
 
     awaitLoss(losses);
-    stage.promise(
+    stage.check(
         stage.isAlive(contender, LEASE) && !stage.isAlive(holder, LEASE),
         "checkAlive() is true only for %s".formatted(Stage.who(contender)),
         "");
-    // By now the node has heard of its loss from its clock, its replica and the store alike.
+    // By now the node has learned of the loss from its clock, its replica and the store.
     boolean unusedReleased = stage.release(contender, LEASE);
     Long token = first.fencingToken();
-    stage.promise(
+    stage.check(
         losses.size() == 1 && token != null && token.equals(losses.get(0).fencingToken()),
         "onLost was called exactly once, for the hold with token " + token,
         losses.stream().map(loss -> loss.reason() + "").collect(Collectors.joining(", ")));

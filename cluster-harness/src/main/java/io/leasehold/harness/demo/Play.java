@@ -6,36 +6,36 @@ import io.leasehold.harness.process.WorkFolder;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 
-/** Plays scenes on three new processes, from their start to their end. */
+/** Starts three node processes, runs a script on them, and cleans up. */
 final class Play {
 
   private final Narrator narrator;
   private final String name;
 
   /**
-   * @param name for the temporary folder
+   * @param name part of the temporary directory's name
    */
   Play(Narrator narrator, String name) {
     this.narrator = narrator;
     this.name = name;
   }
 
-  /** What is played. */
+  /** The steps of a demo or drill. */
   interface Script {
 
     /**
-     * Plays it.
+     * Runs the steps.
      *
-     * @param folder a temporary one, for whatever else is needed
+     * @param folder a temporary directory for additional files
      */
     void play(Stage stage, Path folder);
   }
 
   /**
-   * Plays it. However this process ends, no process stays behind. The temporary folder is removed,
-   * unless something went wrong: then the narration names the logs in it.
+   * Runs the script. No node process outlives this process. The temporary directory is deleted on
+   * success; after a failure it is kept, and the paths of its logs are printed.
    *
-   * @return whether every promise held
+   * @return whether every check passed
    */
   boolean of(Script script) {
     long start = System.nanoTime();
@@ -51,14 +51,14 @@ final class Play {
             },
             name + "-clean-up");
     Runtime.getRuntime().addShutdownHook(cleanUpAtExit);
-    boolean isPlayed = false;
+    boolean completed = false;
     try {
       narrator.say("Starting three local node processes, with their data in " + folder.path());
       script.play(stage, folder.path());
-      isPlayed = true;
+      completed = true;
     } catch (RuntimeException e) {
       if (!stage.isCancelled()) {
-        stage.promise(false, "The scenario ran to completion", reason(e));
+        stage.check(false, "The scenario ran to completion", reason(e));
       }
     } finally {
       cluster.close();
@@ -67,8 +67,8 @@ final class Play {
       return false;
     }
     Runtime.getRuntime().removeShutdownHook(cleanUpAtExit);
-    boolean allHeld = isPlayed && stage.broken() == 0;
-    if (allHeld) {
+    boolean allPassed = completed && stage.broken() == 0;
+    if (allPassed) {
       folder.close();
     } else {
       narrator.say(
@@ -76,7 +76,7 @@ final class Play {
               + stage.logs().stream().map(Path::toString).collect(Collectors.joining(", ")));
     }
     narrator.end(stage.held(), stage.broken(), Stage.since(start));
-    return allHeld;
+    return allPassed;
   }
 
   private static String reason(RuntimeException e) {

@@ -19,7 +19,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The options and the narration of {@code drill random}. */
+/** The options and the output of {@code drill random}. */
 final class RandomDrill {
 
   static final String NAME = "random";

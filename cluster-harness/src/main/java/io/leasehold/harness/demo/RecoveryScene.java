@@ -56,7 +56,7 @@ final class RecoveryScene {
     stage.cluster().kill(survivor);
 
     try (LocalCluster recovered = recover(stage.cluster().plan(survivor).store())) {
-      stage.alsoLogs(recovered);
+      stage.addLogs(recovered);
       recovered.startAll();
       checkRecovered(recovered, held, missed);
     }
@@ -66,7 +66,7 @@ final class RecoveryScene {
     Path file = folder.resolve(confirmed ? "confirmed.zip" : "unconfirmed.zip");
     BackupReport report =
         BackupReport.read(NodeClient.await(stage.node(node).backup(file))).orElseThrow();
-    stage.promise(
+    stage.check(
         report.leases() == leases && report.majorityConfirmed() == confirmed,
         "A backup of %s has every lease and says that %s majority confirmed it"
             .formatted(node, confirmed ? "a" : "no"),
@@ -89,17 +89,17 @@ final class RecoveryScene {
   }
 
   private void checkRecovered(LocalCluster recovered, Map<String, Long> held, long missed) {
-    stage.promise(
+    stage.check(
         recovered.ids().stream().allMatch(id -> tokens(recovered.client(id)).equals(held)),
         "Every new node has all %s leases with their tokens".formatted(held.size()),
         "");
     NodeClient leader = recovered.client(recovered.leader());
-    stage.promise(
+    stage.check(
         !NodeClient.await(leader.acquire("held-1", "other", TTL, Duration.ZERO)).acquired(),
         "A recovered lease is not granted to another owner",
         "");
     long fresh = acquire(leader, "missed");
-    stage.promise(
+    stage.check(
         fresh > missed,
         "The first new token is greater than the one that the survivor missed",
         fresh + " > " + missed);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Three members become five, and three again, of which two are others. */
+/** Adds two members to a cluster of three, then removes two of the original members. */
 final class ResizeScene {
 
   private static final Duration EXIT_MAX = Duration.ofSeconds(20);
@@ -32,48 +32,48 @@ final class ResizeScene {
   void play() {
     stage.scene("resize", "Three members become five");
     List<String> leaderLast = stage.leaderLast();
-    String stays = leaderLast.get(0);
-    holdings.acquire(stays);
+    String survivor = leaderLast.get(0);
+    holdings.acquire(survivor);
     stage.say(
         "%s holds %s leases (TTL %s), and all nodes are under load."
-            .formatted(stays, Holdings.LEASES, Figures.of(Holdings.TTL)));
-    List<NodePlan> more = more();
+            .formatted(survivor, Holdings.LEASES, Figures.of(Holdings.TTL)));
+    List<NodePlan> newNodes = newNodes();
     try (Load load = Load.on(stage)) {
-      more.forEach(this::add);
+      newNodes.forEach(this::add);
       List<String> all =
           Patience.until(
-              stays + " learning the new membership",
+              survivor + " learning the new membership",
               EXIT_MAX,
-              () -> Optional.of(members(stays)).filter(members -> members.size() == 5));
-      stage.promise(true, "All five are members", String.join(", ", all));
-      holdings.promiseHeld(List.of(stays));
+              () -> Optional.of(members(survivor)).filter(members -> members.size() == 5));
+      stage.check(true, "All five are members", String.join(", ", all));
+      holdings.checkHeld(List.of(survivor));
 
       stage.scene("shrink", "Five members become three");
-      leaderLast.subList(1, 3).forEach(id -> remove(id, stays));
+      leaderLast.subList(1, 3).forEach(id -> remove(id, survivor));
       List<String> left =
-          Stream.concat(Stream.of(stays), more.stream().map(NodePlan::id)).sorted().toList();
-      stage.promise(members(stays).equals(left), "Three members remain", String.join(", ", left));
-      holdings.promiseHeld(List.of(stays));
-      load.promiseServed();
-      stage.promiseSame(left);
+          Stream.concat(Stream.of(survivor), newNodes.stream().map(NodePlan::id)).sorted().toList();
+      stage.check(members(survivor).equals(left), "Three members remain", String.join(", ", left));
+      holdings.checkHeld(List.of(survivor));
+      load.checkServed();
+      stage.checkSameTables(left);
     }
     String leader = stage.cluster().leader();
-    if (!leader.equals(stays)) {
+    if (!leader.equals(survivor)) {
       stage.cluster().kill(leader);
       stage.say(
           "kill -9 %s: the leader, %s, dies."
               .formatted(stage.cluster().process(leader).pid(), leader));
       String next = stage.cluster().leaderOtherThan(leader);
-      holdings.promiseHeld(List.of(stays));
-      stage.promise(
+      holdings.checkHeld(List.of(survivor));
+      stage.check(
           NodeClient.await(stage.acquire(next, "after", Stage.TTL, Duration.ZERO)).acquired(),
           "The remaining two grant leases; the leader is " + next,
           "");
     }
   }
 
-  /** Two nodes that know of all others. */
-  private List<NodePlan> more() {
+  /** Plans two new nodes, whose member lists include all earlier nodes. */
+  private List<NodePlan> newNodes() {
     LocalCluster cluster = stage.cluster();
     NodePlan first = cluster.plan(cluster.ids().get(0));
     List<Member> members = new ArrayList<>(first.members());
@@ -96,25 +96,25 @@ final class ResizeScene {
 
   private void add(NodePlan plan) {
     LocalCluster cluster = stage.cluster();
-    String asked = cluster.ids().get(0);
+    String contact = cluster.ids().get(0);
     cluster.include(plan);
-    stage.alsoLogs(plan);
+    stage.addLogs(plan);
     long start = System.nanoTime();
     cluster.launch(plan.id());
     cluster.process(plan.id()).awaitReady(Stage.START_MAX);
     stage.say("%s is running after %s".formatted(plan.id(), Figures.of(Stage.since(start))));
     long change = System.nanoTime();
-    var unused = NodeClient.await(stage.node(asked).addMember(plan.id(), plan.address()));
+    var unused = NodeClient.await(stage.node(contact).addMember(plan.id(), plan.address()));
     stage.say(
         "members add %s=%s: done after %s"
             .formatted(plan.id(), plan.address(), Figures.of(Stage.since(change))));
     cluster.awaitServing(plan.id());
   }
 
-  private void remove(String id, String asked) {
+  private void remove(String id, String contact) {
     boolean leads = stage.cluster().leader().equals(id);
     long start = System.nanoTime();
-    var unused = NodeClient.await(stage.node(asked).removeMember(id));
+    var unused = NodeClient.await(stage.node(contact).removeMember(id));
     stage.cluster().exclude(id);
     stage.say(
         "members remove %s%s: done after %s"
@@ -125,8 +125,8 @@ final class ResizeScene {
     stage.say("kill -TERM %s: %s exited with code %s".formatted(process.pid(), id, code));
   }
 
-  private List<String> members(String asked) {
-    return NodeClient.await(stage.node(asked).status()).members().stream()
+  private List<String> members(String contact) {
+    return NodeClient.await(stage.node(contact).status()).members().stream()
         .map(member -> member.id())
         .toList();
   }

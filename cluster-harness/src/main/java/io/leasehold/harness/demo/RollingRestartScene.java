@@ -4,7 +4,7 @@ import io.leasehold.harness.process.NodeProcess;
 import java.time.Duration;
 import java.util.List;
 
-/** Every node is ended in order and started again, as for a new version, while all others work. */
+/** Gracefully restarts each node in turn, as in an upgrade, while the others serve requests. */
 final class RollingRestartScene {
 
   private static final Duration EXIT_MAX = Duration.ofSeconds(20);
@@ -28,7 +28,7 @@ final class RollingRestartScene {
       for (String restarted : nodes) {
         restart(restarted, nodes);
       }
-      load.promiseServed();
+      load.checkServed();
     }
   }
 
@@ -48,7 +48,7 @@ final class RollingRestartScene {
                 Figures.of(Stage.since(start))));
     stage.cluster().restart(node);
     stage.say("%s is serving again after %s".formatted(node, Figures.of(Stage.since(start))));
-    holdings.promiseHeld(nodes.stream().filter(other -> !other.equals(node)).toList());
+    holdings.checkHeld(nodes.stream().filter(other -> !other.equals(node)).toList());
     holdings.acquire(node);
   }
 }

@@ -1,6 +1,6 @@
 package io.leasehold.harness.demo;
 
-/** A scene cannot be played on; the message says what went wrong. */
+/** Thrown when a scene cannot continue. */
 final class SceneFailedException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

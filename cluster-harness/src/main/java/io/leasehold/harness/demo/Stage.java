@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What the scenes play on: the cluster, the narrator, the count of promises. Confined to one
- * thread, but for {@link #cancel}.
+ * The state that scenes share: the cluster, the narrator and the check counts. Confined to one
+ * thread, except for {@link #cancel}.
  */
 final class Stage {
 
-  /** The time to live that the scenes wait for. */
+  /** The TTL of leases whose expiry a scene waits for. */
   static final Duration TTL = Duration.ofSeconds(3);
 
-  /** How long a process may take to start, or to end, on a busy machine. */
+  /** The timeout for a process to start or exit on a busy machine. */
   static final Duration START_MAX = Duration.ofMinutes(1);
 
   private final LocalCluster cluster;
@@ -48,37 +48,37 @@ final class Stage {
   }
 
   void scene(String id, String title) {
-    goOn();
+    throwIfCancelled();
     narrator.scene(id, title);
   }
 
   void say(String text) {
-    goOn();
+    throwIfCancelled();
     narrator.say(text);
   }
 
-  /** Puts a promise to the test. */
-  void promise(boolean isHeld, String text, String detail) {
-    goOn();
-    if (isHeld) {
+  /** Counts and reports the result of a check. */
+  void check(boolean passed, String text, String detail) {
+    throwIfCancelled();
+    if (passed) {
       held++;
     } else {
       broken++;
     }
-    narrator.promise(isHeld, text, detail);
+    narrator.promise(passed, text, detail);
   }
 
-  /** Another cluster plays a part, too. */
-  void alsoLogs(LocalCluster other) {
+  /** Adds another cluster's logs to those listed after a failure. */
+  void addLogs(LocalCluster other) {
     logs.addAll(other.logs());
   }
 
-  /** Another node plays a part, too. */
-  void alsoLogs(NodePlan other) {
+  /** Adds another node's log to those listed after a failure. */
+  void addLogs(NodePlan other) {
     logs.add(other.log());
   }
 
-  /** The files to look into when something went wrong. */
+  /** Returns the log files to list after a failure. */
   List<Path> logs() {
     return logs;
   }
@@ -91,7 +91,7 @@ final class Stage {
     return broken;
   }
 
-  /** Ends the play at its next word: the nodes are being taken away. Any thread. */
+  /** Aborts the script at its next output, because the nodes are being killed. Thread-safe. */
   void cancel() {
     isCancelled = true;
   }
@@ -100,27 +100,25 @@ final class Stage {
     return isCancelled;
   }
 
-  /** The owner that asks for leases on a node: a on n1, b on n2, c on n3. */
+  /** Returns the owner name used on a node: a on n1, b on n2, c on n3. */
   static String owner(String node) {
     return String.valueOf((char) ('a' + node.charAt(node.length() - 1) - '1'));
   }
 
-  /** How the narration names an owner on its node. */
+  /** Returns a label such as "a on n1". */
   static String who(String node) {
     return owner(node) + " on " + node;
   }
 
-  /** Has a node's owner ask for a lease. */
   CompletableFuture<AcquireAnswer> acquire(String node, String lease, Duration ttl, Duration wait) {
     return node(node).acquireUntilShutdown(lease, owner(node), ttl, wait);
   }
 
-  /** Has a node's owner release a lease. */
   boolean release(String node, String lease) {
     return NodeClient.await(node(node).release(lease, owner(node))).released();
   }
 
-  /** Whether a node's owner can prove that it holds a lease; a node that does not answer cannot. */
+  /** Returns whether a node's owner considers its lease valid; false if the request fails. */
   boolean isAlive(String node, String lease) {
     try {
       return NodeClient.await(node(node).find(lease, owner(node))).alive();
@@ -137,13 +135,13 @@ final class Stage {
         .toList();
   }
 
-  /** Puts to the test that nodes hold the same after the same log entry. */
-  void promiseSame(List<String> nodes) {
+  /** Checks that the nodes have identical lease tables at the same log index. */
+  void checkSameTables(List<String> nodes) {
     List<DigestView> digests =
         Digests.afterTheSameEntry(nodes.stream().map(this::node).toList())
             .orElseThrow(
                 () -> new SceneFailedException("the nodes did not reach the same log index"));
-    promise(
+    check(
         Digests.areSame(digests),
         "%s have identical lease tables".formatted(String.join(", ", nodes)),
         "at log index " + digests.get(0).index());
@@ -153,7 +151,7 @@ final class Stage {
     return Duration.ofNanos(System.nanoTime() - startNanos);
   }
 
-  private void goOn() {
+  private void throwIfCancelled() {
     if (isCancelled) {
       throw new SceneFailedException("interrupted");
     }

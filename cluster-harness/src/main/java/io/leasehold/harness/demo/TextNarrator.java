@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 
-/** Tells it in plain words, with the time of each event on the left. Confined to one thread. */
+/** Prints each event as text, preceded by the elapsed time. Confined to one thread. */
 public final class TextNarrator implements Narrator {
 
   private static final int TEXT_WIDTH = 84;
@@ -23,24 +23,24 @@ public final class TextNarrator implements Narrator {
   private int scenes;
 
   /**
-   * @param charset what the writer writes; where it lacks a tick, letters do
-   * @param nanos elapsed time
+   * @param charset the writer's charset; words replace the check marks if it cannot encode them
+   * @param nanos a monotonic clock
    */
   public TextNarrator(PrintWriter out, Charset charset, boolean isColoured, LongSupplier nanos) {
     this.out = out;
     this.nanos = nanos;
     this.startNanos = nanos.getAsLong();
     this.isColoured = isColoured;
-    boolean hasTicks = charset.newEncoder().canEncode("✓✗");
-    this.held = hasTicks ? "✓" : "ok";
-    this.broken = hasTicks ? "✗" : "FAILED:";
+    boolean hasCheckMarks = charset.newEncoder().canEncode("✓✗");
+    this.held = hasCheckMarks ? "✓" : "ok";
+    this.broken = hasCheckMarks ? "✗" : "FAILED:";
   }
 
   @Override
   public void scene(String id, String title) {
     scenes++;
     out.println();
-    out.println(painted("1", scenes + ". " + title));
+    out.println(coloured("1", scenes + ". " + title));
     out.flush();
   }
 
@@ -56,9 +56,9 @@ public final class TextNarrator implements Narrator {
   }
 
   @Override
-  public void promise(boolean isHeld, String text, String detail) {
-    List<String> lines = wrapped((isHeld ? held : broken) + " " + text + suffix(detail));
-    lines.replaceAll(line -> painted(isHeld ? "32" : "31;1", line));
+  public void promise(boolean passed, String text, String detail) {
+    List<String> lines = wrapped((passed ? held : broken) + " " + text + suffix(detail));
+    lines.replaceAll(line -> coloured(passed ? "32" : "31;1", line));
     print(lines);
   }
 
@@ -67,8 +67,8 @@ public final class TextNarrator implements Narrator {
     out.println();
     out.println(
         brokenCount == 0
-            ? painted("32;1", "All " + heldCount + " checks passed in " + Figures.of(total) + ".")
-            : painted(
+            ? coloured("32;1", "All " + heldCount + " checks passed in " + Figures.of(total) + ".")
+            : coloured(
                 "31;1", brokenCount + " of " + (heldCount + brokenCount) + " checks failed."));
     out.flush();
   }
@@ -76,12 +76,12 @@ public final class TextNarrator implements Narrator {
   private void print(List<String> lines) {
     double seconds = (nanos.getAsLong() - startNanos) / 1e9;
     String time = String.format(Locale.ROOT, "%6.2f s   ", seconds);
-    out.println(painted("2", time) + lines.get(0));
+    out.println(coloured("2", time) + lines.get(0));
     lines.stream().skip(1).forEach(line -> out.println(INDENT + line));
     out.flush();
   }
 
-  private String painted(String code, String text) {
+  private String coloured(String code, String text) {
     return isColoured ? "\u001b[" + code + "m" + text + "\u001b[0m" : text;
   }
 

@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A node loses all that it had on disk, and takes its place again. */
+/** Deletes a member's data directory, then adds the member to the cluster again. */
 final class WipedDiskScene {
 
-  private static final Duration SEEN_MAX = Duration.ofSeconds(30);
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(30);
 
   private final Stage stage;
   private final Holdings holdings;
@@ -39,12 +39,12 @@ final class WipedDiskScene {
     try (Load load = Load.on(stage)) {
       stage.cluster().launch(wiped);
       StatusView seen = awaitWaiting(wiped);
-      stage.promise(
+      stage.check(
           !stage.node(wiped).isHealthy(),
           wiped + " restarts but does not serve, because it has lost its Raft log and vote",
           "");
       stage.say("Status: " + seen.waitsFor());
-      holdings.promiseHeld(others);
+      holdings.checkHeld(others);
 
       long start = System.nanoTime();
       StatusView after =
@@ -53,28 +53,28 @@ final class WipedDiskScene {
           "members add %s=%s: done after %s"
               .formatted(wiped, plan.address(), Figures.of(Stage.since(start))));
       stage.cluster().awaitServing(wiped);
-      stage.promise(
+      stage.check(
           after.members().size() == nodes.size(),
           "%s is serving again, and the member count is unchanged".formatted(wiped),
           "after " + Figures.of(Stage.since(start)));
-      holdings.promiseHeld(others);
+      holdings.checkHeld(others);
       holdings.acquire(wiped);
-      load.promiseServed();
+      load.checkServed();
     }
-    stage.promiseSame(nodes);
+    stage.checkSameTables(nodes);
     String other = others.get(others.size() - 1);
     stage.cluster().kill(other);
     stage.say(
         "kill -9 %s: %s dies, so the quorum now needs %s."
             .formatted(stage.cluster().process(other).pid(), other, wiped));
     holdings.acquire(wiped);
-    holdings.promiseHeld(List.of(wiped, others.get(0)));
+    holdings.checkHeld(List.of(wiped, others.get(0)));
   }
 
   private StatusView awaitWaiting(String node) {
     return Patience.until(
         node + " reporting why it is not serving",
-        SEEN_MAX,
+        STATUS_TIMEOUT,
         () -> {
           try {
             StatusView status = NodeClient.await(stage.node(node).status());

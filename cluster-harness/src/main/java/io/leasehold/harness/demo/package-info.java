@@ -1,4 +1,4 @@
-/** The demonstration: a cluster of three processes, what it goes through, and what must hold. */
+/** The demo and the drills: scripted scenarios and checks on three local node processes. */
 @NullMarked
 package io.leasehold.harness.demo;
 

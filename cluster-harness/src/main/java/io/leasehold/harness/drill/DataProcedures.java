@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** The procedures of docs/operations.md that save data or create a cluster. */
 final class DataProcedures {
 
-  /** A backup, and the anchor that was held when it was saved. */
+  /** A backup, and the token of the remote client's lease when it was saved. */
   private record Backup(Path file, long anchorToken) {}
 
   private final Cluster cluster;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The demonstration as a newcomer runs it: from the jar. */
+/** Runs the demo from the packaged jar, as a new user would. */
 @Isolated
 final class DemoIT {
 
@@ -31,7 +31,7 @@ final class DemoIT {
   @TempDir Path temporary;
 
   @Test
-  void everyPromiseHoldsAndNothingStaysBehind() throws IOException, InterruptedException {
+  void demoPassesAllChecksAndLeavesNoProcessOrFile() throws IOException, InterruptedException {
     Process demo = start();
     List<JsonNode> lines = new ArrayList<>();
     try (BufferedReader reader = demo.inputReader(StandardCharsets.UTF_8)) {
@@ -42,7 +42,7 @@ final class DemoIT {
 
     assertThat(demo.waitFor(60, TimeUnit.SECONDS)).isTrue();
     assertThat(lines.stream().filter(line -> line.path("kind").asText().equals("promise")))
-        .as("promises")
+        .as("checks")
         .hasSizeGreaterThanOrEqualTo(14)
         .allMatch(line -> line.path("held").asBoolean());
     assertThat(lines.stream().map(line -> line.path("scene").asText()).distinct())
@@ -58,13 +58,13 @@ final class DemoIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void endedDemonstrationLeavesNoProcess(boolean byForce) throws IOException {
+  void terminatedOrKilledDemoLeavesNoProcess(boolean byForce) throws IOException {
     Process demo = start();
     List<Long> nodes = new ArrayList<>();
     try (BufferedReader reader = demo.inputReader(StandardCharsets.UTF_8)) {
       while (nodes.size() < 3) {
         String line = reader.readLine();
-        assertThat(line).as("a demonstration that goes on").isNotNull();
+        assertThat(line).as("the demo is still running").isNotNull();
         long pid = pid(line);
         if (pid > 0) {
           nodes.add(pid);
@@ -78,11 +78,11 @@ final class DemoIT {
         demo.destroy();
       }
 
-      await("the end of its nodes")
+      await("the nodes exit")
           .atMost(Duration.ofSeconds(20))
           .until(() -> nodes.stream().allMatch(DemoIT::isGone));
       if (!byForce) {
-        await("its end").until(() -> !demo.isAlive());
+        await("the demo exits").until(() -> !demo.isAlive());
         assertThat(temporary).isEmptyDirectory();
       }
     } finally {

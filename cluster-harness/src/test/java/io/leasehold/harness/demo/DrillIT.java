@@ -18,7 +18,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The drills as operators run them: from the jar. */
+/** Runs the drills from the packaged jar, as an operator would. */
 @Execution(ExecutionMode.CONCURRENT)
 final class DrillIT {
 
@@ -26,13 +26,12 @@ final class DrillIT {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "BACKUP")
-  void everyPromiseHoldsAndNothingStaysBehind(Drill drill)
-      throws IOException, InterruptedException {
+  void drillPassesAllChecksAndLeavesNoFile(Drill drill) throws IOException, InterruptedException {
     assertThat(run(drill.word())).contains("✓ ").doesNotContain("✗");
   }
 
   @Test
-  void thatOfTheBackupTooAsToldToPrograms() throws IOException, InterruptedException {
+  void backupDrillReportsPassedChecksAsJson() throws IOException, InterruptedException {
     assertThat(run(Drill.BACKUP.word(), "--json").lines())
         .map(line -> Wire.read(line, JsonNode.class))
         .filteredOn(line -> line.path("kind").asText().equals("promise"))
@@ -40,7 +39,7 @@ final class DrillIT {
         .allMatch(line -> line.path("held").asBoolean());
   }
 
-  /** Returns what a drill has told that has ended well and left nothing behind. */
+  /** Runs a drill, asserts that it succeeds and leaves no files, and returns its output. */
   private String run(String... arguments) throws IOException, InterruptedException {
     List<String> command =
         Program.command(
@@ -48,12 +47,12 @@ final class DrillIT {
     command.add("drill");
     command.addAll(List.of(arguments));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String told = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
     int code = process.waitFor();
-    assumeThat(told).as("a disk to fill").doesNotContain("has to run as root");
-    assertThat(code).as(told).isZero();
+    assumeThat(output).as("a disk to fill").doesNotContain("has to run as root");
+    assertThat(code).as(output).isZero();
     assertThat(temporary).isEmptyDirectory();
-    return told;
+    return output;
   }
 }

@@ -17,7 +17,7 @@ final class NarratorTest {
   private final VirtualTime time = new VirtualTime();
 
   @Test
-  void textHasTheTimeOnTheLeftAndTheWordsWrapped() {
+  void textOutputIsTimestampedAndWrapped() {
     play(narrator(StandardCharsets.UTF_8, false));
 
     assertThat(text)
@@ -35,7 +35,7 @@ final class NarratorTest {
   }
 
   @Test
-  void lettersDoWhereThereAreNoTicks() {
+  void asciiOutputReplacesCheckMarksWithWords() {
     play(narrator(StandardCharsets.US_ASCII, false));
 
     assertThat(text.toString()).contains("ok it holds", "FAILED: a long");
@@ -43,14 +43,14 @@ final class NarratorTest {
   }
 
   @Test
-  void coloursAreOnlyForTerminals() {
+  void colouredOutputShowsPassedChecksInGreen() {
     play(narrator(StandardCharsets.UTF_8, true));
 
     assertThat(text.toString()).contains("\u001b[32m✓ it holds (12 ms)\u001b[0m");
   }
 
   @Test
-  void jsonIsOneObjectALine() {
+  void jsonOutputIsOneObjectPerLine() {
     play(new JsonNarrator(out, time::nanos));
 
     assertThat(text.toString().lines())
