@@ -138,7 +138,8 @@ final class OrderSearch {
     for (Call call : lease.calls()) {
       boolean hasResult = call.isRefusal() || (call.isGrant() && call.token() != 0);
       if (hasResult) {
-        long from = call.isRefusal() ? HonestRefusals.refusedFrom(call, drift) : call.invokedAt();
+        long from =
+            call.isRefusal() ? JustifiedRejections.refusedFrom(call, drift) : call.invokedAt();
         steps.add(new Step(Math.min(from, call.returnedAt()), false, call));
       }
       if (hasResult || (call.isRelease() && call.isOk() && endedBy.containsKey(call))) {

@@ -135,7 +135,7 @@ final class PromptTurnover implements Check {
     private Tenure lastMoment(Call refusal) {
       return new Tenure(
           refusal.handle(),
-          HonestRefusals.refusedFrom(refusal, drift),
+          JustifiedRejections.refusedFrom(refusal, drift),
           refusal.returnedAt(),
           0,
           () -> Evidence.of("possible hold", refusal),
@@ -147,7 +147,7 @@ final class PromptTurnover implements Check {
     }
 
     private void checkRefusal(Call refusal) {
-      long since = HonestRefusals.refusedFrom(refusal, drift);
+      long since = JustifiedRejections.refusedFrom(refusal, drift);
       Tenure last = bounds.begunBy(refusal.returnedAt(), refusal.handle());
       Tenure possible = tenures.begunBy(refusal.returnedAt(), refusal.handle());
       if (last == null || possible == null || possible.to() < since) {

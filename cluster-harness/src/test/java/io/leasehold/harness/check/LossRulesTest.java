@@ -1,8 +1,8 @@
 package io.leasehold.harness.check;
 
-import static io.leasehold.harness.check.Story.A;
-import static io.leasehold.harness.check.Story.B;
-import static io.leasehold.harness.check.Story.C;
+import static io.leasehold.harness.check.HistoryBuilder.A;
+import static io.leasehold.harness.check.HistoryBuilder.B;
+import static io.leasehold.harness.check.HistoryBuilder.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseEvent.Kind;
@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 /** The rules for losses and watch events: a violation of each, and the nearest valid history. */
 class LossRulesTest {
 
-  private static Story heldDuringFault() {
-    return new Story().fault(0, 3_000).granted(A, 10, 20, 7).alive(A, 7, 30);
+  private static HistoryBuilder heldDuringFault() {
+    return new HistoryBuilder().fault(0, 3_000).granted(A, 10, 20, 7).alive(A, 7, 30);
   }
 
   @Test
@@ -50,7 +50,7 @@ class LossRulesTest {
   @Test
   @DisplayName("S13 paused time does not count toward the notification delay")
   void pausedTimeDoesNotCountTowardTheNotificationDelay() {
-    Story story =
+    HistoryBuilder story =
         heldDuringFault()
             .notAlive(A, 900)
             .life("n1", 1, 950, Life.Step.PAUSE)
@@ -62,7 +62,7 @@ class LossRulesTest {
   @Test
   @DisplayName("S13 unreported loss is allowed if the process was paused until killed")
   void unreportedLossIsAllowedIfTheProcessWasPausedUntilKilled() {
-    Story story = heldDuringFault().notAlive(A, 900);
+    HistoryBuilder story = heldDuringFault().notAlive(A, 900);
 
     assertThat(
             story
@@ -108,7 +108,7 @@ class LossRulesTest {
   @DisplayName("S13 loss of a nonexistent hold is a violation")
   void lossOfANonexistentHoldIsAViolation() {
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .fault(0, 100)
                 .refused(A, 10, 20)
                 .granted(B, 5, 30, 6)
@@ -159,8 +159,8 @@ class LossRulesTest {
         .isEmpty();
   }
 
-  private static Story lostJustBeforeFaultEnds() {
-    return new Story().fault(0, 905).granted(A, 10, 20, 7).notAlive(A, 900);
+  private static HistoryBuilder lostJustBeforeFaultEnds() {
+    return new HistoryBuilder().fault(0, 905).granted(A, 10, 20, 7).notAlive(A, 900);
   }
 
   @Test
@@ -196,12 +196,12 @@ class LossRulesTest {
   @Test
   @DisplayName("L2 loss without a fault is a violation")
   void lossWithoutAFaultIsAViolation() {
-    Story calm = new Story().granted(A, 10, 20, 7);
+    HistoryBuilder calm = new HistoryBuilder().granted(A, 10, 20, 7);
 
     assertThat(calm.lost(A, 7, 2_000, Reason.UNREACHABLE).violatedRulesAt(3_000))
         .containsExactly(Rule.L2);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .fault(500, 1_001)
                 .lost(A, 7, 2_000, Reason.UNREACHABLE)
@@ -213,10 +213,13 @@ class LossRulesTest {
   @DisplayName("L2 revocation without a revoke call is a violation")
   void revocationWithoutARevokeCallIsAViolation() {
     assertThat(
-            new Story().granted(A, 10, 20, 7).lost(A, 7, 50, Reason.REVOKED).violatedRulesAt(3_000))
+            new HistoryBuilder()
+                .granted(A, 10, 20, 7)
+                .lost(A, 7, 50, Reason.REVOKED)
+                .violatedRulesAt(3_000))
         .containsExactly(Rule.L2);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .revoked(C, 40, 60, 7, false)
                 .lost(A, 7, 50, Reason.REVOKED)
@@ -227,7 +230,8 @@ class LossRulesTest {
   @Test
   @DisplayName("S13 reordered or duplicate watch event is a violation")
   void reorderedOrDuplicateWatchEventIsAViolation() {
-    Story story = new Story().granted(A, 10, 20, 7).released(A, 30, 40).granted(B, 50, 60, 8);
+    HistoryBuilder story =
+        new HistoryBuilder().granted(A, 10, 20, 7).released(A, 30, 40).granted(B, 50, 60, 8);
 
     assertThat(
             story
@@ -236,14 +240,14 @@ class LossRulesTest {
                 .violatedRulesAt(100))
         .containsExactly(Rule.S13);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .observed(C, 70, Kind.GRANTED, A, 7)
                 .observed(C, 80, Kind.GRANTED, A, 7)
                 .violatedRulesAt(100))
         .containsExactly(Rule.S13);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .observed(C, 70, Kind.GRANTED, A, 7)
                 .observed(C, 80, Kind.CURRENT, A, 7)
@@ -256,7 +260,7 @@ class LossRulesTest {
   @DisplayName("S13 watch event with the wrong holder is a violation")
   void watchEventWithTheWrongHolderIsAViolation() {
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .observed(C, 70, Kind.RELEASED, B, 7)
                 .violatedRulesAt(100))
@@ -267,13 +271,13 @@ class LossRulesTest {
   @DisplayName("S10 grant to a definitely failed acquire is a violation")
   void grantToADefinitelyFailedAcquireIsAViolation() {
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .failed(A, 10, 20, true)
                 .observed(C, 30, Kind.GRANTED, A, 7)
                 .violatedRulesAt(100))
         .containsExactly(Rule.S10);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .failed(A, 10, 20, false)
                 .observed(C, 30, Kind.GRANTED, A, 7)
                 .violatedRulesAt(100))

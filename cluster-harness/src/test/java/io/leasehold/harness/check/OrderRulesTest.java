@@ -1,8 +1,8 @@
 package io.leasehold.harness.check;
 
-import static io.leasehold.harness.check.Story.A;
-import static io.leasehold.harness.check.Story.B;
-import static io.leasehold.harness.check.Story.C;
+import static io.leasehold.harness.check.HistoryBuilder.A;
+import static io.leasehold.harness.check.HistoryBuilder.B;
+import static io.leasehold.harness.check.HistoryBuilder.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.harness.check.history.Handle;
@@ -16,8 +16,8 @@ class OrderRulesTest {
   private static final Handle OTHER_LEASE_OF_B = new Handle("n2", 1, "b", "scanner");
 
   /** B waits from 30 ms. A later call of its node returns at 50 ms, so B is queued by then. */
-  private static Story queued() {
-    return new Story().granted(A, 10, 20, 5).granted(OTHER_LEASE_OF_B, 40, 50, 6);
+  private static HistoryBuilder queued() {
+    return new HistoryBuilder().granted(A, 10, 20, 5).granted(OTHER_LEASE_OF_B, 40, 50, 6);
   }
 
   @Test
@@ -64,10 +64,16 @@ class OrderRulesTest {
   void abandonedLeaseThatStaysHeldIsAViolation() {
     // Abandoned at 100 ms and expired by 1200 ms; a response may take one more second.
     assertThat(
-            new Story().failed(A, 50, 100, false).refused(B, 2_201, 2_210).violatedRulesAt(2_300))
+            new HistoryBuilder()
+                .failed(A, 50, 100, false)
+                .refused(B, 2_201, 2_210)
+                .violatedRulesAt(2_300))
         .contains(Rule.S15);
     assertThat(
-            new Story().failed(A, 50, 100, false).refused(B, 2_199, 2_210).violatedRulesAt(2_300))
+            new HistoryBuilder()
+                .failed(A, 50, 100, false)
+                .refused(B, 2_199, 2_210)
+                .violatedRulesAt(2_300))
         .isEmpty();
   }
 
@@ -75,14 +81,14 @@ class OrderRulesTest {
   @DisplayName("S15 fault extends the time to free an abandoned lease")
   void faultExtendsTheTimeToFreeAnAbandonedLease() {
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .failed(A, 50, 100, false)
                 .fault(500, 5_500)
                 .refused(B, 7_199, 7_210)
                 .violatedRulesAt(7_300))
         .isEmpty();
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .failed(A, 50, 100, false)
                 .fault(500, 5_500)
                 .refused(B, 7_201, 7_210)
@@ -94,8 +100,8 @@ class OrderRulesTest {
   @Test
   @DisplayName("S15 possible grant just before a wait timeout explains a rejection")
   void possibleGrantJustBeforeAWaitTimeoutExplainsARejection() {
-    Story story =
-        new Story()
+    HistoryBuilder story =
+        new HistoryBuilder()
             .granted(B, 10, 20, 7)
             .released(B, 30, 40)
             .granted(A, 50, 60, 8)
@@ -110,7 +116,7 @@ class OrderRulesTest {
   @DisplayName("S15 two waiters timing out on a free lease is a violation")
   void twoWaitersTimingOutOnAFreeLeaseIsAViolation() {
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(B, 10, 20, 7)
                 .released(B, 30, 40)
                 .refused(A, 600, 2_600, 2_000)
@@ -119,7 +125,7 @@ class OrderRulesTest {
         .contains(Rule.S15);
     // Freed a moment before their waits end, and passed on from one to the other.
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(B, 10, 20, 7)
                 .released(B, 2_590, 2_595)
                 .refused(A, 600, 2_600, 2_000)
@@ -132,7 +138,7 @@ class OrderRulesTest {
   @DisplayName("S15 waiter timing out on a free lease explains no rejection")
   void waiterTimingOutOnAFreeLeaseExplainsNoRejection() {
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .released(A, 30, 40)
                 .refused(C, 600, 2_600, 2_000)
@@ -145,14 +151,14 @@ class OrderRulesTest {
   @DisplayName("S15 late grant to a waiter is a violation")
   void lateGrantToAWaiterIsAViolation() {
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .released(A, 30, 40)
                 .granted(B, 35, 1_041, 8, 5_000)
                 .violatedRulesAt(2_000))
         .containsExactly(Rule.S15);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .released(A, 30, 40)
                 .granted(B, 35, 1_039, 8, 5_000)
@@ -165,14 +171,14 @@ class OrderRulesTest {
   void lateReplacementOfADeadHolderIsAViolation() {
     // Killed at 500 ms and expired by 1600 ms; a response may take one more second.
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .life("n1", 1, 500, Life.Step.KILL)
                 .granted(B, 100, 2_601, 8, 5_000)
                 .violatedRulesAt(3_000))
         .containsExactly(Rule.L1);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .life("n1", 1, 500, Life.Step.KILL)
                 .granted(B, 100, 2_599, 8, 5_000)
@@ -183,8 +189,8 @@ class OrderRulesTest {
   @Test
   @DisplayName("L3 node that does not recover is a violation")
   void nodeThatDoesNotRecoverIsAViolation() {
-    Story healed =
-        new Story()
+    HistoryBuilder healed =
+        new HistoryBuilder()
             .faultsOver(100)
             .granted(A, 200, 210, 7)
             .released(A, 220, 230)
@@ -193,7 +199,7 @@ class OrderRulesTest {
 
     assertThat(healed.violatedRulesAt(20_000)).containsExactly(Rule.L3);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .faultsOver(100)
                 .granted(A, 200, 210, 7)
                 .released(A, 220, 230)
@@ -210,7 +216,7 @@ class OrderRulesTest {
   void individuallyPossibleResultsWithoutALinearizationAreAViolation() {
     // A's grant cannot explain B's rejection, because B itself held the lease at that time.
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(B, 1, 2, 6)
                 .alive(B, 6, 15)
                 .refused(B, 10, 12)
@@ -219,7 +225,7 @@ class OrderRulesTest {
                 .violatedRulesAt(80))
         .containsExactly(Rule.LIN);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(B, 1, 2, 6)
                 .released(B, 9, 17)
                 .refused(B, 10, 12)

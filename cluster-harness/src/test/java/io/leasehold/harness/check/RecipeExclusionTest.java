@@ -37,8 +37,10 @@ final class RecipeExclusionTest {
   @CsvSource({"PARTITION, S19", "PERMIT, S20", "READER, S21", "WRITER, S21", "SCOPE, S22"})
   void grantMustNotRevive(Recipe recipe, Rule rule) {
     Handle handle = new Handle("n1", 1, "n1", recipe.lease(0));
-    Story story =
-        new Story().task(handle, 1, 7, 100, Moment.NOT_ALIVE).task(handle, 1, 7, 200, Moment.ALIVE);
+    HistoryBuilder story =
+        new HistoryBuilder()
+            .task(handle, 1, 7, 100, Moment.NOT_ALIVE)
+            .task(handle, 1, 7, 200, Moment.ALIVE);
 
     assertThat(story.violatedRulesAt(900)).containsExactly(rule);
   }
@@ -71,7 +73,7 @@ final class RecipeExclusionTest {
 
   @Test
   void readersOverlapEachOther() {
-    Story story =
+    HistoryBuilder story =
         first(READER.lease(0))
             .valid("n2", READER.lease(0), 6, 150, 300)
             .valid("n3", WRITER.lease(0), 9, 301, 400);
@@ -98,7 +100,7 @@ final class RecipeExclusionTest {
 
   @Test
   void scopeMustNotStayValidWithoutOneOfItsNames() {
-    Story story =
+    HistoryBuilder story =
         first(SCOPE.lease(0))
             .valid("n1", SCOPE.lease(1), 8, 100, 200)
             .valid("n2", SCOPE.lease(1), 9, 150, 300)
@@ -109,17 +111,19 @@ final class RecipeExclusionTest {
         .containsExactly(tuple(Rule.S22, SCOPE.lease(1)));
   }
 
-  private static Story first(String lease) {
-    return new Story().valid("n1", lease, 7, 100, 200);
+  private static HistoryBuilder first(String lease) {
+    return new HistoryBuilder().valid("n1", lease, 7, 100, 200);
   }
 
-  private static Story twoPermits() {
+  private static HistoryBuilder twoPermits() {
     return first(PERMIT.lease(0)).valid("n2", PERMIT.lease(1), 8, 150, 300);
   }
 
-  private static Story readerSampledOnce(long from, long to) {
+  private static HistoryBuilder readerSampledOnce(long from, long to) {
     Handle reader = new Handle("n2", 1, "n2", READER.lease(0));
     return first(WRITER.lease(0))
-        .and(new Task(Story.nanos(from), Story.nanos(to), 1, reader, 8, Moment.ALIVE));
+        .and(
+            new Task(
+                HistoryBuilder.nanos(from), HistoryBuilder.nanos(to), 1, reader, 8, Moment.ALIVE));
   }
 }

@@ -54,7 +54,7 @@ final class RecipeLivenessTest {
   @ParameterizedTest
   @EnumSource(Recipe.class)
   void recipeWithoutAnyGrantFailsDespiteFaults(Recipe idle) {
-    Story story = started().fault(0, END);
+    HistoryBuilder story = started().fault(0, END);
     for (Recipe recipe : Recipe.values()) {
       if (recipe != idle) {
         story.valid("n1", recipe.lease(0), 1, 100, 200);
@@ -95,8 +95,8 @@ final class RecipeLivenessTest {
 
   @Test
   void onlyACompetingLongHoldExcusesAWait() {
-    Story reading = starving(Recipe.WRITER);
-    Story unrelated = starving(Recipe.WRITER);
+    HistoryBuilder reading = starving(Recipe.WRITER);
+    HistoryBuilder unrelated = starving(Recipe.WRITER);
     reading.valid("n2", Recipe.READER.lease(0), 99, 12_500, 14_900);
     unrelated.valid("n2", Recipe.PERMIT.lease(1), 99, 12_500, 14_900);
 
@@ -106,7 +106,7 @@ final class RecipeLivenessTest {
 
   @Test
   void slowStoreExtendsTheBound() {
-    Story story = starving(Recipe.WRITER).refused(Story.B, 13_000, 13_100);
+    HistoryBuilder story = starving(Recipe.WRITER).refused(HistoryBuilder.B, 13_000, 13_100);
 
     assertThat(messages(Rule.L5, story)).isEmpty();
   }
@@ -120,17 +120,17 @@ final class RecipeLivenessTest {
         .startsWith("all processes had no " + recipe.word() + " grant in 4");
   }
 
-  private static Story started() {
-    return new Story()
+  private static HistoryBuilder started() {
+    return new HistoryBuilder()
         .life("n1", 1, 0, Step.READY)
-        .granted(Story.A, 10, 20, 1)
-        .released(Story.A, 30, 40)
+        .granted(HistoryBuilder.A, 10, 20, 1)
+        .released(HistoryBuilder.A, 30, 40)
         .faultsOver(1_000);
   }
 
   /** The nodes run the given numbers of partitions until the given time. */
-  private static Story assigned(long until, int... loads) {
-    Story story = started();
+  private static HistoryBuilder assigned(long until, int... loads) {
+    HistoryBuilder story = started();
     int partition = 0;
     for (int node = 0; node < loads.length; node++) {
       for (int i = 0; i < loads[node]; i++) {
@@ -141,8 +141,8 @@ final class RecipeLivenessTest {
   }
 
   /** n1 gets each recipe every 3 s, but the given one only until the given time. */
-  private static Story stalling(Recipe stalled, long until) {
-    Story story = started();
+  private static HistoryBuilder stalling(Recipe stalled, long until) {
+    HistoryBuilder story = started();
     for (Recipe recipe : Recipe.values()) {
       for (long at = 3_000; at <= (recipe == stalled ? until : END); at += 3_000) {
         story.valid("n1", recipe.lease(0), at, at, at + 10);
@@ -152,17 +152,17 @@ final class RecipeLivenessTest {
   }
 
   /** n1 gets the given recipe for the last time at 12 s, and n2 from then on. */
-  private static Story starving(Recipe recipe) {
+  private static HistoryBuilder starving(Recipe recipe) {
     return stalling(recipe, 12_000)
         .valid("n2", recipe.lease(0), 15_500, 15_500, 15_510)
         .valid("n2", recipe.lease(0), 18_500, 18_500, 18_510);
   }
 
-  private static Score score(Rule rule, Story story) {
+  private static Score score(Rule rule, HistoryBuilder story) {
     return story.drained(END).checkAt(END + 100).verdict().rules().get(rule);
   }
 
-  private static List<String> messages(Rule rule, Story story) {
+  private static List<String> messages(Rule rule, HistoryBuilder story) {
     return story.drained(END).checkAt(END + 100).verdict().violations().stream()
         .filter(violation -> violation.rule() == rule)
         .map(Violation::what)

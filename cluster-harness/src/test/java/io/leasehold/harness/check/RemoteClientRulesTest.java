@@ -1,8 +1,8 @@
 package io.leasehold.harness.check;
 
-import static io.leasehold.harness.check.Story.A;
-import static io.leasehold.harness.check.Story.B;
-import static io.leasehold.harness.check.Story.C;
+import static io.leasehold.harness.check.HistoryBuilder.A;
+import static io.leasehold.harness.check.HistoryBuilder.B;
+import static io.leasehold.harness.check.HistoryBuilder.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseLost.Reason;
@@ -33,7 +33,7 @@ final class RemoteClientRulesTest {
 
   @Test
   void linearizabilityIsStillCheckedAfterManyConcurrentRefusals() {
-    Story story = new Story().granted(A, 10, 20, 7);
+    HistoryBuilder story = new HistoryBuilder().granted(A, 10, 20, 7);
     for (int owner = 0; owner < 30; owner++) {
       story.refused(new Handle(B.node(), 1, "owner" + owner, B.lease()), 30, 40 + owner);
     }
@@ -42,8 +42,8 @@ final class RemoteClientRulesTest {
         .contains(Rule.LIN);
   }
 
-  private static Story lossOf(Handle holder) {
-    return new Story()
+  private static HistoryBuilder lossOf(Handle holder) {
+    return new HistoryBuilder()
         .clients(B.node() + "," + C.node())
         .granted(holder, 10, 20, 7)
         .lost(holder, 7, 2_000, Reason.UNREACHABLE);

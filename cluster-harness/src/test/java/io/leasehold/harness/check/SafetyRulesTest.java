@@ -1,9 +1,9 @@
 package io.leasehold.harness.check;
 
-import static io.leasehold.harness.check.Story.A;
-import static io.leasehold.harness.check.Story.B;
-import static io.leasehold.harness.check.Story.C;
-import static io.leasehold.harness.check.Story.nanos;
+import static io.leasehold.harness.check.HistoryBuilder.A;
+import static io.leasehold.harness.check.HistoryBuilder.B;
+import static io.leasehold.harness.check.HistoryBuilder.C;
+import static io.leasehold.harness.check.HistoryBuilder.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseLost.Reason;
@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 class SafetyRulesTest {
 
   /** A holds 7 from 20 ms, and is taken over by B at 2020 ms, well after its time to live. */
-  private static Story takeover() {
-    return new Story()
+  private static HistoryBuilder takeover() {
+    return new HistoryBuilder()
         .granted(A, 10, 20, 7)
         .alive(A, 7, 30, 700)
         .fault(100, 5_000)
@@ -42,8 +42,8 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S1 overlap is detected before the next acquire returns")
   void overlapIsDetectedBeforeTheNextAcquireReturns() {
-    Story story =
-        new Story()
+    HistoryBuilder story =
+        new HistoryBuilder()
             .granted(A, 10, 20, 7)
             .fault(100, 5_000)
             .granted(B, 2_000, 2_500, 8)
@@ -63,8 +63,8 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S1 overlap after an unsafe revocation is allowed")
   void overlapAfterAnUnsafeRevocationIsAllowed() {
-    Story story =
-        new Story()
+    HistoryBuilder story =
+        new HistoryBuilder()
             .granted(A, 10, 20, 7)
             .revoked(C, 100, 110, 7, true)
             .granted(B, 120, 130, 8)
@@ -79,9 +79,17 @@ class SafetyRulesTest {
   void laterAcquireWithASmallerTokenIsAViolation() {
     Handle other = new Handle("n2", 1, "b", "scanner");
 
-    assertThat(new Story().granted(A, 10, 20, 7).granted(other, 21, 30, 6).violatedRulesAt(40))
+    assertThat(
+            new HistoryBuilder()
+                .granted(A, 10, 20, 7)
+                .granted(other, 21, 30, 6)
+                .violatedRulesAt(40))
         .containsExactly(Rule.S2);
-    assertThat(new Story().granted(A, 10, 20, 7).granted(other, 19, 30, 6).violatedRulesAt(40))
+    assertThat(
+            new HistoryBuilder()
+                .granted(A, 10, 20, 7)
+                .granted(other, 19, 30, 6)
+                .violatedRulesAt(40))
         .isEmpty();
   }
 
@@ -90,32 +98,37 @@ class SafetyRulesTest {
   void tokenWithTwoHoldersIsAViolation() {
     Handle other = new Handle("n2", 1, "b", "scanner");
 
-    assertThat(new Story().granted(A, 10, 20, 7).granted(other, 15, 30, 7).violatedRulesAt(40))
+    assertThat(
+            new HistoryBuilder()
+                .granted(A, 10, 20, 7)
+                .granted(other, 15, 30, 7)
+                .violatedRulesAt(40))
         .contains(Rule.S3);
   }
 
   @Test
   @DisplayName("S3 token reused after its release is a violation")
   void tokenReusedAfterItsReleaseIsAViolation() {
-    Story released = new Story().granted(A, 10, 20, 7).released(A, 30, 40);
+    HistoryBuilder released = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 30, 40);
 
     assertThat(released.granted(A, 50, 60, 7).violatedRulesAt(70)).contains(Rule.S3);
-    assertThat(new Story().granted(A, 10, 20, 7).granted(A, 50, 60, 7).violatedRulesAt(70))
+    assertThat(new HistoryBuilder().granted(A, 10, 20, 7).granted(A, 50, 60, 7).violatedRulesAt(70))
         .isEmpty();
   }
 
   @Test
   @DisplayName("S3 token without an acquire is a violation")
   void tokenWithoutAnAcquireIsAViolation() {
-    assertThat(new Story().refused(A, 10, 20).alive(A, 7, 30).violatedRulesAt(40))
+    assertThat(new HistoryBuilder().refused(A, 10, 20).alive(A, 7, 30).violatedRulesAt(40))
         .contains(Rule.S3);
-    assertThat(new Story().failed(A, 10, 20, false).alive(A, 7, 15).violatedRulesAt(40)).isEmpty();
+    assertThat(new HistoryBuilder().failed(A, 10, 20, false).alive(A, 7, 15).violatedRulesAt(40))
+        .isEmpty();
   }
 
   @Test
   @DisplayName("S3 acquisition with two tokens is a violation")
   void acquisitionWithTwoTokensIsAViolation() {
-    Story story = new Story().granted(A, 10, 20, 5).released(A, 30, 40);
+    HistoryBuilder story = new HistoryBuilder().granted(A, 10, 20, 5).released(A, 30, 40);
     for (int call = 100; call < 102; call++) {
       long at = nanos(call * 10L);
       story
@@ -129,8 +142,8 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S4 smaller token after a restart is a violation")
   void smallerTokenAfterARestartIsAViolation() {
-    Story story =
-        new Story()
+    HistoryBuilder story =
+        new HistoryBuilder()
             .granted(A, 10, 20, 7)
             .released(A, 25, 30)
             .life("n2", 2, 40, Life.Step.START)
@@ -144,7 +157,7 @@ class SafetyRulesTest {
   void takeoverBeforeTheTtlMinusDriftIsAViolation() {
     // 1000 ms / 1.1 after the invocation at 10 ms is 919.09 ms.
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .granted(B, 900, 919, 8)
                 .lost(A, 7, 920, Reason.TAKEN_OVER)
@@ -152,7 +165,7 @@ class SafetyRulesTest {
                 .violatedRulesAt(1_100))
         .contains(Rule.S5);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .granted(B, 900, 920, 8)
                 .lost(A, 7, 921, Reason.TAKEN_OVER)
@@ -165,7 +178,7 @@ class SafetyRulesTest {
   @DisplayName("S5 TTL counts from the last confirmation unless released")
   void ttlCountsFromTheLastConfirmationUnlessReleased() {
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .granted(A, 800, 810, 7)
                 .granted(B, 900, 1_500, 8)
@@ -174,7 +187,7 @@ class SafetyRulesTest {
                 .violatedRulesAt(1_700))
         .contains(Rule.S5);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .released(A, 100, 300)
                 .granted(B, 150, 200, 8)
@@ -185,11 +198,12 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S6 becoming alive again is a violation")
   void becomingAliveAgainIsAViolation() {
-    Story story = new Story().granted(A, 10, 20, 7).alive(A, 7, 30).notAlive(A, 40);
+    HistoryBuilder story =
+        new HistoryBuilder().granted(A, 10, 20, 7).alive(A, 7, 30).notAlive(A, 40);
 
     assertThat(story.alive(A, 7, 41).violatedRulesAt(50)).contains(Rule.S6);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .notAlive(A, 5)
                 .granted(A, 10, 20, 7)
                 .notAlive(A, 19)
@@ -201,12 +215,12 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S6 second notification or alive sample after a loss is a violation")
   void secondNotificationOrAliveSampleAfterALossIsAViolation() {
-    Story story =
-        new Story().fault(0, 100).granted(A, 10, 20, 7).lost(A, 7, 50, Reason.UNREACHABLE);
+    HistoryBuilder story =
+        new HistoryBuilder().fault(0, 100).granted(A, 10, 20, 7).lost(A, 7, 50, Reason.UNREACHABLE);
 
     assertThat(story.lost(A, 7, 60, Reason.EXPIRED).violatedRulesAt(200)).containsExactly(Rule.S6);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .fault(0, 100)
                 .granted(A, 10, 20, 7)
                 .lost(A, 7, 50, Reason.UNREACHABLE)
@@ -218,11 +232,11 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S7 hold alive after the release call is a violation")
   void holdAliveAfterTheReleaseCallIsAViolation() {
-    Story story = new Story().granted(A, 10, 20, 7).released(A, 50, 90);
+    HistoryBuilder story = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 50, 90);
 
     assertThat(story.alive(A, 7, 52).violatedRulesAt(100)).contains(Rule.S7);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .alive(A, 7, 51)
                 .released(A, 50, 90)
@@ -233,30 +247,31 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S8 rejection on a free lease is a violation")
   void rejectionOnAFreeLeaseIsAViolation() {
-    assertThat(new Story().refused(A, 10, 20).granted(B, 21, 30, 7).violatedRulesAt(40))
+    assertThat(new HistoryBuilder().refused(A, 10, 20).granted(B, 21, 30, 7).violatedRulesAt(40))
         .contains(Rule.S8);
-    assertThat(new Story().refused(A, 10, 20).granted(B, 20, 30, 7).violatedRulesAt(40)).isEmpty();
+    assertThat(new HistoryBuilder().refused(A, 10, 20).granted(B, 20, 30, 7).violatedRulesAt(40))
+        .isEmpty();
   }
 
   @Test
   @DisplayName("S8 only a possible hold of another owner explains a rejection")
   void onlyAPossibleHoldOfAnotherOwnerExplainsARejection() {
-    assertThat(new Story().granted(A, 10, 20, 7).refused(A, 30, 40).violatedRulesAt(50))
+    assertThat(new HistoryBuilder().granted(A, 10, 20, 7).refused(A, 30, 40).violatedRulesAt(50))
         .contains(Rule.S8);
-    assertThat(new Story().failed(B, 10, 20, false).refused(A, 30, 40).violatedRulesAt(50))
+    assertThat(new HistoryBuilder().failed(B, 10, 20, false).refused(A, 30, 40).violatedRulesAt(50))
         .isEmpty();
-    assertThat(new Story().failed(B, 10, 20, true).refused(A, 30, 40).violatedRulesAt(50))
+    assertThat(new HistoryBuilder().failed(B, 10, 20, true).refused(A, 30, 40).violatedRulesAt(50))
         .contains(Rule.S8);
   }
 
   @Test
   @DisplayName("S9 rejection after a completed release is a violation")
   void rejectionAfterACompletedReleaseIsAViolation() {
-    Story story = new Story().granted(A, 10, 20, 7).released(A, 30, 40);
+    HistoryBuilder story = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 30, 40);
 
     assertThat(story.refused(B, 41, 50).violatedRulesAt(60)).contains(Rule.S9);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .released(A, 30, 40)
                 .refused(B, 39, 50)
@@ -267,7 +282,7 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S9 rejection of a waiter is checked at the end of its wait")
   void rejectionOfAWaiterIsCheckedAtTheEndOfItsWait() {
-    Story story = new Story().granted(A, 10, 20, 7).released(A, 30, 40);
+    HistoryBuilder story = new HistoryBuilder().granted(A, 10, 20, 7).released(A, 30, 40);
 
     assertThat(story.refused(B, 35, 140, 100).violatedRulesAt(150)).contains(Rule.S9);
   }
@@ -277,12 +292,20 @@ class SafetyRulesTest {
   void differentDigestsAtTheSameIndexAreAViolation() {
     Digest first = replica("n1", 1, 50, 0, 0, "aa");
 
-    assertThat(new Story().and(first).and(replica("n2", 2, 50, 0, 0, "ab")).violatedRulesAt(10))
-        .containsExactly(Rule.S11);
-    assertThat(new Story().and(first).and(replica("n1", 2, 50, 0, 0, "ab")).violatedRulesAt(10))
+    assertThat(
+            new HistoryBuilder()
+                .and(first)
+                .and(replica("n2", 2, 50, 0, 0, "ab"))
+                .violatedRulesAt(10))
         .containsExactly(Rule.S11);
     assertThat(
-            new Story()
+            new HistoryBuilder()
+                .and(first)
+                .and(replica("n1", 2, 50, 0, 0, "ab"))
+                .violatedRulesAt(10))
+        .containsExactly(Rule.S11);
+    assertThat(
+            new HistoryBuilder()
                 .and(first)
                 .and(replica("n2", 2, 50, 0, 0, "aa"))
                 .and(replica("n2", 3, 51, 0, 0, "ab"))
@@ -296,13 +319,13 @@ class SafetyRulesTest {
     Digest later = replica("n1", 1_000, 51, 500, 0, "ab");
 
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .and(later)
                 .and(replica("n2", 1_001, 50, 501, 0, "aa"))
                 .violatedRulesAt(2_000))
         .containsExactly(Rule.S12);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .and(later)
                 .and(replica("n2", 1_001, 50, 500, 0, "aa"))
                 .violatedRulesAt(2_000))
@@ -312,20 +335,26 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S12 lease time exceeding the drift bound is a violation")
   void leaseTimeExceedingTheDriftBoundIsAViolation() {
-    assertThat(new Story().and(replica("n1", 1_000, 50, 1_101, 0, "aa")).violatedRulesAt(2_000))
+    assertThat(
+            new HistoryBuilder()
+                .and(replica("n1", 1_000, 50, 1_101, 0, "aa"))
+                .violatedRulesAt(2_000))
         .containsExactly(Rule.S12);
-    assertThat(new Story().and(replica("n1", 1_000, 50, 1_100, 0, "aa")).violatedRulesAt(2_000))
+    assertThat(
+            new HistoryBuilder()
+                .and(replica("n1", 1_000, 50, 1_100, 0, "aa"))
+                .violatedRulesAt(2_000))
         .isEmpty();
   }
 
   @Test
   @DisplayName("S14 acknowledged grant missing from a replica is a violation")
   void acknowledgedGrantMissingFromAReplicaIsAViolation() {
-    Story held = new Story().granted(A, 10, 20, 7);
+    HistoryBuilder held = new HistoryBuilder().granted(A, 10, 20, 7);
     assertThat(held.and(replica("n2", 1_021, 50, 0, 6, "aa")).violatedRulesAt(2_000))
         .containsExactly(Rule.S14);
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .and(replica("n2", 1_021, 50, 0, 7, "aa"))
                 .violatedRulesAt(2_000))
@@ -336,20 +365,20 @@ class SafetyRulesTest {
   @DisplayName("S14 replica gets time without faults to apply a grant")
   void replicaGetsTimeWithoutFaultsToApplyAGrant() {
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .and(replica("n2", 1_020, 50, 0, 6, "aa"))
                 .violatedRulesAt(2_000))
         .isEmpty();
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .fault(100, 600)
                 .granted(A, 10, 20, 7)
                 .and(replica("n2", 1_520, 50, 0, 6, "aa"))
                 .violatedRulesAt(2_000))
         .isEmpty();
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .fault(100, 600)
                 .granted(A, 10, 20, 7)
                 .and(replica("n2", 1_521, 50, 0, 6, "aa"))
@@ -361,7 +390,7 @@ class SafetyRulesTest {
   @DisplayName("S14 restarted replica gets time to catch up")
   void restartedReplicaGetsTimeToCatchUp() {
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .life("n2", 1, 1_100, Life.Step.START)
                 .life("n2", 1, 1_110, Life.Step.READY)
@@ -369,7 +398,7 @@ class SafetyRulesTest {
                 .violatedRulesAt(3_000))
         .isEmpty();
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .life("n2", 1, 1_100, Life.Step.START)
                 .life("n2", 1, 1_110, Life.Step.READY)
@@ -386,11 +415,12 @@ class SafetyRulesTest {
   @Test
   @DisplayName("S17 accepted stale token or lost write is a violation")
   void acceptedStaleTokenOrLostWriteIsAViolation() {
-    assertThat(new Story().and(write(7, 1)).and(write(6, 2)).violatedRulesAt(10))
+    assertThat(new HistoryBuilder().and(write(7, 1)).and(write(6, 2)).violatedRulesAt(10))
         .containsExactly(Rule.S17);
-    assertThat(new Story().and(write(7, 1)).and(write(7, 1)).violatedRulesAt(10))
+    assertThat(new HistoryBuilder().and(write(7, 1)).and(write(7, 1)).violatedRulesAt(10))
         .containsExactly(Rule.S17);
-    assertThat(new Story().and(write(6, 1)).and(write(7, 2)).violatedRulesAt(10)).isEmpty();
+    assertThat(new HistoryBuilder().and(write(6, 1)).and(write(7, 2)).violatedRulesAt(10))
+        .isEmpty();
   }
 
   private static Guarded write(long token, long count) {
@@ -401,11 +431,11 @@ class SafetyRulesTest {
   @DisplayName("H1 duplicate return or return before invocation is a violation")
   void duplicateReturnOrReturnBeforeInvocationIsAViolation() {
     assertThat(
-            new Story()
+            new HistoryBuilder()
                 .granted(A, 10, 20, 7)
                 .and(Return.granted(nanos(25), 1, 7))
                 .violatedRulesAt(30))
         .containsExactly(Rule.H1);
-    assertThat(new Story().granted(A, 30, 20, 7).violatedRulesAt(40)).contains(Rule.H1);
+    assertThat(new HistoryBuilder().granted(A, 30, 20, 7).violatedRulesAt(40)).contains(Rule.H1);
   }
 }

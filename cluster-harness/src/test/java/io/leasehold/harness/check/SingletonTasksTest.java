@@ -1,7 +1,7 @@
 package io.leasehold.harness.check;
 
-import static io.leasehold.harness.check.Story.A;
-import static io.leasehold.harness.check.Story.B;
+import static io.leasehold.harness.check.HistoryBuilder.A;
+import static io.leasehold.harness.check.HistoryBuilder.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseLost.Reason;
@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 class SingletonTasksTest {
 
   /** A's task 1 runs with token 7 from 20 ms, and was last alive at 700 ms. */
-  private static Story firstTask() {
-    return new Story()
+  private static HistoryBuilder firstTask() {
+    return new HistoryBuilder()
         .granted(A, 10, 20, 7)
         .task(A, 1, 7, 20, Moment.START)
         .task(A, 1, 7, 30, Moment.ALIVE)
@@ -27,7 +27,7 @@ class SingletonTasksTest {
   }
 
   /** A is partitioned, and B's task 2 runs with token 8 from 2020 ms. */
-  private static Story takeover() {
+  private static HistoryBuilder takeover() {
     return firstTask()
         .fault(100, 5_000)
         .granted(B, 2_000, 2_020, 8)
@@ -39,7 +39,7 @@ class SingletonTasksTest {
   @Test
   @DisplayName("S18 consecutive tasks that end before their releases are allowed")
   void consecutiveTasksThatEndBeforeTheirReleasesAreAllowed() {
-    Story story =
+    HistoryBuilder story =
         firstTask()
             .task(A, 1, 7, 710, Moment.CANCEL)
             .task(A, 1, 7, 720, Moment.NOT_ALIVE)
@@ -60,7 +60,7 @@ class SingletonTasksTest {
   @Test
   @DisplayName("S18 old task may keep running if it is not alive")
   void oldTaskMayKeepRunningIfItIsNotAlive() {
-    Story story =
+    HistoryBuilder story =
         takeover()
             .lost(A, 7, 2_010, Reason.EXPIRED)
             .task(A, 1, 7, 2_010, Moment.CANCEL)
@@ -73,8 +73,10 @@ class SingletonTasksTest {
   @Test
   @DisplayName("S18 two tasks alive at once are a violation")
   void twoTasksAliveAtOnceAreAViolation() {
-    Story before = takeover().task(A, 1, 7, 2_029, Moment.ALIVE).lost(A, 7, 2_030, Reason.EXPIRED);
-    Story after = takeover().task(A, 1, 7, 2_031, Moment.ALIVE).lost(A, 7, 2_032, Reason.EXPIRED);
+    HistoryBuilder before =
+        takeover().task(A, 1, 7, 2_029, Moment.ALIVE).lost(A, 7, 2_030, Reason.EXPIRED);
+    HistoryBuilder after =
+        takeover().task(A, 1, 7, 2_031, Moment.ALIVE).lost(A, 7, 2_032, Reason.EXPIRED);
 
     assertThat(before.violatedRulesAt(6_000)).isEmpty();
     assertThat(after.violatedRulesAt(6_000)).containsExactly(Rule.S18);
@@ -102,7 +104,7 @@ class SingletonTasksTest {
   @Test
   @DisplayName("S18 later task with a smaller token is a violation")
   void laterTaskWithASmallerTokenIsAViolation() {
-    Story story =
+    HistoryBuilder story =
         firstTask()
             .task(A, 1, 7, 730, Moment.END)
             .task(B, 2, 6, 750, Moment.START)
@@ -121,7 +123,7 @@ class SingletonTasksTest {
   @Test
   @DisplayName("S18 two tasks with one token are a violation")
   void twoTasksWithOneTokenAreAViolation() {
-    Story story =
+    HistoryBuilder story =
         firstTask()
             .task(A, 1, 7, 730, Moment.END)
             .task(A, 2, 7, 750, Moment.START)
@@ -133,7 +135,7 @@ class SingletonTasksTest {
   @Test
   @DisplayName("S18 overlap in one process is a violation even if the old task is not alive")
   void overlapInOneProcessIsAViolationEvenIfTheOldTaskIsNotAlive() {
-    Story story =
+    HistoryBuilder story =
         firstTask()
             .lost(A, 7, 1_900, Reason.EXPIRED)
             .fault(100, 5_000)
@@ -159,7 +161,7 @@ class SingletonTasksTest {
   @Test
   @DisplayName("S18 release while the task runs is a violation")
   void releaseWhileTheTaskRunsIsAViolation() {
-    Story story = firstTask().task(A, 1, 7, 710, Moment.CANCEL).released(A, 720, 725);
+    HistoryBuilder story = firstTask().task(A, 1, 7, 710, Moment.CANCEL).released(A, 720, 725);
 
     assertThat(story.task(A, 1, 7, 720, Moment.END).violatedRulesAt(800)).isEmpty();
     assertThat(story.task(A, 1, 7, 722, Moment.NOT_ALIVE).violatedRulesAt(800))
@@ -169,7 +171,7 @@ class SingletonTasksTest {
   @Test
   @DisplayName("faults on the node of a running task are counted")
   void faultsOnTheNodeOfARunningTaskAreCounted() {
-    Story story =
+    HistoryBuilder story =
         firstTask()
             .and(fault(1, 650, "pause", "n1"))
             .and(fault(2, 650, "kill", "n2"))
@@ -184,6 +186,7 @@ class SingletonTasksTest {
   }
 
   private static Fault fault(int id, long at, String kind, String node) {
-    return new Fault(Story.nanos(at), id, true, kind, List.of(node), Map.of(), false, true, "test");
+    return new Fault(
+        HistoryBuilder.nanos(at), id, true, kind, List.of(node), Map.of(), false, true, "test");
   }
 }

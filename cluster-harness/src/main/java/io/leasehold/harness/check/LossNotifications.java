@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * holder, and a new token for the same holder. A process that died or closed within the time limit
  * is exempt, and time spent paused does not count.
  */
-final class LossesTold implements Check {
+final class LossNotifications implements Check {
 
   private record Proof(long at, Evidence evidence) {}
 

@@ -24,7 +24,7 @@ import java.util.Set;
  * Builds a test history for the lease {@code printer}, with times in milliseconds. The bounds are
  * 10% drift, 1 s for a response, 100 ms for a loss handler, no settle time and 10 s for recovery.
  */
-final class Story {
+final class HistoryBuilder {
 
   static final Handle A = new Handle("n1", 1, "a", "printer");
   static final Handle B = new Handle("n2", 1, "b", "printer");
@@ -41,42 +41,42 @@ final class Story {
   private long grants = 1_000;
 
   /** Adds an acquire that is granted without waiting. */
-  Story granted(Handle by, long from, long to, long token) {
+  HistoryBuilder granted(Handle by, long from, long to, long token) {
     return granted(by, from, to, token, 0);
   }
 
   /** Adds a granted acquire with a maximum wait, submitted 1 ms after its invocation. */
-  Story granted(Handle by, long from, long to, long token, long wait) {
+  HistoryBuilder granted(Handle by, long from, long to, long token, long wait) {
     events.add(Invoke.acquire(nanos(from), ++calls, by, nanos(TTL), nanos(wait)));
     events.add(Return.granted(nanos(to), calls, token).handedAt(nanos(from + 1)));
     return this;
   }
 
-  Story refused(Handle by, long from, long to) {
+  HistoryBuilder refused(Handle by, long from, long to) {
     return refused(by, from, to, 0);
   }
 
-  Story refused(Handle by, long from, long to, long wait) {
+  HistoryBuilder refused(Handle by, long from, long to, long wait) {
     events.add(Invoke.acquire(nanos(from), ++calls, by, nanos(TTL), nanos(wait)));
     events.add(Return.answered(nanos(to), calls, false));
     return this;
   }
 
   /** Adds an acquire that definitely failed or has an unknown outcome. */
-  Story failed(Handle by, long from, long to, boolean certainly) {
+  HistoryBuilder failed(Handle by, long from, long to, boolean certainly) {
     events.add(Invoke.acquire(nanos(from), ++calls, by, nanos(TTL), 0));
     events.add(Return.failed(nanos(to), calls, certainly, "test failure"));
     return this;
   }
 
   /** Adds a release, submitted 1 ms after its invocation. */
-  Story released(Handle by, long from, long to) {
+  HistoryBuilder released(Handle by, long from, long to) {
     events.add(Invoke.release(nanos(from), ++calls, by));
     events.add(Return.answered(nanos(to), calls, true).handedAt(nanos(from + 1)));
     return this;
   }
 
-  Story revoked(Handle by, long from, long to, long token, boolean unsafe) {
+  HistoryBuilder revoked(Handle by, long from, long to, long token, boolean unsafe) {
     events.add(
         new Invoke(
             nanos(from), ++calls, HistoryEvent.Operation.REVOKE, by, 0, 0, false, token, unsafe));
@@ -84,37 +84,37 @@ final class Story {
     return this;
   }
 
-  Story alive(Handle by, long token, long... instants) {
+  HistoryBuilder alive(Handle by, long token, long... instants) {
     for (long instant : instants) {
       events.add(Sample.of(by, token, true, nanos(instant), nanos(instant) + 1));
     }
     return this;
   }
 
-  Story notAlive(Handle by, long... instants) {
+  HistoryBuilder notAlive(Handle by, long... instants) {
     for (long instant : instants) {
       events.add(Sample.of(by, 0, false, nanos(instant), nanos(instant) + 1));
     }
     return this;
   }
 
-  Story lost(Handle by, long token, long at, Reason reason) {
+  HistoryBuilder lost(Handle by, long token, long at, Reason reason) {
     events.add(Lost.of(by, nanos(at), token, reason));
     return this;
   }
 
-  Story life(String node, int run, long at, Life.Step step) {
+  HistoryBuilder life(String node, int run, long at, Life.Step step) {
     events.add(new Life(nanos(at), node, run, step));
     return this;
   }
 
   /** Declares nodes to be remote clients. */
-  Story clients(String ids) {
+  HistoryBuilder clients(String ids) {
     notes = Map.of(HistoryHeader.CLIENTS_NOTE, ids);
     return this;
   }
 
-  Story fault(long from, long to, String... targets) {
+  HistoryBuilder fault(long from, long to, String... targets) {
     int id = ++faults;
     events.add(
         new Fault(
@@ -125,7 +125,8 @@ final class Story {
     return this;
   }
 
-  Story observed(Handle observer, long at, LeaseEvent.Kind kind, Handle holder, long token) {
+  HistoryBuilder observed(
+      Handle observer, long at, LeaseEvent.Kind kind, Handle holder, long token) {
     events.add(
         new Watched(
             nanos(at),
@@ -139,31 +140,31 @@ final class Story {
     return this;
   }
 
-  Story and(HistoryEvent event) {
+  HistoryBuilder and(HistoryEvent event) {
     events.add(event);
     return this;
   }
 
   /** Adds a task event. */
-  Story task(Handle by, long task, long token, long at, Task.Moment moment) {
+  HistoryBuilder task(Handle by, long task, long token, long at, Task.Moment moment) {
     events.add(new Task(nanos(at), nanos(at) + 1, task, by, token, moment));
     return this;
   }
 
   /** A recipe's grant that is sampled valid at both ends of a period. */
-  Story valid(String node, String lease, long token, long from, long to) {
+  HistoryBuilder valid(String node, String lease, long token, long from, long to) {
     Handle by = new Handle(node, 1, node, lease);
     long number = ++grants;
     return task(by, number, token, from, Task.Moment.ALIVE)
         .task(by, number, token, to, Task.Moment.ALIVE);
   }
 
-  Story drained(long at) {
+  HistoryBuilder drained(long at) {
     events.add(new Mark(nanos(at), Mark.What.DRAIN));
     return this;
   }
 
-  Story faultsOver(long at) {
+  HistoryBuilder faultsOver(long at) {
     events.add(new Mark(nanos(at), Mark.What.FAULTS_OVER));
     return this;
   }

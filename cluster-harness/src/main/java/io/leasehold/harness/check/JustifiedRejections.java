@@ -8,7 +8,7 @@ import java.util.List;
  * (for a waiter, the earliest end of its wait) and its return. S9: the same, where the previous
  * holder's release had been acknowledged.
  */
-final class HonestRefusals implements Check {
+final class JustifiedRejections implements Check {
 
   @Override
   public void check(History history, Findings findings) {
