@@ -9,9 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Releases the current grant and any grant that earlier acquires obtain. Shared by all release
- * calls until the next acquire. Also runs without a caller, to clean up an invalid claim before the
- * next acquire. Guarded by the client's lock.
+ * Releases the current grant and any grant that acquires still in progress obtain. Shared by all
+ * release calls until the next acquire. Also runs without a caller, to release a lease that the
+ * backend may still store for this holder, although it is locally invalid, before the next acquire.
+ * Guarded by the client's lock.
  */
 final class ReleaseOperation implements Operation {
 
@@ -62,7 +63,7 @@ final class ReleaseOperation implements Operation {
 
   @Override
   public void close() {
-    // The client awaits or abandons the background releases.
+    // Release requests continue. The closing client decides how long to wait for them.
   }
 
   private void endWhenDone() {

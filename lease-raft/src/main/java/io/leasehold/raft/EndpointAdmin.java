@@ -86,7 +86,10 @@ final class EndpointAdmin implements ClusterAdmin {
         response -> AdminCodec.backup(response.getBackup()));
   }
 
-  /** Keeps a request within the protocol's limit. The result is still too long for an id. */
+  /**
+   * Truncates an oversized member id to fit a request. It stays longer than any valid id, so it
+   * cannot name another member.
+   */
   private static String bounded(String id) {
     return id.substring(0, Math.min(id.length(), 100));
   }

@@ -29,7 +29,7 @@ final class ClientPortConfigTest {
   }
 
   @Test
-  void plaintextBeyondLoopbackMustBeAllowed() {
+  void plaintextBeyondLoopbackRequiresInsecureNetwork() {
     StoreConfig store =
         StoreConfig.of("test", "n1", Member.parseAll("n1=127.0.0.1:1"), Path.of("unused"))
             .withClientPort(port.withBindHost("0.0.0.0"));

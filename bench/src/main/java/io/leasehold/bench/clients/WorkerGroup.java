@@ -133,7 +133,8 @@ final class WorkerGroup implements AutoCloseable {
       victim.getOutputStream().flush();
       renewed.orTimeout(MemberProcess.LIMIT.toSeconds(), TimeUnit.SECONDS).join();
     } finally {
-      victim.toHandle().destroyForcibly(); // Process would also close the input
+      // Process.destroyForcibly would also close the pipes, whose last lines are still needed.
+      victim.toHandle().destroyForcibly();
     }
     int share = log.load(name);
     log.killed(name);
@@ -163,7 +164,9 @@ final class WorkerGroup implements AutoCloseable {
             () -> Optional.of(names).filter(log::isBalanced));
   }
 
-  /** Waits for late moves, and returns the task starts since the previous period. */
+  /**
+   * Waits until partitions stop moving, and returns the record of task starts since the last call.
+   */
   TaskLog.Period takePeriod() {
     Patience.rest(AFTERMATH);
     awaitBalance(balanced);

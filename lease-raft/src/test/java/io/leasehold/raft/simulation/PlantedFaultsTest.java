@@ -20,9 +20,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@code target/planted-faults.txt} lists each violation and the number of steps needed to find it.
  *
  * <p>Two faults are omitted because they are harmless here. One is reusing a token for a second
- * grant to the same holder (the model's SAME_TOKEN): a session numbers its batches and has only one
- * in flight, so the first grant's release is applied earlier. The other is not comparing the digest
- * of held leases, which is only a second line of defence behind session events.
+ * grant to the same holder (the Spin model's SAME_TOKEN): a session numbers its batches and has
+ * only one in flight, so the first grant's release is applied before the second grant. The other is
+ * not comparing the digest of held leases, which is only a second line of defence behind session
+ * events.
  */
 final class PlantedFaultsTest {
 
@@ -30,7 +31,7 @@ final class PlantedFaultsTest {
 
   /**
    * The first seed to try for faults that few seeds detect. A stale value only makes the search
-   * slower; the table shows the current ones.
+   * slower; {@code target/planted-faults.txt} shows the current seeds.
    */
   private static final Map<PlantedFault, Long> RARE =
       Map.ofEntries(

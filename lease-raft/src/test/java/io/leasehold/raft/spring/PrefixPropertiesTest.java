@@ -37,7 +37,7 @@ final class PrefixPropertiesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a=x/, a=%2C+%20é, *=*", "a = x/\na=%2c+%20%C3%A9\n*=*\n"})
-  void rulesAreSplitAndDecoded(String value) {
+  void prefixRulesAreSplitAndPercentDecoded(String value) {
     assertThat(read(source("client-prefixes=" + value)).clientPrefixes())
         .isEqualTo(Map.of("a", Set.of("x/", ",+ é"), "*", Set.of("")));
   }

@@ -86,7 +86,8 @@ final class MicrometerRegistry implements RatisMetricRegistry {
   /** Reports NaN for a non-numeric or unavailable value. */
   @Override
   public <T> void gauge(String name, Supplier<Supplier<T>> value) {
-    gaugeSources.put(name, value.get()); // each term as leader brings new sources
+    // Ratis registers a gauge again in each term as leader. The newest supplier replaces the old.
+    gaugeSources.put(name, value.get());
     if (!known.containsKey(name)) {
       track(name, gaugeOf(name, () -> read(name)));
     }
