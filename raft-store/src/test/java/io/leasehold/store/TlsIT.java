@@ -352,7 +352,7 @@ final class TlsIT {
   /** Returns the issuer of the certificate that a member presents. */
   private static String issuer(Member member) throws Exception {
     SSLContext context = SSLContext.getInstance("TLSv1.3");
-    context.init(null, new TrustManager[] {new TrustAllManager()}, new SecureRandom());
+    context.init(null, new TrustManager[] {new AcceptAnyServer()}, new SecureRandom());
     try (SSLSocket socket =
         (SSLSocket) context.getSocketFactory().createSocket(member.host(), member.port())) {
       socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(5));
@@ -362,7 +362,7 @@ final class TlsIT {
     }
   }
 
-  private static final class TrustAllManager implements X509TrustManager {
+  private static final class AcceptAnyServer implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) {}
 

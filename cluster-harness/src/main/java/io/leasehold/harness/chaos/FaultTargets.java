@@ -13,7 +13,7 @@ final class FaultTargets {
   private final Predicate<ChaosNode> hasActiveFault;
 
   /**
-   * @param harmed whether a process is the target of an active fault
+   * @param hasActiveFault whether a process is the target of an active fault
    */
   FaultTargets(
       List<ChaosNode> members, List<ChaosNode> clients, Predicate<ChaosNode> hasActiveFault) {
