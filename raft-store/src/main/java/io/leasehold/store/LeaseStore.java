@@ -72,7 +72,7 @@ public interface LeaseStore {
    * from non-members, and outgoing connections to peers that failed to authenticate.
    */
   default long refused(PeerRefusal kind) {
-    return 0; // a store without a network port
+    return 0; // A store without a network port rejects no peers.
   }
 
   /**

@@ -93,7 +93,7 @@ public final class Administration {
     changes.close();
   }
 
-  /** Executes a request that another member has forwarded, and logged. */
+  /** Executes a forwarded request. The forwarding member has already written the audit log. */
   CompletableFuture<AdminResponse> forwarded(AdminRequest request) {
     return respond(
         () ->
@@ -188,7 +188,7 @@ public final class Administration {
         .thenApply(digest -> response().setDigest(AdminCodec.toProto(digest)).build());
   }
 
-  /** Executes a request on the member that it names. */
+  /** Executes a request on the member with this id, forwarding it if necessary. */
   private CompletionStage<AdminResponse> on(String id, AdminRequest request) {
     List<Member> members = replica.status().members();
     Member member =
@@ -295,7 +295,8 @@ public final class Administration {
               on(member, request)
                   .thenApply(
                       response -> {
-                        if (response.hasFailure()) { // so that the log shows the failure
+                        // Throw, so that the audit log records the request as failed.
+                        if (response.hasFailure()) {
                           throw new ProposeException(
                               response.getFailure().getMessage(),
                               response.getFailure().getNotApplied(),

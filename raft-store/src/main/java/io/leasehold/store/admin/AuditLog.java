@@ -28,7 +28,10 @@ public final class AuditLog {
   /** The last batch with a revocation, so that its retries are not logged again. */
   private final AtomicReference<@Nullable Batch> logged = new AtomicReference<>();
 
-  /** Pending revocations that are logged under an HTTP client's name. Shared with its log. */
+  /**
+   * Pending revocations that are already logged under an HTTP client's name. The audit logs of the
+   * process and of its HTTP clients share this queue.
+   */
   private final Queue<Command.Revoke> attributed;
 
   private AuditLog(String node, String caller) {

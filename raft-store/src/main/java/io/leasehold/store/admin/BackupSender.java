@@ -22,7 +22,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  */
 public final class BackupSender {
 
-  /** A client that reads nothing for this long loses its turn. */
+  /** The transfer is aborted if the client reads nothing for this long. */
   private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
   private final String node;
@@ -52,12 +52,18 @@ public final class BackupSender {
     this.scratch = scratch;
   }
 
-  /** Completes with a failure to send last, or with a response without a body. */
+  /**
+   * Creates a backup and streams it to the client. Completes with a failure response, which the
+   * caller must send, or on success with a response without a body.
+   */
   CompletableFuture<AdminResponse> send(AdminEndpoint source, Receiver client) {
     return start(file -> source.backup(file, (written, total) -> {}).join(), client);
   }
 
-  /** Like {@link #send}, for a function that writes the backup to a file. Fails if that fails. */
+  /**
+   * Like {@link #send}, for a function that writes the backup to a file. The returned future fails
+   * if the function does.
+   */
   public CompletableFuture<AdminResponse> sendFile(
       Function<Path, CompletionStage<?>> write, Receiver client) {
     return start(

@@ -53,7 +53,10 @@ public final class FailureTolerance {
         && !report.hasFailure();
   }
 
-  /** Compares a member's group with the collecting member's or, lacking one, their member lists. */
+  /**
+   * Whether a report comes from the same cluster as the member that collected the reports. Compares
+   * the Raft group ids, or the member lists if either id is missing.
+   */
   private static boolean belongsTo(ClusterReport cluster, MemberReport report) {
     for (ClusterReport.Entry entry : cluster.getMembersList()) {
       MemberReport collector = entry.getReport();

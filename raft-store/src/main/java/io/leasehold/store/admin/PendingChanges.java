@@ -6,7 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Fails the changes that outlive their node, whose timer drops their retries. Thread-safe. */
+/**
+ * Fails the administrative changes that are still pending when the node closes. The closed node's
+ * timer drops their retries, so they would never complete. Thread-safe.
+ */
 final class PendingChanges {
 
   private final Map<Object, CompletableFuture<?>> pending = new ConcurrentHashMap<>();

@@ -14,8 +14,9 @@ import java.util.concurrent.CompletionStage;
 public interface Backend {
 
   /**
-   * See {@link LeaseStore#proposeCombined}. Even a retry goes to the known leader: a client that is
-   * not served changes members, and retries too rarely to try them all through one.
+   * See {@link LeaseStore#proposeCombined}. Retries also go to the known leader instead of rotating
+   * through the members. A client retries too rarely for that rotation to work, and connects to
+   * another member if it gets no response.
    */
   CompletionStage<BatchReply> propose(Batch batch, Duration maxDelay);
 

@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientHub implements LeaseStore.Watcher {
 
-  /** If more events await the port's thread, clients are told of a gap instead. */
+  /**
+   * The limit on events queued for the port's thread. Further events are dropped, and clients are
+   * notified of a gap.
+   */
   static final int UNROUTED_MAX = 50_000;
 
   private static final Status NO_ROOM =
@@ -118,7 +121,10 @@ final class ClientHub implements LeaseStore.Watcher {
     inUse = clients.size() - standbys.size();
   }
 
-  /** Frees the place immediately, since the client may never read the status. */
+  /**
+   * Ends a client's stream and frees its connection slot immediately, since the client may never
+   * read the final status.
+   */
   private void evict(SessionRange client, Status status) {
     Outbound out = Objects.requireNonNull(clients.get(client));
     out.close(status);
@@ -155,7 +161,10 @@ final class ClientHub implements LeaseStore.Watcher {
     }
   }
 
-  /** Allocates nothing, since the cause may be an exhausted heap. */
+  /**
+   * Records that an entry's events were dropped. Allocates nothing, since the cause may be an
+   * exhausted heap.
+   */
   private void skip(long index) {
     long known = skippedIndex.get();
     while (known < index && !skippedIndex.compareAndSet(known, index)) {
@@ -191,7 +200,8 @@ final class ClientHub implements LeaseStore.Watcher {
         recipients.removeIf(watcher -> !watcher.names.contains(event.name()));
       }
       if (holder != null) {
-        recipients.add(holder); // even if it has lost the right to that name
+        // The holder gets the event even if it may no longer use this lease name.
+        recipients.add(holder);
       }
       if (!recipients.isEmpty()) {
         EventProto proto = ClientCodec.toProto(event);

@@ -37,7 +37,7 @@ public final class ClientPort implements AutoCloseable {
   /** Bounds the received data that a stream has not processed yet. */
   private static final int WINDOW_BYTES = 64 << 10;
 
-  /** Applies to connections without a stream, and to both steps of the keepalive. */
+  /** The idle timeout of connections without a stream; also the keepalive interval and timeout. */
   private static final long IDLE_SECONDS = 20;
 
   private static final long SHUTDOWN_MILLIS = 200;
@@ -91,7 +91,8 @@ public final class ClientPort implements AutoCloseable {
             .executor(threads)
             .withOption(ChannelOption.SO_REUSEADDR, true)
             .maxConcurrentCallsPerConnection(1)
-            // Above the protocol's limit, because gRPC resets the stream without a reason.
+            // Higher than the protocol's request limit, so that an oversized request gets an error
+            // message. At this limit, gRPC resets the stream without giving a reason.
             .maxInboundMessageSize(ConnectionFilter.REQUEST_BYTES_MAX)
             .flowControlWindow(WINDOW_BYTES)
             .maxConnectionIdle(IDLE_SECONDS, TimeUnit.SECONDS)
@@ -165,7 +166,8 @@ public final class ClientPort implements AutoCloseable {
     if (hub.size() == 0 || threads.hasEnded()) {
       return;
     }
-    server.shutdown(); // keeps the streams, and makes load balancers skip this member
+    // Stop listening, so that load balancers skip this member. Existing streams stay open.
+    server.shutdown();
     try {
       hub.drain(CLOSING).get(Drain.DURATION_MAX.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
@@ -183,7 +185,8 @@ public final class ClientPort implements AutoCloseable {
     events.close();
     hub.stopped(CLOSING);
     try {
-      if (!threads.hasEnded()) { // gRPC would wait for the loop forever
+      // gRPC's shutdown would wait forever for an event loop that has ended.
+      if (!threads.hasEnded()) {
         server.shutdown().awaitTermination(SHUTDOWN_MILLIS, TimeUnit.MILLISECONDS);
         server.shutdownNow().awaitTermination(SHUTDOWN_MILLIS, TimeUnit.MILLISECONDS);
       }

@@ -44,10 +44,16 @@ final class ClientProposals {
   private final ClientQuota quota;
   private final AuditLog audit;
 
-  /** The restricted form of each batch in flight, which a retry reuses without a second charge. */
+  /**
+   * Maps each batch in flight to its result from {@link CommandPolicy#restrict}. A retry reuses
+   * that result, so the quota is charged only once.
+   */
   private final Map<Batch, Batch> inFlight = new HashMap<>();
 
-  /** The batches in flight that close a session. Only a count shows how much they free. */
+  /**
+   * The batches in flight that close a session. The quota that they free is known only after the
+   * client's rows are counted again.
+   */
   private final Map<Batch, CompletableFuture<?>> closes = new HashMap<>();
 
   private CompletableFuture<Void> count = CompletableFuture.completedFuture(null);
@@ -111,7 +117,10 @@ final class ClientProposals {
     return closed;
   }
 
-  /** Completes after a count that includes every batch completed so far. */
+  /**
+   * Counts the client's sessions and claims in the table, including the effects of every batch
+   * completed so far.
+   */
   private CompletableFuture<Void> recount() {
     return count.isDone()
         ? startOrJoinCount()
@@ -140,7 +149,8 @@ final class ClientProposals {
     }
     StoreState store = port.backend().state();
     boolean mayOpen = !quota.exceedsSessions(batch, store);
-    // The count may include the session of a retry, which must then get its stored reply.
+    // Reject only a first attempt here. A retry's session may already be open and counted against
+    // the limit, in which case the retry must get the stored reply.
     if (!mayOpen && attempt == 0) {
       reportSessionLimit();
       return CompletableFuture.completedFuture(

@@ -17,7 +17,10 @@ public final class ClientProtocol {
   /** The description with which a full member ends a standby. Clients recognize this text. */
   public static final String NO_ROOM_FOR_STANDBY = "the member has no room for a standby";
 
-  /** Ends the description with which a full member rejects a client, in every release. */
+  /**
+   * The suffix of the status description with which a member at its connection limit rejects a
+   * client. It is the same in every release.
+   */
   public static final String NO_ROOM =
       "use another member, or raise the client port's maxConnections";
 

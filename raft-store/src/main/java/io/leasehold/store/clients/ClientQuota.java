@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * tracked; the table is counted again before anything is rejected. Confined to the port's thread.
  *
  * <p>A release makes room before its outcome is known, so that a client at its limit can exchange
- * leases in one batch. If it frees nothing, the client is over its limit and must make up the
- * difference first. The advance is capped, which bounds the excess.
+ * leases in one batch. If it frees nothing, the client is over its limit and must release more
+ * before it can acquire again. This advance credit is capped, which bounds the excess.
  */
 final class ClientQuota {
 
@@ -35,13 +35,19 @@ final class ClientQuota {
   private final int sessionsMax;
   private final int claimsMax;
 
-  /** The last count, plus the batches that have completed since; null before the first count. */
+  /**
+   * The usage last counted in the table, adjusted for the batches that have completed since; null
+   * if there is no valid count.
+   */
   private @Nullable Use settled;
 
   private Use inFlight = Use.NONE;
   private int releasesInFlight;
 
-  /** The batches that completed during the running count, which it may miss; null without one. */
+  /**
+   * The batches that completed while the table is being counted, which the count may miss; null if
+   * no count is in progress.
+   */
   private @Nullable List<Completed> duringCount;
 
   private long index;
@@ -54,7 +60,7 @@ final class ClientQuota {
   private record Use(int sessions, int claims) {
     static final Use NONE = new Use(0, 0);
 
-    /** Returns the most that a batch can add. */
+    /** Returns the maximum number of sessions and claims that a batch can add. */
     static Use of(Batch batch) {
       int sessions = 0;
       int claims = 0;
@@ -71,7 +77,10 @@ final class ClientQuota {
       return new Use(sessions + other.sessions, claims + other.claims);
     }
 
-    /** Claims that were acquired through another member are released without a charge here. */
+    /**
+     * Raises a negative claim count to zero. A client may release claims that it acquired through
+     * another member, which were never counted here.
+     */
     Use notNegative() {
       return new Use(sessions, Math.max(0, claims));
     }
@@ -120,7 +129,10 @@ final class ClientQuota {
     return (int) Math.max(0, Math.min(Integer.MAX_VALUE, room));
   }
 
-  /** Returns how many claims a correct client expects a batch to end, or not to add. */
+  /**
+   * Returns the number of claims credited to a batch in advance: one per command that ends a claim,
+   * or both acquires of a timed lease's move, which adds no claim overall.
+   */
   private static int releases(Batch batch) {
     if (movesTimedLease(batch.commands())) {
       return ACQUIRES_PER_MOVE;
@@ -132,7 +144,10 @@ final class ClientQuota {
     return releases;
   }
 
-  /** A move first probes the client's own grant, and then reclaims it. */
+  /**
+   * Whether the commands move a timed lease to another session: one acquire that checks the
+   * client's own grant, followed by one that reclaims it.
+   */
   private static boolean movesTimedLease(List<Command> commands) {
     return commands.size() == ACQUIRES_PER_MOVE
         && commands.get(0) instanceof Command.Acquire probe
@@ -156,7 +171,8 @@ final class ClientQuota {
     releasesInFlight -= releases(batch);
     if (reply != null && reply.index() > index) { // a duplicate's reply must not be credited again
       index = reply.index();
-      // A retry without commands may get the reply to acquires that were not charged here.
+      // A retry without commands earns no credit: its stored reply may be for acquires that this
+      // member never charged to the quota.
       change = change.minus(new Use(0, batch.commands().isEmpty() ? 0 : unusedClaims(reply)));
     }
     if (settled != null) {
@@ -183,7 +199,7 @@ final class ClientQuota {
     settled = null;
   }
 
-  /** Starts a count. Only one may run at a time. */
+  /** Records the start of a count of the client's rows. Only one count may run at a time. */
   void counting() {
     duringCount = new ArrayList<>();
   }

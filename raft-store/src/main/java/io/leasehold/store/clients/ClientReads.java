@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  */
 final class ClientReads {
 
-  /** Leaves room for the response id. */
+  /** The size limit of a read's result, which leaves room for the response id. */
   private static final int BYTES_MAX = ClientProtocol.RESPONSE_BYTES_MAX - 16;
 
   private final PortContext port;
@@ -118,7 +118,8 @@ final class ClientReads {
       return denied(
           prefix.isEmpty() ? "use any lease" : "read the leases under " + Quoted.text(prefix));
     }
-    // A writer looks for readers with such a cursor, and must not take hidden ones for absent.
+    // Deny a cursor outside the permitted names. The writer of a read-write lease lists the readers
+    // with such a cursor, and would mistake a filtered page for "no readers".
     if (!prefix.isEmpty() && after.startsWith(prefix) && !policy.names().contains(after)) {
       return denied("read the leases after " + Quoted.text(after));
     }

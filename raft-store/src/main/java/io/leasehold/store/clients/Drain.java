@@ -20,10 +20,16 @@ final class Drain {
 
   static final int MOVING_MAX = 16;
 
-  /** A client that takes longer may have nowhere to go, and no longer holds up the next one. */
+  /**
+   * The time to wait for one client to move before asking the next. A slower client may have no
+   * other member to connect to.
+   */
   static final Duration MOVE_TIME = Duration.ofSeconds(2);
 
-  /** The time allowed for a client that must be disconnected, since its arrival is not visible. */
+  /**
+   * The pause after disconnecting a client that does not support move requests. This member cannot
+   * observe when that client has reconnected elsewhere.
+   */
   static final Duration RECONNECT_TIME = Duration.ofMillis(200);
 
   private static final long PATIENCE_MILLIS_MIN = 2_000;
@@ -63,7 +69,10 @@ final class Drain {
     proceed();
   }
 
-  /** Waits for the next departure; longer for more clients, whose disconnect would cost more. */
+  /**
+   * Moves the next clients, and restarts the timeout that ends the drain if no client leaves. The
+   * timeout grows with the number of clients, since disconnecting many at once costs more.
+   */
   void proceed() {
     giveUp.cancel();
     if (clients.isEmpty()) {

@@ -10,12 +10,12 @@ final class Failures {
 
   private Failures() {}
 
-  /** For a request that had no effect. */
+  /** Returns the failure response for a request that had no effect. */
   static Response.Builder of(Failure.Code code, String message) {
     return response(code, message, true);
   }
 
-  /** For a failure of the store. */
+  /** Returns the failure response for an exception from the store. */
   static Response.Builder of(Throwable failure) {
     if (failure instanceof CompletionException && failure.getCause() != null) {
       return of(failure.getCause());

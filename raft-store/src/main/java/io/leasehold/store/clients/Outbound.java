@@ -45,7 +45,7 @@ final class Outbound {
   /** The version of the last topology sent to the client. */
   long topologyVersion;
 
-  /** Whether that topology reported an obstacle to commits. */
+  /** Whether the last topology sent to the client said that this member cannot commit batches. */
   boolean awaitsLeader;
 
   /** Whether the client understands a request to move, and whether it has been asked. */

@@ -8,7 +8,10 @@ final class PendingRequests {
   private static final long CLIENT_BYTES_MAX = 8 << 20;
   static final long TOTAL_BYTES_MAX = 32 << 20;
 
-  /** Available regardless of the total, so that other clients cannot prevent a renewal. */
+  /**
+   * Each client may use this much memory even if the limit for all clients is reached, so that
+   * other clients cannot prevent its renewals.
+   */
   private static final long RESERVED_BYTES = 8 << 10;
 
   private final AtomicLong total;
@@ -39,7 +42,7 @@ final class PendingRequests {
     total.addAndGet(-cost(size));
   }
 
-  /** Allows for the futures and for the decoded and re-encoded copies. */
+  /** Estimates a request's memory, including its futures and its decoded and re-encoded copies. */
   private static long cost(int size) {
     return 1_024 + 4L * size;
   }

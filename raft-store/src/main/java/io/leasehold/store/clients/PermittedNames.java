@@ -17,7 +17,10 @@ import java.util.stream.Collectors;
 /** The lease names that one client may use. Immutable. */
 final class PermittedNames {
 
-  /** None starts with another, so only the nearest one can match a name. */
+  /**
+   * The permitted prefixes. No prefix starts with another, so a name can match only the greatest
+   * prefix that does not sort after it.
+   */
   private final NavigableSet<String> prefixes = new TreeSet<>();
 
   private final Optional<String> identity;

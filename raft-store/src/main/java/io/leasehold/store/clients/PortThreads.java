@@ -21,7 +21,10 @@ final class PortThreads implements Executor, Timer, AutoCloseable {
 
   final EventLoopGroup loop;
 
-  /** The port's thread itself, unless encryption would hold it up. */
+  /**
+   * The event loops for network I/O: the port's thread for plaintext, and separate threads for TLS,
+   * so that encryption does not delay requests.
+   */
   final EventLoopGroup io;
 
   final ExecutorService reader;

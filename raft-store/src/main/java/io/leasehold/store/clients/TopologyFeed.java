@@ -18,7 +18,10 @@ final class TopologyFeed {
 
   static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-  /** Clients of release 9e6e8d9 fail over more slowly if they are given any spread. */
+  /**
+   * With fewer clients than this, reconnects are not spread over time. Any such random delay slows
+   * the failover of release 2 clients.
+   */
   private static final int SPREAD_CLIENTS_MIN = 32;
 
   private static final int SPREAD_MILLIS_PER_CLIENT = 16;

@@ -11,8 +11,9 @@ import java.util.TreeMap;
  * Finds the watchers of a lease with one lookup for its name and one per distinct prefix length.
  * Not thread-safe.
  *
- * <p>A watch beyond {@link #TOTAL_MAX} is only counted, and its client receives all events that it
- * may see. Rejecting it would let other clients' watches cost this client its connection.
+ * <p>A watch beyond {@link #TOTAL_MAX} is counted but not indexed, and its client receives all
+ * events that it may see. Rejecting it would let other clients' watches cost this client its
+ * connection.
  *
  * @param <C> a client
  */

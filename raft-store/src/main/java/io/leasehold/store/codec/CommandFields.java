@@ -129,7 +129,8 @@ final class CommandFields {
     Fields.requireChars("reclaim prefix", proto.getReclaimFrom(), Limits.NODE_CHARS_MAX);
     if ((proto.hasValue() && proto.getValue().isEmpty())
         || (proto.hasReclaimFrom() && proto.getReclaimFrom().isEmpty())) {
-      // It would be appended as format 1, with a field that older members cannot read.
+      // Such a command would be appended in entry format 1, but with a field that older members
+      // cannot read.
       throw new MalformedFieldException("an empty value or reclaim prefix must be omitted");
     }
     return new Command.Acquire(

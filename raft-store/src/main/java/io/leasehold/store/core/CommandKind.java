@@ -11,8 +11,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * The properties of a type of command, for the code that carries commands without applying them. A
- * row has no defaults, so a new command must answer every question.
+ * The properties of a type of command, for the code that carries commands without applying them.
+ * There are no defaults, so a new command type must specify every property.
  */
 @Internal
 public final class CommandKind<C extends Command> {
@@ -33,7 +33,10 @@ public final class CommandKind<C extends Command> {
     ENDS_CLAIM
   }
 
-  /** When a client sends a command. Under load, leases must be freed before new ones are taken. */
+  /**
+   * A command's priority among a client's pending commands. Under load, leases must be freed before
+   * new ones are taken.
+   */
   public enum Order {
     FIRST,
     LAST
@@ -42,7 +45,7 @@ public final class CommandKind<C extends Command> {
   /** The cost of applying a command. */
   public enum Cost {
     CONSTANT,
-    /** Grows with the session's claims, so the batch gets a log entry of its own. */
+    /** The cost grows with the session's claims, so the batch gets a log entry of its own. */
     WHOLE_SESSION
   }
 
@@ -179,7 +182,7 @@ public final class CommandKind<C extends Command> {
     this.texts = texts;
   }
 
-  /** Returns a command's row. */
+  /** Returns the properties of a command's type. */
   public static CommandKind<?> of(Command command) {
     return requireNonNull(BY_TYPE.get(command.getClass()), "a command has no row");
   }

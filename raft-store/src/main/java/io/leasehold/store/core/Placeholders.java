@@ -4,8 +4,8 @@ import io.leasehold.Internal;
 import java.util.regex.Pattern;
 
 /**
- * Commands without effect that stand for something else. Released members and clients recognise
- * their wire forms and replies, so none of these may change.
+ * No-op commands that serve as read barriers or replace rejected commands. Released members and
+ * clients recognise their wire forms and replies, so none of these may change.
  */
 @Internal
 public final class Placeholders {
@@ -25,7 +25,10 @@ public final class Placeholders {
   /** The reply to any expiry command that a session sends. */
   public static final Reply DENIED_REPLY = new Reply.Refused("only the store itself may expire");
 
-  /** Starts the leader's rejection of a batch in a format that some member cannot read. */
+  /**
+   * The start of the message with which the leader rejects a batch whose format some member cannot
+   * read.
+   */
   public static final String FORMAT_REJECTION = "not every member supports";
 
   /** The lease that a health check reads. A client with any prefix may do so. */
@@ -40,14 +43,17 @@ public final class Placeholders {
     return "client %s has no right to %s; %s".formatted(client, action, remedy);
   }
 
-  /** Whether a rejection is a {@link #denial}; only its text tells. */
+  /** Whether a rejection is a {@link #denial}, which can be recognized only by its text. */
   public static boolean isDenial(String reason) {
     return DENIAL.matcher(reason).lookingAt();
   }
 
-  /** Whether a leader's rejection calls for {@link #UNSUPPORTED}; only its text tells. */
+  /**
+   * Whether the leader rejected a batch for its format, so that it should be retried with {@link
+   * #UNSUPPORTED}. This can be recognized only by the message text.
+   */
   public static boolean isFormatRejection(String message) {
     return message.contains(FORMAT_REJECTION)
-        || message.contains("has fields unknown to this version"); // from release b6c38a8
+        || message.contains("has fields unknown to this version"); // release 1's message
   }
 }

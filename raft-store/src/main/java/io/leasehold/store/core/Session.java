@@ -22,7 +22,8 @@ public record Session(
     boolean newsLost) {
 
   /**
-   * Whether its node has sent {@link Command.AbandonSession}. A closed session is never renewed.
+   * Whether the session's node has sent {@link Command.AbandonSession}. A closed session is never
+   * renewed.
    *
    * @since release 2
    */

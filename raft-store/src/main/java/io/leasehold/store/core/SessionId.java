@@ -11,7 +11,8 @@ public record SessionId(long high, long low) implements Comparable<SessionId> {
     return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
   }
 
-  // The generated methods are linked on first use, and are slow until they are compiled.
+  // equals and hashCode are explicit because a record's generated methods are linked on first use,
+  // and are slow until they are JIT-compiled.
 
   @Override
   public boolean equals(@Nullable Object other) {

@@ -69,7 +69,8 @@ public final class SnapshotNames {
         Files.move(snapshot.getKey(), ascii, StandardCopyOption.ATOMIC_MOVE);
         DurableFiles.force(dir);
       } else if (!ascii.equals(snapshot.getKey())) {
-        DurableFiles.deleteTree(snapshot.getKey()); // A duplicate.
+        // The same snapshot already exists under its ASCII name.
+        DurableFiles.deleteTree(snapshot.getKey());
       }
     }
   }

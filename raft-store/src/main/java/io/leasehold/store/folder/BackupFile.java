@@ -109,7 +109,7 @@ public final class BackupFile {
   }
 
   /**
-   * What a verified backup contains.
+   * The description of a verified backup.
    *
    * @param majorityConfirmed empty if the version that wrote the file did not record it
    */

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * node.properties   identity, format, and whether the node has ever joined
  * node.term         the term, while the vote file is empty or stale
  * node.applied      an applied and flushed log entry
- * node.flushed      the last log entry that it may have acknowledged
+ * node.flushed      the last log entry that the node may have acknowledged
  * node.formats      the entry formats that the other members read
  * node.lock         locked while a process uses the directory
  * raft/             Ratis' log, votes and snapshots
@@ -218,7 +218,10 @@ public final class DataDirectory implements AutoCloseable {
     requireRaftState();
   }
 
-  /** Ratis would open what a crash during {@link #enter} has left, which never includes a log. */
+  /**
+   * Deletes the group directories left by a crash during {@link #enter}, which Ratis would
+   * otherwise open. Such a crash never leaves a log, so finding one fails the start.
+   */
   private void discardInterruptedEntry() throws IOException {
     try (Stream<Path> groups = Files.list(raft())) {
       for (Path group : groups.toList()) {
@@ -390,7 +393,8 @@ public final class DataDirectory implements AutoCloseable {
   /** Appends the cause and the remedy to the description of a failed operation. */
   public String explain(String what, Throwable cause) {
     if (cause instanceof UnreadableEntryException unreadable) {
-      return what + ": " + unreadable.getMessage(); // not the disk: Ratis has checksums
+      // The entry passed Ratis' checksum, so the disk is not the cause.
+      return what + ": " + unreadable.getMessage();
     }
     Throwable rootCause = Throwables.getRootCause(cause);
     String remedy =

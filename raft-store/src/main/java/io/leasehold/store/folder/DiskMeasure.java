@@ -27,33 +27,36 @@ public final class DiskMeasure {
 
   private static final Duration PAUSE = Duration.ofSeconds(10);
 
-  /** Less than this may not hold two snapshots and the log between them. */
-  private static final long BYTES_WANTED = 64 << 20;
+  /**
+   * The threshold of the free space warning. Less space may not hold two snapshots and the log
+   * between them.
+   */
+  private static final long FREE_BYTES_WARNING = 64 << 20;
 
   private final String node;
   private final DataDirectory directory;
   private final Ticker ticker;
-  private final AtomicBoolean looking = new AtomicBoolean();
-  private volatile long lookedNanos;
+  private final AtomicBoolean measuring = new AtomicBoolean();
+  private volatile long measuredNanos;
   private volatile DiskUse found = DiskUse.NOT_MEASURED;
 
   public DiskMeasure(String node, DataDirectory directory, Ticker ticker) {
     this.node = node;
     this.directory = directory;
     this.ticker = ticker;
-    this.lookedNanos = ticker.nanos() - PAUSE.toNanos();
+    this.measuredNanos = ticker.nanos() - PAUSE.toNanos();
   }
 
   /**
    * Returns the latest measurement.
    *
-   * @param lookAgain whether to refresh a stale value; false once the node is closed
+   * @param refresh whether to refresh a stale value; false once the node is closed
    */
-  public DiskUse use(boolean lookAgain) {
-    if (lookAgain
-        && ticker.nanos() - lookedNanos >= PAUSE.toNanos()
-        && looking.compareAndSet(false, true)) {
-      Threads.daemon("leasehold-" + node + "-disk", this::look).start();
+  public DiskUse use(boolean refresh) {
+    if (refresh
+        && ticker.nanos() - measuredNanos >= PAUSE.toNanos()
+        && measuring.compareAndSet(false, true)) {
+      Threads.daemon("leasehold-" + node + "-disk", this::measure).start();
     }
     return found;
   }
@@ -61,32 +64,32 @@ public final class DiskMeasure {
   /** Returns a warning if the latest measurement found little free space. */
   public Optional<String> warning() {
     double free = found.free();
-    return free < BYTES_WANTED // false if unmeasured
+    return free < FREE_BYTES_WARNING // false if unmeasured
         ? Optional.of(
             "the disk of %s has %s MiB left, and this node stops when it is full: free some space"
                 .formatted(directory.root(), (long) (free / (1 << 20))))
         : Optional.empty();
   }
 
-  private void look() {
+  private void measure() {
     try {
       Sizes raft = Sizes.of(directory.raft());
       Sizes table = Sizes.of(directory.table());
-      boolean told = warning().isPresent();
+      boolean warned = warning().isPresent();
       found =
           new DiskUse(
               raft.other,
               table.other,
               raft.snapshots,
               Files.getFileStore(directory.root()).getUsableSpace());
-      if (!told) {
+      if (!warned) {
         warning().ifPresent(warning -> LOG.warn("node {}: {}", node, warning));
       }
     } catch (IOException e) {
       LOG.debug("Cannot measure the disk usage of node {}", node, e);
     } finally {
-      lookedNanos = ticker.nanos();
-      looking.set(false);
+      measuredNanos = ticker.nanos();
+      measuring.set(false);
     }
   }
 

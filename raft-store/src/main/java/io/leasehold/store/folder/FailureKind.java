@@ -47,7 +47,8 @@ enum FailureKind {
   static boolean isFull(Path directory) {
     File file = directory.toFile();
     while (!file.exists() && file.getParentFile() != null) {
-      file = file.getParentFile(); // A full disk may have prevented its creation.
+      // A full disk may have prevented the directory's creation, so measure its parent.
+      file = file.getParentFile();
     }
     return file.getTotalSpace() > 0 && file.getUsableSpace() < Layout.FREE_BYTES_MIN;
   }

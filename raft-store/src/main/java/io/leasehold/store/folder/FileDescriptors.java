@@ -11,7 +11,10 @@ import java.nio.file.Path;
  */
 final class FileDescriptors {
 
-  /** More than a failed operation typically releases before its failure is diagnosed. */
+  /**
+   * The minimum number of free descriptors. It exceeds the number that a failed operation typically
+   * releases before its failure is diagnosed.
+   */
   private static final int FREE_MIN = 32;
 
   static final String EXHAUSTED =
@@ -23,7 +26,7 @@ final class FileDescriptors {
 
   private FileDescriptors() {}
 
-  /** Whether hardly any are free. Always false on Windows. */
+  /** Whether fewer than {@link #FREE_MIN} file descriptors are free. Always false on Windows. */
   static boolean areExhausted() {
     return Files.isReadable(NULL_DEVICE) && !canOpen(FREE_MIN);
   }

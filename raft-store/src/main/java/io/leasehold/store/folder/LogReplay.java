@@ -39,7 +39,10 @@ final class LogReplay implements AutoCloseable {
     return table;
   }
 
-  /** Returns the last entry replayed, counting Ratis' own entries, which the table does not. */
+  /**
+   * Returns the index of the last entry replayed. Unlike the table's applied index, it includes
+   * Ratis' internal entries.
+   */
   long index() {
     return last.getIndex();
   }

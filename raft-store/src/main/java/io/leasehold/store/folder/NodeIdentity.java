@@ -49,7 +49,10 @@ public final class NodeIdentity {
 
   private static final int BYTES_MAX = 1 << 20;
 
-  /** Below every log index, and distinct from Ratis' invalid index. */
+  /**
+   * The log index given to the saved membership. It is below every real index, and distinct from
+   * Ratis' invalid index.
+   */
   private static final long NOT_LOGGED = Long.MIN_VALUE;
 
   private static final String PEER = "peer";
@@ -149,7 +152,8 @@ public final class NodeIdentity {
 
   /** Agrees to bootstrap a group. From now on, the peer id survives a restart. */
   public synchronized void propose(RaftGroupId id) throws IOException {
-    write(Optional.of(id)); // first: peers must not see an agreement that a restart would forget
+    // Write first: peers must not see an agreement that a restart would lose.
+    write(Optional.of(id));
     proposed = Optional.of(id);
   }
 

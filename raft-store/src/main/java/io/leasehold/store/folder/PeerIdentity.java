@@ -67,7 +67,10 @@ public record PeerIdentity(String name, String cluster, String beginning, String
         incarnation.isEmpty() ? name : name + "@" + cluster + beginning + incarnation);
   }
 
-  /** Whether both may belong to the same cluster. */
+  /**
+   * Whether the two peers may belong to the same cluster: the cluster hashes are equal, or either
+   * is unknown.
+   */
   public boolean isNear(PeerIdentity other) {
     return cluster.isEmpty() || other.cluster.isEmpty() || cluster.equals(other.cluster);
   }

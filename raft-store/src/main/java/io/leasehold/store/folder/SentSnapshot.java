@@ -45,7 +45,7 @@ final class SentSnapshot implements SnapshotInfo {
 
   /** Completes only if verification succeeds. */
   @GuardedBy("this")
-  private @Nullable CompletableFuture<List<FileInfo>> sound;
+  private @Nullable CompletableFuture<List<FileInfo>> verified;
 
   @GuardedBy("this")
   private long askedNanos;
@@ -70,7 +70,7 @@ final class SentSnapshot implements SnapshotInfo {
   @Override
   public List<FileInfo> getFiles() {
     try {
-      return sound().get(WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+      return verified().get(WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
       throw new NotSentException(
           this + (damaged ? " is damaged and must be replaced" : " is still being verified"));
@@ -80,14 +80,14 @@ final class SentSnapshot implements SnapshotInfo {
     }
   }
 
-  private synchronized CompletableFuture<List<FileInfo>> sound() {
+  private synchronized CompletableFuture<List<FileInfo>> verified() {
     long now = ticker.nanos();
-    CompletableFuture<List<FileInfo>> known = sound;
+    CompletableFuture<List<FileInfo>> known = verified;
     if (known == null || (known.isDone() && now - askedNanos > IDLE_MAX.toNanos())) {
       CompletableFuture<List<FileInfo>> read = new CompletableFuture<>();
       Threads.daemon("leasehold-snapshot-check", () -> read(read)).start();
       known = read;
-      sound = read;
+      verified = read;
     }
     askedNanos = now;
     return known;

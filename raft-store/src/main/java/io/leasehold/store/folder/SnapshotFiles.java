@@ -47,7 +47,10 @@ public final class SnapshotFiles implements StateMachineStorage {
   static final String DIGEST = ".md5";
   private static final String TABLE_FILE = ".sst";
 
-  /** For this long after an installation, Ratis may not have resumed and would miss another. */
+  /**
+   * For this long after a snapshot installation, further installations are rejected. Ratis may not
+   * have resumed applying entries yet, and would skip the new snapshot.
+   */
   private static final Duration SETTLING = Duration.ofSeconds(1);
 
   private final Path unfinished;
@@ -180,7 +183,7 @@ public final class SnapshotFiles implements StateMachineStorage {
    * @throws IllegalStateException if the previous installation is unfinished: Ratis would skip the
    *     new snapshot but apply the log after it
    */
-  @SuppressWarnings("NonAtomicVolatileUpdate") // under the lock
+  @SuppressWarnings("NonAtomicVolatileUpdate") // the method is synchronized
   public synchronized void replacing() {
     if (isBeingInstalled
         || (isBeingReplaced && hasAnotherOnDisk())
@@ -240,7 +243,7 @@ public final class SnapshotFiles implements StateMachineStorage {
     Files.createDirectories(incoming);
     for (Path file : files(from.folder())) {
       Path target = incoming.resolve(from.folder().relativize(file).toString());
-      // RocksDB never changes a table file; the others it may append to.
+      // SST files are immutable and can be hard-linked. RocksDB may append to the other files.
       if (file.toString().endsWith(TABLE_FILE)) {
         Files.createLink(target, file);
       } else {
@@ -249,7 +252,7 @@ public final class SnapshotFiles implements StateMachineStorage {
       DurableFiles.force(target);
     }
     DurableFiles.force(incoming);
-    requireWhole(incoming, from.at());
+    requireIntact(incoming, from.at());
     if (Files.exists(table)) {
       Files.move(table, replaced, StandardCopyOption.ATOMIC_MOVE);
     }
@@ -258,7 +261,7 @@ public final class SnapshotFiles implements StateMachineStorage {
     DurableFiles.deleteTree(replaced);
   }
 
-  private static void requireWhole(Path copy, TermIndex at) {
+  private static void requireIntact(Path copy, TermIndex at) {
     try {
       SnapshotCheck.verify(copy, at);
     } catch (TableException e) {

@@ -30,7 +30,7 @@ public final class SnapshotTaker implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
   private static final Duration LIMIT = Duration.ofSeconds(10);
-  private static final long LOOK_MILLIS = 10;
+  private static final long POLL_MILLIS = 10;
 
   private final String nodeId;
   private final Supplier<RocksLeaseTable> table;
@@ -42,7 +42,7 @@ public final class SnapshotTaker implements AutoCloseable {
   private final Object lock = new Object();
 
   @GuardedBy("lock")
-  private @Nullable CompletableFuture<Long> underWay;
+  private @Nullable CompletableFuture<Long> inProgress;
 
   @GuardedBy("lock")
   private @Nullable Thread thread;
@@ -113,8 +113,8 @@ public final class SnapshotTaker implements AutoCloseable {
     CompletableFuture<Long> taken = new CompletableFuture<>();
     long replacements = files.replacements();
     synchronized (lock) {
-      if (underWay != null) {
-        return underWay;
+      if (inProgress != null) {
+        return inProgress;
       } else if (closed || files.isBeingReplaced()) {
         refuse(taken, "no snapshot can be taken now", null);
         return taken;
@@ -122,7 +122,7 @@ public final class SnapshotTaker implements AutoCloseable {
       Thread taking =
           Threads.daemon("leasehold-" + nodeId + "-snapshot", () -> take(taken, replacements));
       taking.start();
-      underWay = taken;
+      inProgress = taken;
       thread = taking;
       schedule.begun();
     }
@@ -134,7 +134,7 @@ public final class SnapshotTaker implements AutoCloseable {
   private void overdue(CompletableFuture<Long> taken) {
     String why = "no snapshot was taken within " + DurationText.of(LIMIT);
     synchronized (lock) {
-      if (underWay == taken) {
+      if (inProgress == taken) {
         degrade(why + "; check the disk for stalls or high latency");
       }
     }
@@ -183,15 +183,15 @@ public final class SnapshotTaker implements AutoCloseable {
 
   private void endWithoutFailure() {
     synchronized (lock) {
-      underWay = null;
+      inProgress = null;
       lastFailure = Optional.empty();
     }
   }
 
-  /** Returns whether this has been closed meanwhile. */
+  /** Clears the snapshot in progress, and returns whether this snapshot taker has been closed. */
   private boolean end() {
     synchronized (lock) {
-      underWay = null;
+      inProgress = null;
       return closed;
     }
   }
@@ -201,7 +201,7 @@ public final class SnapshotTaker implements AutoCloseable {
     long newest = files.latest().map(TermIndex::getIndex).orElse(0L);
     boolean replaces = files.isDamaged();
     if (replaces || current.appliedIndex() > newest) {
-      TermIndex at = replaces && warning.isEmpty() ? copySound(current) : copy(current);
+      TermIndex at = replaces && warning.isEmpty() ? copyAndVerify(current) : copy(current);
       awaitOnDisk(at.getIndex());
       if (files.publish(at)) {
         requireListed(at);
@@ -235,7 +235,7 @@ public final class SnapshotTaker implements AutoCloseable {
    * serves until a bad block is read, but cannot be sent, so another member must lead. The operator
    * decides whether the cluster can spare this member.
    */
-  private TermIndex copySound(RocksLeaseTable current) throws IOException {
+  private TermIndex copyAndVerify(RocksLeaseTable current) throws IOException {
     try {
       TermIndex at = copy(current);
       files.verifyBegun(at);
@@ -264,7 +264,7 @@ public final class SnapshotTaker implements AutoCloseable {
           throw new InterruptedIOException("the node is closed");
         }
         try {
-          lock.wait(LOOK_MILLIS);
+          lock.wait(POLL_MILLIS);
         } catch (InterruptedException e) {
           throw new InterruptedIOException("interrupted");
         }

@@ -56,7 +56,10 @@ public final class StoreLocation {
     return choose(configured, Optional.of(cluster));
   }
 
-  /** Like {@link #find}, for the cluster whose data is nearest to the path. */
+  /**
+   * Like {@link #find}, when the cluster name is unknown. Uses the cluster of the store nearest to
+   * the path.
+   */
   static Path findAny(Path configured) {
     return choose(configured, Optional.empty());
   }

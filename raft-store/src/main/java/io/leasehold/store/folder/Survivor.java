@@ -48,7 +48,8 @@ final class Survivor implements AutoCloseable {
   private static Closeable lock(Path root) throws IOException {
     Path file = root.resolve(FolderLock.FILE);
     if (!Files.exists(file)) {
-      return () -> {}; // A copy: a running node recreates its lock file.
+      // No node uses this directory, because a running node recreates its lock file.
+      return () -> {};
     } else if (Files.isWritable(file)) {
       return FolderLock.take(root).orElseThrow(Survivor::inUse)::close;
     }

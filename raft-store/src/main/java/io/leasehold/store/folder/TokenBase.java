@@ -27,7 +27,8 @@ public final class TokenBase {
    *
    * @param lastToken the greatest token known of that cluster
    * @param age the time since a fixed point in that data's past. A restored cluster's tokens are
-   *     ahead of the clock, so only the age lifts a second replacement above the first
+   *     ahead of the clock, so if it is replaced twice from the same data, only the greater age
+   *     makes the second floor higher than the first
    */
   static long above(long lastToken, Duration age, Clock wallClock) {
     return Math.max(lastToken + after(age.toSeconds()), at(wallClock)) + after(MARGIN.toSeconds());

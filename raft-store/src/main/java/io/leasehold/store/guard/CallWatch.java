@@ -68,7 +68,8 @@ final class CallWatch extends ServerStreamTracer {
   public void streamClosed(Status status) {
     unfinished.over(this);
     String description = String.valueOf(status.getDescription());
-    // The client port uses the same code for its own limits, and reports those itself.
+    // Check the description too: the client port also uses RESOURCE_EXHAUSTED for its own limits,
+    // and reports those rejections itself.
     if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
         && description.contains("exceeds maximum size")) {
       refuse(PeerRefusal.TOO_LARGE, description);

@@ -71,7 +71,10 @@ public final class CallerGuard implements ServerInterceptor {
   private static final String PROPOSE =
       RaftClientProtocolServiceGrpc.getUnorderedMethod().getFullMethodName();
 
-  /** Open to non-members, because this node's view of the membership may be stale. */
+  /**
+   * The Ratis methods that non-members may call, because this node's view of the membership may be
+   * stale.
+   */
   private static final Set<String> OFFERED =
       names(
           List.of(
@@ -118,7 +121,7 @@ public final class CallerGuard implements ServerInterceptor {
   public NettyServerBuilder applyTo(NettyServerBuilder builder) {
     return builder
         .intercept(new PeerGuard(self.peer(), group::misdirected))
-        .intercept(this); // the last runs first
+        .intercept(this); // gRPC runs interceptors in reverse order
   }
 
   private static Set<String> names(List<MethodDescriptor<?, ?>> methods) {

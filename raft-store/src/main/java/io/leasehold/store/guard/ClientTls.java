@@ -24,7 +24,10 @@ public final class ClientTls {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientTls.class);
 
-  /** Long, because a JVM may have thousands of clients. */
+  /**
+   * The interval between checks of the TLS files. It is long because a JVM may have thousands of
+   * clients.
+   */
   private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
 
   private static final Duration CHECK_INTERVAL_AFTER_WARNING = Duration.ofSeconds(5);
@@ -94,8 +97,8 @@ public final class ClientTls {
   }
 
   /**
-   * Returns why the files were not loaded. A valid certificate yields to an invalid one only if a
-   * CA was removed, which must not stay trusted.
+   * Reloads the files, or returns why they were not loaded. An invalid certificate replaces a valid
+   * one only if the new files also remove a CA, which must not stay trusted.
    */
   private Optional<String> reload() {
     try {
@@ -117,7 +120,10 @@ public final class ClientTls {
     }
   }
 
-  /** Returns why members reject this client's certificate, if its dates say so. Does no I/O. */
+  /**
+   * Returns an error message if this client's certificate chain is expired or not yet valid, so
+   * that members reject it. Does no I/O.
+   */
   public Optional<String> problem() {
     return loaded.validity().problem(wallClock.instant());
   }

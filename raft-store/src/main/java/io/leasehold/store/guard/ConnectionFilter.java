@@ -43,10 +43,13 @@ public final class ConnectionFilter {
   /** The largest append is 3 MB, and Ratis requires 1 MB more for overhead. */
   public static final int REQUEST_BYTES_MAX = 4 << 20;
 
-  /** Fits the largest messages of many members at once, yet only part of any heap. */
+  /**
+   * The memory limit for partially received messages. It fits the largest messages of many members
+   * at once, and is well below any usable heap size.
+   */
   private static final long UNFINISHED_BYTES_MAX = 32 << 20;
 
-  /** Lets clients beyond the limit connect far enough to be told about it. */
+  /** Extra connections beyond the client limit, so that excess clients can receive a rejection. */
   private static final int SPARE_CLIENT_CONNECTIONS = 200;
 
   private final Optional<SslContext> tls;
@@ -140,7 +143,8 @@ public final class ConnectionFilter {
     InternalProtocolNegotiator.ProtocolNegotiator negotiator =
         tls.map(context -> negotiator(InternalProtocolNegotiators.serverTls(context), true))
             .orElseGet(() -> negotiator(InternalProtocolNegotiators.serverPlaintext(), false));
-    // gRPC closes silently, so Netty's TLS timeout must come first.
+    // Netty's TLS timeout must fire first, because gRPC's handshake timeout closes the connection
+    // without reporting a cause.
     Duration timeout = ConnectCause.HANDSHAKE_TIME_MAX.plusSeconds(tls.isPresent() ? 1 : 0);
     return builder
         .protocolNegotiator(negotiator)
@@ -164,7 +168,7 @@ public final class ConnectionFilter {
     return new WrappedNegotiator(
         ofGrpc,
         grpc ->
-            new Placed(
+            new PipelineInitializer(
                 connection ->
                     admission.isPresent()
                         ? queuedHandshake(grpc, connection)
@@ -180,12 +184,12 @@ public final class ConnectionFilter {
   }
 
   /** Replaces itself with the negotiation handler and adds the checks around it. */
-  private final class Placed extends ChannelInboundHandlerAdapter {
+  private final class PipelineInitializer extends ChannelInboundHandlerAdapter {
 
     private final Function<Connection, ChannelHandler> negotiation;
     private final boolean isTls;
 
-    Placed(Function<Connection, ChannelHandler> negotiation, boolean isTls) {
+    PipelineInitializer(Function<Connection, ChannelHandler> negotiation, boolean isTls) {
       this.negotiation = negotiation;
       this.isTls = isTls;
     }
@@ -202,7 +206,7 @@ public final class ConnectionFilter {
         context
             .pipeline()
             .addBefore(context.name(), null, new HandshakeWatch.Beginning(connection, onSession))
-            .addAfter(context.name(), null, new HandshakeWatch(connection)); // receives failures
+            .addAfter(context.name(), null, new HandshakeWatch(connection)); // sees TLS failures
       } else {
         context.pipeline().addBefore(context.name(), null, new PrefaceCheck(connection));
       }

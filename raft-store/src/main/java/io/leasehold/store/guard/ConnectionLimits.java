@@ -67,10 +67,10 @@ final class ConnectionLimits<C> {
         return List.of(connection);
       }
       List<C> gone = new ArrayList<>();
-      Predicate<Opening> hadItsMoment =
+      Predicate<Opening> pastGracePeriod =
           each -> each.isSilent && now - each.atNanos >= bounds.moment.toNanos();
-      while (count(hadItsMoment) >= bounds.silent) {
-        gone.add(forgetOldestOfMost(hadItsMoment));
+      while (count(pastGracePeriod) >= bounds.silent) {
+        gone.add(evictAmong(pastGracePeriod));
       }
       while (unknown.size() >= bounds.unknown || unknown.size() + known >= bounds.all) {
         gone.add(forgetOldestOfBusiestHost());
@@ -87,7 +87,7 @@ final class ConnectionLimits<C> {
   }
 
   @GuardedBy("lock")
-  private C forgetOldestOfMost(Predicate<Opening> which) {
+  private C evictAmong(Predicate<Opening> which) {
     Map<C, Opening> those = new LinkedHashMap<>(unknown);
     those.values().removeIf(which.negate());
     C oldest = Quota.firstOfMost(those);

@@ -35,7 +35,10 @@ final class ExpiringClients {
     this.node = node;
   }
 
-  /** Checks a new connection's certificate now, and until the result is closed. */
+  /**
+   * Checks a new connection's certificate now, and periodically until the returned subscription is
+   * closed.
+   */
   Subscription connected(String identity, Validity validity, Instant now) {
     Object connection = new Object();
     Client client = new Client(identity, validity);

@@ -23,18 +23,18 @@ final class FileWatch implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   /** A poll that takes longer counts as stalled. */
-  private static final long LOOK_NANOS_MAX = Duration.ofSeconds(10).toNanos();
+  private static final long POLL_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
   private final String name;
   private final List<Path> files;
   private final Ticker ticker;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private volatile Look look = new Look(false, 0);
+  private volatile PollState pollState = new PollState(false, 0);
   private final AtomicBoolean repeated = new AtomicBoolean();
   private List<Object> seen;
 
   /** Whether a poll is in progress, and since when. */
-  private record Look(boolean underWay, long sinceNanos) {}
+  private record PollState(boolean inProgress, long sinceNanos) {}
 
   /**
    * Records the files' current state as the baseline.
@@ -61,7 +61,7 @@ final class FileWatch implements AutoCloseable {
   void start(Runnable changed, Runnable polled) {
     Runnable poll =
         () -> {
-          lookOnce(changed);
+          pollOnce(changed);
           polled.run();
         };
     Threads.daemon(name, () -> run(poll)).start();
@@ -79,18 +79,18 @@ final class FileWatch implements AutoCloseable {
 
   private void watch(Runnable poll) throws InterruptedException {
     while (!closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
-      look = new Look(true, ticker.nanos());
+      pollState = new PollState(true, ticker.nanos());
       try {
         poll.run();
       } catch (RuntimeException | Error e) {
         LOG.error("Thread {} continues after a failure", name, e);
       } finally {
-        look = new Look(false, 0);
+        pollState = new PollState(false, 0);
       }
     }
   }
 
-  private void lookOnce(Runnable changed) {
+  private void pollOnce(Runnable changed) {
     List<Object> now = stamps(files);
     if (repeated.getAndSet(false) || !now.equals(seen)) {
       seen = now;
@@ -120,8 +120,8 @@ final class FileWatch implements AutoCloseable {
   }
 
   boolean isStalled() {
-    Look last = look;
-    return last.underWay && ticker.nanos() - last.sinceNanos > LOOK_NANOS_MAX;
+    PollState last = pollState;
+    return last.inProgress && ticker.nanos() - last.sinceNanos > POLL_NANOS_MAX;
   }
 
   /** Ends the thread without waiting for it. */

@@ -41,8 +41,9 @@ public final class HandshakeThreads {
   }
 
   /**
-   * Runs the first step of a handshake, unless the result is closed before. The newest step runs
-   * first: in a long queue, the oldest would time out halfway, and so would each one after it.
+   * Queues the first step of a handshake; closing the returned subscription cancels it. The newest
+   * step runs first: in a long queue, the oldest would time out halfway, and so would each one
+   * after it.
    */
   public Subscription begin(Runnable step) {
     submit(first, step);

@@ -18,7 +18,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandshakeTimeoutExcep
 final class HandshakeWatch extends ChannelInboundHandlerAdapter {
 
   private final Connection connection;
-  private boolean told;
+  private boolean reported;
 
   HandshakeWatch(Connection connection) {
     this.connection = connection;
@@ -64,8 +64,8 @@ final class HandshakeWatch extends ChannelInboundHandlerAdapter {
   public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
     Throwable cause = Throwables.getRootCause(failure);
     Optional<PeerRefusal> kind = kind(failure, cause);
-    if (kind.isPresent() && !told && !connection.isEvicted()) {
-      told = true;
+    if (kind.isPresent() && !reported && !connection.isEvicted()) {
+      reported = true;
       connection.refused(kind.get(), text(cause));
     }
     var unused = context.close();

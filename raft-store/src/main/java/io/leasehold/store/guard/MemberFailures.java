@@ -16,7 +16,10 @@ public final class MemberFailures {
     return cause == ConnectCause.REFUSED || cause == ConnectCause.UNKNOWN_HOST;
   }
 
-  /** Returns a clause about the member; empty for silence, which has many causes. */
+  /**
+   * Returns the cause and remedy as a clause about the member, such as "it uses plaintext: ...".
+   * Empty for a timeout, an unreachable host or an unknown failure, which have many causes.
+   */
   public static Optional<String> explain(Throwable failure) {
     Status status = Status.fromThrowable(failure);
     String detail = ConnectCause.detail(status);

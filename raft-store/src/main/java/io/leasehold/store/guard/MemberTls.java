@@ -170,7 +170,7 @@ public final class MemberTls implements AutoCloseable {
     }
   }
 
-  /** Watches the expiry of a client's certificate until the result is closed. */
+  /** Watches the expiry of a client's certificate until the returned subscription is closed. */
   Subscription clientConnected(SSLSession session) {
     try {
       List<X509Certificate> chain =

@@ -15,18 +15,18 @@ final class OutOfMemoryLog {
 
   private final String node;
   private final Ticker ticker;
-  private final AtomicLong toldNanos;
+  private final AtomicLong loggedNanos;
 
   OutOfMemoryLog(String node, Ticker ticker) {
     this.node = node;
     this.ticker = ticker;
-    this.toldNanos = new AtomicLong(ticker.nanos() - QUIET_NANOS);
+    this.loggedNanos = new AtomicLong(ticker.nanos() - QUIET_NANOS);
   }
 
   void isOut(Throwable failure) {
     long now = ticker.nanos();
-    long told = toldNanos.get();
-    if (now - told >= QUIET_NANOS && toldNanos.compareAndSet(told, now)) {
+    long logged = loggedNanos.get();
+    if (now - logged >= QUIET_NANOS && loggedNanos.compareAndSet(logged, now)) {
       LOG.error(
           "node {} is out of memory for network buffers ({}), so connections fail and it cannot lead; raise -XX:MaxDirectMemorySize or -Xmx",
           node,

@@ -127,7 +127,8 @@ final class QueuedHandshake extends ChannelInboundHandlerAdapter {
             "more than %s KB during the TLS handshake".formatted(BYTES_MAX >> 10));
         return;
       }
-      // Missing a name that is split between two reads only lets the client wait longer.
+      // The search misses the ALPN protocol name if it is split between two reads. The client then
+      // only gets the higher queue limits of a peer without backoff.
       backsOff |= !offered && ByteBufUtil.indexOf(Unpooled.wrappedBuffer(BACKOFF), bytes) >= 0;
       context.fireChannelRead(message);
     }

@@ -21,7 +21,10 @@ final class Validity {
 
   private static final Duration WARNED_BEFORE_MAX = Duration.ofDays(7);
 
-  /** The last quarter, so that a routine renewal after two thirds causes no warning. */
+  /**
+   * Warnings are limited to the last quarter of a certificate's lifetime, so that a routine renewal
+   * after two thirds of it causes none.
+   */
   private static final int WARNED_LIFETIME_DIVISOR = 4;
 
   private final List<Period> chain;
@@ -81,8 +84,8 @@ final class Validity {
   }
 
   /**
-   * Follows the issuers from the first certificate to a trusted CA. A client may trust only another
-   * CA than its own; then the trusted CA that expires last counts.
+   * Follows the issuers from the first certificate to a trusted CA. A client's own CA may be absent
+   * from its trusted CAs; the trusted CA that expires last is then used instead.
    *
    * @param where follows the word "certificate" in messages
    */

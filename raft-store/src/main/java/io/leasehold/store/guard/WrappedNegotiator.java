@@ -6,7 +6,7 @@ import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiator.Prot
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
-/** One of gRPC's protocol negotiators, with other handlers. */
+/** Wraps a gRPC protocol negotiator to replace the channel handler that it creates. */
 record WrappedNegotiator(
     ProtocolNegotiator ofGrpc, Function<GrpcHttp2ConnectionHandler, ChannelHandler> handlers)
     implements ProtocolNegotiator {

@@ -27,7 +27,9 @@ public final class AutoReplacement {
 
   private static final Logger LOG = LoggerFactory.getLogger("io.leasehold.audit");
 
-  /** The leader polls this often while a follower has been unresponsive for as long. */
+  /**
+   * The leader's poll interval, and how long a follower must be unresponsive before polling starts.
+   */
   private static final Duration POLL_PAUSE = Duration.ofSeconds(1);
 
   private final String node;

@@ -14,7 +14,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  */
 public final class Callers {
 
-  /** Three polls. */
+  /** How long the warning lasts after a call from the other cluster: three poll intervals. */
   private static final Duration WARNING_LASTS = Duration.ofSeconds(15);
 
   private final PeerIdentity self;

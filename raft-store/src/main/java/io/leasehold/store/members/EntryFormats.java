@@ -19,7 +19,10 @@ final class EntryFormats {
 
   private final Supplier<List<RaftPeerId>> others;
 
-  /** By peer id, because a member's replacement answers under its name before it is added. */
+  /**
+   * The reported formats. Keyed by peer id, because a replacement node responds under the member's
+   * name before it is added.
+   */
   private final Map<RaftPeerId, Integer> reported = new ConcurrentHashMap<>();
 
   EntryFormats(Supplier<List<RaftPeerId>> others, Map<String, Integer> saved) {
@@ -39,8 +42,8 @@ final class EntryFormats {
   }
 
   /**
-   * Returns the reports above the first format, by peer id. An outdated report of the first would
-   * admit an older node.
+   * Returns the reported formats above 1, by peer id. Reports of format 1 are omitted, because an
+   * outdated one would let a node of an older version join an upgraded cluster.
    */
   Map<String, Integer> upgraded() {
     Map<String, Integer> upgraded = new HashMap<>();
@@ -62,7 +65,10 @@ final class EntryFormats {
     return oldest(FIRST);
   }
 
-  /** Returns the newest format that the log may contain. Only an older member rules one out. */
+  /**
+   * Returns the newest format that the log may contain. A format is excluded only if some member
+   * has reported that it cannot read it.
+   */
   int possiblyUsed() {
     return oldest(EntryCodec.FORMAT);
   }

@@ -159,10 +159,10 @@ public final class MemberLink implements AutoCloseable {
       onBroken = task;
       current = connect();
     }
-    awaitBreak(current, task);
+    awaitDisconnect(current, task);
   }
 
-  private void awaitBreak(ManagedChannel watched, Runnable task) {
+  private void awaitDisconnect(ManagedChannel watched, Runnable task) {
     boolean dropped;
     synchronized (lock) {
       if (onBroken != task) {
@@ -176,7 +176,7 @@ public final class MemberLink implements AutoCloseable {
     } else if (state == ConnectivityState.READY) {
       watched.notifyWhenStateChanged(state, () -> broken(task));
     } else {
-      watched.notifyWhenStateChanged(state, () -> awaitBreak(watched, task));
+      watched.notifyWhenStateChanged(state, () -> awaitDisconnect(watched, task));
     }
   }
 

@@ -20,13 +20,16 @@ import org.apache.ratis.protocol.RaftPeerId;
  */
 public final class MemberWatch {
 
-  /** Two consecutive polls without a response. */
+  /** The time after which a member counts as unresponsive. It covers two consecutive polls. */
   static final Duration SILENCE_MAX = Duration.ofSeconds(11);
 
   /** About the number of entries that a member applies in one or two seconds. */
   static final long ENTRIES_BEHIND_MAX = 10_000;
 
-  /** A member lags if it lacks an entry that this node applied so long ago, whatever the load. */
+  /**
+   * A member counts as lagging if it lacks an entry that this node applied at least this long ago,
+   * regardless of the load.
+   */
   static final Duration LAG_MAX = Duration.ofSeconds(5);
 
   /** A shorter problem, as during a restart or an election, causes no warning. */
@@ -42,7 +45,7 @@ public final class MemberWatch {
   private final Ticker ticker;
   private final Function<String, RaftPeerId> peers;
   private final BiFunction<String, PeerInfo, String> otherDirectory;
-  private final Map<String, Heard> heard = new ConcurrentHashMap<>();
+  private final Map<String, LastResponse> lastResponses = new ConcurrentHashMap<>();
   private final DelayedIndex overdue = new DelayedIndex(LAG_MAX);
   private volatile Local local = new Local(-1, false, Optional.empty());
 
@@ -64,7 +67,7 @@ public final class MemberWatch {
    * @param responds whether the latest request succeeded
    * @param obstacle the known cause of later failures, with the remedy
    */
-  private record Heard(
+  private record LastResponse(
       long nanos,
       RaftPeerId expected,
       Optional<String> wrong,
@@ -72,8 +75,8 @@ public final class MemberWatch {
       boolean responds,
       Optional<String> obstacle) {
 
-    Heard failed(Optional<String> newObstacle) {
-      return new Heard(nanos, expected, wrong, problem, false, newObstacle);
+    LastResponse failed(Optional<String> newObstacle) {
+      return new LastResponse(nanos, expected, wrong, problem, false, newObstacle);
     }
 
     Optional<String> warning() {
@@ -110,20 +113,24 @@ public final class MemberWatch {
     overdue.record(ticker.nanos(), appliedIndex);
   }
 
-  /** Shorter while a responding member has a problem, so that it is soon confirmed or cleared. */
+  /**
+   * Returns the poll interval. It is shorter while a responding member has a problem, so that the
+   * problem is soon confirmed or cleared.
+   */
   Duration pollInterval() {
-    return heard.values().stream().anyMatch(last -> last.responds() && last.problem().isPresent())
+    return lastResponses.values().stream()
+            .anyMatch(last -> last.responds() && last.problem().isPresent())
         ? RECHECK_INTERVAL
         : POLL_INTERVAL;
   }
 
   /** Starts a poll and forgets former members. */
   void asked(Collection<String> members) {
-    heard.keySet().retainAll(members);
+    lastResponses.keySet().retainAll(members);
     for (String member : members) {
-      heard.putIfAbsent(
+      lastResponses.putIfAbsent(
           member,
-          new Heard(
+          new LastResponse(
               ticker.nanos(),
               peers.apply(member),
               Optional.empty(),
@@ -138,13 +145,13 @@ public final class MemberWatch {
     RaftPeerId expected = peers.apply(member);
     Optional<String> wrong = wrong(member, answer, ownGroup);
     Optional<String> problem = wrong.isEmpty() ? problem(member, answer) : Optional.empty();
-    heard.computeIfPresent(
+    lastResponses.computeIfPresent(
         member,
         (id, last) -> {
           // Without a leader no member serves, so the grace period starts after the election.
           long since =
               local.knowsLeader() ? last.problem().map(Problem::sinceNanos).orElse(now) : now;
-          return new Heard(
+          return new LastResponse(
               now,
               expected,
               wrong,
@@ -174,7 +181,7 @@ public final class MemberWatch {
 
   void unanswered(String member, Throwable failure) {
     Optional<String> obstacle = MemberFailures.explain(failure);
-    heard.computeIfPresent(member, (id, last) -> last.failed(obstacle));
+    lastResponses.computeIfPresent(member, (id, last) -> last.failed(obstacle));
   }
 
   private Optional<String> wrong(String member, PeerInfo answer, RaftGroupId group) {
@@ -192,7 +199,7 @@ public final class MemberWatch {
 
   /** Whether a member responded to the latest poll as itself, caught up and serving. */
   public boolean isHealthy(String member) {
-    Heard last = heard.get(member);
+    LastResponse last = lastResponses.get(member);
     return last != null
         && last.responds()
         && !isSilent(member)
@@ -203,7 +210,7 @@ public final class MemberWatch {
 
   /** Whether a member has not responded for {@link #SILENCE_MAX}. */
   public boolean isSilent(String member) {
-    Heard last = heard.get(member);
+    LastResponse last = lastResponses.get(member);
     return last != null && pauses.timeSince(last.nanos()).compareTo(SILENCE_MAX) >= 0;
   }
 
@@ -218,12 +225,12 @@ public final class MemberWatch {
     if (lead.isPresent() && lead.get().lasts().compareTo(SETTLING) >= 0) {
       for (var follower : lead.get().followers()) {
         long lag = lastIndex - follower.matchIndex();
-        if (heard.containsKey(follower.id()) && lag > ENTRIES_BEHIND_MAX) {
+        if (lastResponses.containsKey(follower.id()) && lag > ENTRIES_BEHIND_MAX) {
           warnings.put(follower.id(), behind(lag));
         }
       }
     }
-    heard.forEach(
+    lastResponses.forEach(
         (member, last) -> {
           Duration silence = pauses.timeSince(last.nanos());
           if (silence.compareTo(SILENCE_MAX) >= 0) {

@@ -56,7 +56,7 @@ public final class Membership implements AutoCloseable {
   private final ReplacementLimit replacementLimit;
   private final ReplacementAdvice advice;
   private final PeerPolls polls;
-  private String toldMembers = "";
+  private String loggedMembers = "";
   private volatile boolean closed;
 
   /** The local Raft server. */
@@ -136,7 +136,8 @@ public final class Membership implements AutoCloseable {
     if (!local.isBound()) {
       return peerInfo(-1, Optional.empty());
     }
-    boolean isMember = roster.isMember(); // first, so that the configuration is at least as new
+    // Read this flag first, so that the configuration below is at least as recent.
+    boolean isMember = roster.isMember();
     RaftConfiguration known = members();
     return peerInfo(known.getLogEntryIndex(), Optional.of(group(known, isMember)));
   }
@@ -177,9 +178,10 @@ public final class Membership implements AutoCloseable {
   }
 
   /**
-   * Returns the peer of this node's name that it could replace; empty if its own data directory is
-   * or was a member's. The last configuration that a former member received names that member or,
-   * if it removed itself as the leader, nobody of its name.
+   * Returns the configured member with this node's name that this node could replace; empty if this
+   * node's data directory is or was a member's. The last configuration that a former member
+   * received either includes that member or, if it removed itself as the leader, has no peer with
+   * its name.
    *
    * <p>While a new node catches up, its log may end before its name was added. The membership that
    * it saved on entering the group then applies.
@@ -299,7 +301,7 @@ public final class Membership implements AutoCloseable {
       inBackground(this::note);
     }
     if (roster.isMember()) {
-      tellMembers();
+      logMembers();
     } else if (!before) {
       LOG.warn("node {} is waiting: {}", config.nodeId(), notAMember());
     } else if (!local.division().getInfo().isLeader() && !local.isToStay()) {
@@ -308,10 +310,10 @@ public final class Membership implements AutoCloseable {
   }
 
   /** Logs only changes, since every new leader appends the configuration again. */
-  private void tellMembers() {
+  private void logMembers() {
     String members = roster.members().stream().map(Member::text).collect(joining(", "));
-    if (!members.equals(toldMembers)) {
-      toldMembers = members;
+    if (!members.equals(loggedMembers)) {
+      loggedMembers = members;
       LOG.info("node {}: the members are {}", config.nodeId(), members);
       warnOfUnlistedVoters();
     }

@@ -32,15 +32,15 @@ public final class PauseDetector {
 
   public void tick() {
     long now = ticker.nanos();
-    Duration stood = hasTicked ? Duration.ofNanos(now - tickedNanos) : Duration.ZERO;
+    Duration elapsed = hasTicked ? Duration.ofNanos(now - tickedNanos) : Duration.ZERO;
     hasTicked = true; // a slow startup is not a pause
     tickedNanos = now;
-    if (stood.compareTo(BREAK) >= 0) {
+    if (elapsed.compareTo(BREAK) >= 0) {
       sinceNanos = now;
       LOG.warn(
           "node {}: process or disk stalled for {}; leases whose deadline passed are lost",
           node,
-          DurationText.of(Duration.ofMillis(stood.toMillis())));
+          DurationText.of(Duration.ofMillis(elapsed.toMillis())));
     }
   }
 

@@ -68,7 +68,9 @@ record PeerInfo(
     return changedAt > after && group.filter(known -> known.getPeer(other) == null).isPresent();
   }
 
-  /** Whether this node considers itself a member although the other knows of its removal. */
+  /**
+   * Whether this node considers itself a member although {@code other} knows that it was removed.
+   */
   boolean isFormerMemberFor(PeerInfo other) {
     return group.filter(known -> known.getPeer(peer) != null).isPresent()
         && other.knowsWithout(peer, changedAt);

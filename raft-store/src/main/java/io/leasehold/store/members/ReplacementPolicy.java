@@ -74,7 +74,10 @@ final class ReplacementPolicy {
     NEW,
     WAITING,
     LIMITED,
-    /** The limit has a record, which the next poll carries to the other members. */
+    /**
+     * The replacement is recorded in the {@link ReplacementLimit}, and the next poll sends that
+     * record to the other members.
+     */
     ANNOUNCED
   }
 

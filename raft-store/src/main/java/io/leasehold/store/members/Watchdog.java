@@ -119,22 +119,23 @@ public final class Watchdog {
   public void tick() {
     long now = ticker.nanos();
     Optional<LeaderView> lead = server.lead();
-    tell(lead);
+    logLiveness(lead);
     stepDownAlone(lead);
     reconnect(now, lead);
   }
 
-  private void tell(Optional<LeaderView> lead) {
-    if (roster.isMember()) { // Other nodes report why they wait.
+  private void logLiveness(Optional<LeaderView> lead) {
+    // A non-member already reports why it is waiting, and needs no warning about the leader.
+    if (roster.isMember()) {
       leaderlessLog
           .check(server.leaderSilence())
           .ifPresent(warning -> LOG.warn("node {} {}", config.nodeId(), warning));
     }
-    for (PeerLivenessLog.Item news : livenessLog.since(lead)) {
-      if (news.isGood()) {
-        LOG.info("node {}: {}", config.nodeId(), news.text());
+    for (PeerLivenessLog.Item item : livenessLog.since(lead)) {
+      if (item.isGood()) {
+        LOG.info("node {}: {}", config.nodeId(), item.text());
       } else {
-        LOG.warn("node {}: {}", config.nodeId(), news.text());
+        LOG.warn("node {}: {}", config.nodeId(), item.text());
       }
     }
   }

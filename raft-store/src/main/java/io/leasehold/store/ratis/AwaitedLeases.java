@@ -38,7 +38,9 @@ final class AwaitedLeases {
   /** Bounds the heap. Leases beyond a limit are ended in the table's order. */
   static final int LEASES_MAX = 100_000;
 
-  /** Keeps one session, such as that of a node with a standby, from filling the index. */
+  /**
+   * Keeps one session from filling the index, for example if another node waits for all its leases.
+   */
   static final int LEASES_PER_SESSION_MAX = LEASES_MAX / 5;
 
   static final int PAGE_SIZE = 1_000;

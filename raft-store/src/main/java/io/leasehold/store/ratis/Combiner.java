@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * Collects the batches of many sessions into shared log entries. Thread-safe; performs no I/O.
  *
  * <p>The next entry is sent once a batch's delay has elapsed and the previous entry has completed,
- * as in group commit. A slow log gets two entries at a time, which therefore grow with its latency.
- * A full entry is sent immediately, so the queue never exceeds one entry. Failed attempts are left
- * to the clients to retry.
+ * as in group commit. If commits are slow, two entries are in flight at a time, and their size
+ * grows with the commit latency. A full entry is sent immediately, so the queue never exceeds one
+ * entry. Failed attempts are left to the clients to retry.
  */
 public final class Combiner implements LeaseStore.Watcher {
 
@@ -46,7 +46,7 @@ public final class Combiner implements LeaseStore.Watcher {
   /** The longest wait for the next batches of the clients that an entry has just served. */
   static final Duration LINGER_MAX = Duration.ofMillis(8);
 
-  /** Fewer active clients never linger. */
+  /** With fewer active clients than this, an entry never waits for their next batches. */
   private static final int LINGER_CLIENTS_MIN = 4;
 
   private static final Duration DELAY_MAX = Duration.ofSeconds(1);
@@ -120,7 +120,7 @@ public final class Combiner implements LeaseStore.Watcher {
     long number;
     int commands;
 
-    /** The batches that are more than a renewal. */
+    /** The number of batches that have commands, as opposed to plain renewals. */
     int active;
 
     int bytes;

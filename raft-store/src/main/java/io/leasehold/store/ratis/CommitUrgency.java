@@ -42,7 +42,10 @@ enum CommitUrgency {
     return mayBeRead(outcome);
   }
 
-  /** A read's barrier confirms a grant that cannot exist. */
+  /**
+   * Whether the entry may contain a read barrier. A barrier is a confirm command for a nonexistent
+   * grant, so its reply is {@link Reply.NotHeld}.
+   */
   private static boolean mayBeRead(EntryOutcome outcome) {
     for (BatchReply batch : outcome.replies()) {
       for (Reply reply : batch.replies()) {

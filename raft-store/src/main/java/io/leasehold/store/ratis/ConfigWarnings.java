@@ -67,11 +67,14 @@ public final class ConfigWarnings {
     }
   }
 
-  /** Removes what does not change the destination: case, a final dot, and an address's notation. */
+  /**
+   * Normalizes a host for comparison: its case, a trailing dot, and the notation of an IP address.
+   */
   private static String canonical(String host) {
     if (host.matches("[\\p{XDigit}.]*:[\\p{XDigit}:.]+")) {
       try {
-        return InetAddress.getByName("[" + host + "]").getHostAddress(); // Brackets rule out DNS.
+        // The brackets prevent a DNS lookup.
+        return InetAddress.getByName("[" + host + "]").getHostAddress();
       } catch (UnknownHostException malformed) {
         return host;
       }

@@ -69,7 +69,8 @@ final class CorruptionStepDown {
                   "node {} transfers leadership to {} because its own table is damaged",
                   config.nodeId(),
                   transferee);
-              // Ratis rejects transfers while adding a member, which may be waiting for this one.
+              // Ratis rejects transfers while it adds a member, and that member may be waiting for
+              // this leader's snapshot. So fall back to an election.
               var unused =
                   server
                       .transfer(transferee, LIMIT)

@@ -86,12 +86,12 @@ final class DiskStallDetector {
   }
 
   private void reportStall(long now) {
-    boolean told = warning.isPresent();
+    boolean warned = warning.isPresent();
     warning =
         Optional.of(
             "Raft log not flushed for %s; check the disk for stalls or high latency"
                 .formatted(stalledFor(now)));
-    if (!told) {
+    if (!warned) {
       LOG.warn("node {}: {}", nodeId, warning.get());
     }
   }

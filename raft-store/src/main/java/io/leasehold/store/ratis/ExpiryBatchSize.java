@@ -11,7 +11,10 @@ final class ExpiryBatchSize {
   static final int MIN = 32;
   private static final int MAX = 500;
 
-  /** Allowed on top of the fastest batch, which approximates the disk and network latency. */
+  /**
+   * How much longer than the fastest batch a batch may take before the size is halved. The fastest
+   * batch approximates the disk and network latency.
+   */
   private static final Duration BUDGET = Duration.ofMillis(30);
 
   private int size = MIN;

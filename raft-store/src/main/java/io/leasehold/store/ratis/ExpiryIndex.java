@@ -131,7 +131,9 @@ final class ExpiryIndex {
     }
   }
 
-  /** Moves a session forward immediately; {@link #settle} moves it back lazily. */
+  /**
+   * Requeues a session if it is now due earlier. {@link #settle} handles later due times lazily.
+   */
   private void enqueueEarlier(Row row) {
     if (!row.queued || row.dueNanos() < row.queuedNanos) {
       requeue(row);
@@ -248,7 +250,8 @@ final class ExpiryIndex {
   }
 
   /**
-   * Corrects a session from the table, unless it has gained a claim in the meantime.
+   * Corrects a session's due time from the table, unless the session has gained a claim in the
+   * meantime.
    *
    * @param ttlNanosMin its smallest TTL; empty without claims
    */

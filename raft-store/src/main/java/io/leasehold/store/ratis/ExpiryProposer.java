@@ -71,7 +71,7 @@ final class ExpiryProposer {
   private boolean leading;
 
   @GuardedBy("lock")
-  private boolean underWay;
+  private boolean inFlight;
 
   @GuardedBy("lock")
   private Timer.@Nullable Cancellable wake;
@@ -129,7 +129,7 @@ final class ExpiryProposer {
       batchSize.reset();
       termStartNanos = view.state().leaseTimeNanos();
       recordedNanos = termStartNanos;
-      underWay = false;
+      inFlight = false;
       schedule();
     }
   }
@@ -139,7 +139,7 @@ final class ExpiryProposer {
     synchronized (lock) {
       epoch++;
       leading = false;
-      underWay = false;
+      inFlight = false;
       index.clear();
       cancelWake();
     }
@@ -172,14 +172,14 @@ final class ExpiryProposer {
     synchronized (lock) {
       now = clock.tick();
       if (!leading
-          || underWay
+          || inFlight
           || now.isEmpty()
           || now.getAsLong() - recordedNanos < CHECKPOINT_INTERVAL.toNanos()
           || !index.hasSilentHolder(termStartNanos, now.getAsLong())) {
         return;
       }
       cancelWake();
-      underWay = true;
+      inFlight = true;
       ofEpoch = epoch;
     }
     send(List.of(), now.getAsLong(), ofEpoch);
@@ -189,7 +189,7 @@ final class ExpiryProposer {
   @GuardedBy("lock")
   private void schedule() {
     OptionalLong next = index.nextDueNanos();
-    if (underWay || next.isEmpty() || (wake != null && wakeAtNanos <= next.getAsLong())) {
+    if (inFlight || next.isEmpty() || (wake != null && wakeAtNanos <= next.getAsLong())) {
       return;
     }
     OptionalLong now = clock.tick();
@@ -221,7 +221,7 @@ final class ExpiryProposer {
     long now;
     int limit;
     synchronized (lock) {
-      if (epoch != ofEpoch || !leading || underWay) {
+      if (epoch != ofEpoch || !leading || inFlight) {
         return;
       }
       wake = null;
@@ -294,7 +294,7 @@ final class ExpiryProposer {
         scheduleSoon();
         return;
       }
-      underWay = true;
+      inFlight = true;
     }
     send(due, now, ofEpoch);
   }
@@ -311,7 +311,7 @@ final class ExpiryProposer {
       if (epoch != ofEpoch || !leading) {
         return;
       }
-      underWay = false;
+      inFlight = false;
       if (failure != null) {
         LOG.debug("an expiry was not committed and is proposed again", failure);
         wakeAt(Long.MIN_VALUE, PAUSE);

@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** The group as this replica knows it, for the checks of its callers. */
+/** This replica's view of its Raft group, with which {@link CallerGuard} authorizes requests. */
 record KnownGroup(
     NodeIdentity identity, LocalServer local, Roster roster, AddressBook addresses, Callers callers)
     implements CallerGuard.Group {

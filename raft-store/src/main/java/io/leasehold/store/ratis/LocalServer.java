@@ -56,7 +56,7 @@ final class LocalServer
   private static final String LOG_CLOSED = "the log is closed because the server is shutting down";
 
   /** The log is not retained for members that are unresponsive for longer. */
-  private static final Duration HEARD_WITHIN = Duration.ofSeconds(5);
+  private static final Duration RESPONDED_WITHIN = Duration.ofSeconds(5);
 
   private final Function<String, RaftPeerId> peers;
   private volatile RaftServer.@Nullable Division division;
@@ -247,12 +247,12 @@ final class LocalServer
    * Transfers leadership to the most up-to-date voter. With up to three voters, this server's vote
    * decides the election, so the result does not wait for the successor to take office.
    *
-   * @param heardWithin considers only members that responded within this time
+   * @param respondedWithin considers only members that responded within this time
    * @return whether it succeeded; immediately false if there is no candidate
    */
-  CompletableFuture<Boolean> yieldLeadership(Duration heardWithin, Duration limit) {
+  CompletableFuture<Boolean> yieldLeadership(Duration respondedWithin, Duration limit) {
     Optional<LeaderView> lead = lead();
-    Optional<String> successor = lead.flatMap(known -> known.transferee(heardWithin));
+    Optional<String> successor = lead.flatMap(known -> known.transferee(respondedWithin));
     if (successor.isEmpty()) {
       return CompletableFuture.completedFuture(false);
     }
@@ -304,7 +304,7 @@ final class LocalServer
 
   @Override
   public long sharedIndex() {
-    return lead().map(lead -> lead.sharedIndex(HEARD_WITHIN)).orElse(Long.MAX_VALUE);
+    return lead().map(lead -> lead.sharedIndex(RESPONDED_WITHIN)).orElse(Long.MAX_VALUE);
   }
 
   @Override

@@ -90,9 +90,9 @@ final class RatisSettings {
         properties, time(config.electionTimeoutMin()));
     // A returning member must not depose a healthy leader.
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-    // A leader that lost its quorum would wait 10 s before campaigning, even as the only viable
-    // candidate. This is also the JVM pause after which a leader steps down; it has been replaced
-    // by then anyway.
+    // By default, a leader that lost its quorum waits 10 s before campaigning, even as the only
+    // viable candidate. A leader also steps down after a JVM pause longer than this setting;
+    // another leader has been elected by then anyway.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         properties, time(config.electionTimeoutMax().multipliedBy(4)));
     // Ratis would close the server after a one-minute pause while the application keeps running.
@@ -118,8 +118,8 @@ final class RatisSettings {
         properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
     // Saves an entry per commit; heartbeats carry the commit index.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-    // With composition, one failed append, such as one reordered by a reconnect, fails all later
-    // ones until a restart. Appends would also escape the lock of AtomicAppends.
+    // If Ratis chains appends ("compose"), one failed append, such as one reordered by a reconnect,
+    // fails all later ones until a restart. Appends would also escape the lock of AtomicAppends.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     // The log is dropped segment by segment.
     long segment = Math.min(SEGMENT_BYTES_MAX, config.snapshotLogBytes() / 2);

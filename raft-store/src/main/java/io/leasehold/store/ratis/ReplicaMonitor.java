@@ -31,7 +31,7 @@ final class ReplicaMonitor {
   private final BooleanSupplier closed;
 
   /** Completes once the peers have had time to report why the server stopped. */
-  private @Nullable CompletableFuture<Void> askedWhyDead;
+  private @Nullable CompletableFuture<Void> pollAfterStop;
 
   /**
    * @param alwaysChecks run at every tick
@@ -71,7 +71,8 @@ final class ReplicaMonitor {
     alwaysChecks.forEach(Runnable::run);
     Optional<String> current = report.leader();
     if (!current.equals(Optional.of(node))) {
-      leader.announce(current); // corrects events that arrived out of order
+      // Corrects the announced leader if Ratis' leader change events arrived out of order.
+      leader.announce(current);
     }
     if (closed.getAsBoolean() || !local.isBound()) {
       return;
@@ -83,10 +84,10 @@ final class ReplicaMonitor {
     if (local.isAlive()) {
       checkDataDirectory();
       serverChecks.forEach(Runnable::run);
-    } else if (askedWhyDead == null) {
+    } else if (pollAfterStop == null) {
       // A disk error may be about to be reported. Ratis also stops a removed member silently.
-      askedWhyDead = membership.polls().ask();
-    } else if (askedWhyDead.isDone()) {
+      pollAfterStop = membership.polls().ask();
+    } else if (pollAfterStop.isDone()) {
       if (!local.isToStay()) {
         stateMachine.fatalErrors().dismissed();
       }

@@ -150,7 +150,10 @@ record ReplicaReport(
             healthy));
   }
 
-  /** A replaced voter gets another name, so that its successor is not counted for it. */
+  /**
+   * Returns the voters' names. A replaced voter gets a distinct name, so that it does not count as
+   * healthy when its successor is.
+   */
   private Set<String> names(Collection<RaftPeer> voters) {
     Set<String> names = new HashSet<>();
     for (RaftPeer voter : voters) {

@@ -101,7 +101,7 @@ final class ReplicaShutdown {
       Threads.daemon("leasehold-" + config.nodeId() + "-stop", this::stopServer).start();
     } catch (Error e) {
       stopped.set(false);
-      supervisor.abort(e); // retries
+      supervisor.abort(e); // the supervisor retries the stop
     }
   }
 
@@ -150,7 +150,8 @@ final class ReplicaShutdown {
       membership.close();
       snapshots.stop();
       try {
-        server.close(); // first, so that it stops leading
+        // Close the server before the remaining steps, so that this node stops leading.
+        server.close();
         if (local.isBound()) {
           RatisInternals.awaitClosed(local.division(), Duration.ofSeconds(4));
           directory.keepTerm(local.term());

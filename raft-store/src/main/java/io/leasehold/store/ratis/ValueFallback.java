@@ -39,7 +39,10 @@ final class ValueFallback {
     return reply;
   }
 
-  /** Only a claim can be reported as unsupported; other commands fail with their batch. */
+  /**
+   * Whether a command is an acquire that needs format 2. Only an acquire can be reported as
+   * unsupported individually; other commands fail with their whole batch.
+   */
   private static boolean needsFormat2(Command command) {
     CommandKind<?> kind = CommandKind.of(command);
     return kind.usage() == CommandKind.Usage.ADDS_CLAIM && kind.format(command) > 1;

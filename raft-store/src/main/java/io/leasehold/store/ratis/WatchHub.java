@@ -45,29 +45,29 @@ final class WatchHub {
 
   void applied(long index, List<Event> events) {
     if (!events.isEmpty()) {
-      tell(watcher -> watcher.applied(index, events));
+      notifyWatchers(watcher -> watcher.applied(index, events));
     }
   }
 
   void replaced(long index) {
-    tell(watcher -> watcher.replaced(index));
+    notifyWatchers(watcher -> watcher.replaced(index));
   }
 
   void leaderChanged(Optional<String> leader) {
-    tell(watcher -> watcher.leaderChanged(leader));
+    notifyWatchers(watcher -> watcher.leaderChanged(leader));
   }
 
   /** Sends the final notification, which later subscribers also receive. */
   void stopped(String why) {
     stopped = Optional.of(why);
-    tell(watcher -> watcher.stopped(why));
+    notifyWatchers(watcher -> watcher.stopped(why));
   }
 
   /** A failing watcher must not affect the replica or other watchers. */
-  private void tell(Consumer<Watcher> news) {
+  private void notifyWatchers(Consumer<Watcher> notification) {
     for (Registration each : watchers) {
       try {
-        news.accept(each.watcher);
+        notification.accept(each.watcher);
       } catch (RuntimeException | Error e) {
         LOG.error("A watcher threw an exception and may have missed events", e);
       }

@@ -93,7 +93,7 @@ public final class NativeLibrary {
     } finally {
       delete(unpacked);
     }
-    RocksDB.loadLibrary(); // which finds it loaded
+    RocksDB.loadLibrary(); // The library is already loaded, so this call does not unpack it again.
   }
 
   private static void delete(Path folder) throws IOException {

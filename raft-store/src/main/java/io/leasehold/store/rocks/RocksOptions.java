@@ -76,7 +76,7 @@ final class RocksOptions implements AutoCloseable {
         // One thread writes.
         .setAllowConcurrentMemtableWrite(false)
         .setEnableWriteThreadAdaptiveYield(false)
-        // One for flushes and one for compactions.
+        // One background thread for flushes and one for compactions.
         .setMaxBackgroundJobs(2)
         .setMaxSubcompactions(1);
   }
@@ -110,13 +110,13 @@ final class RocksOptions implements AutoCloseable {
         new BlockBasedTableConfig()
             .setBlockCache(blockCache)
             .setBlockSize(8 * KIB)
-            // Inside the cache, so that its size bounds them too.
+            // Keep index and filter blocks in the block cache, so that its size limits them too.
             .setCacheIndexAndFilterBlocks(true)
             .setCacheIndexAndFilterBlocksWithHighPriority(true)
             .setPinL0FilterAndIndexBlocksInCache(true)
             .setFilterPolicy(bloomFilter)
             .setWholeKeyFiltering(true)
-            // Verified on every read of a block (the default of ReadOptions).
+            // The checksum is verified on every read of a block (the default of ReadOptions).
             .setChecksumType(ChecksumType.kXXH3)
             .setFormatVersion(6));
   }

@@ -39,7 +39,10 @@ final class RowBuffer {
   final Slots<SessionId, List<Event>> news;
   final Slots<SessionId, BatchReply> lastReplies;
 
-  /** Only written; expiry reads these rows from a snapshot. */
+  /**
+   * The expiries of revoked leases. They are never read through this buffer; the expiry scan reads
+   * them from a RocksDB snapshot.
+   */
   private final Slots<Claim, Long> revoked = new Slots<>(claim -> Optional.empty(), expiry -> 0);
 
   private final List<Slots<?, ?>> all;
@@ -132,7 +135,8 @@ final class RowBuffer {
     int before = batch.count();
     int weight = leases.writeOut((name, stored, lease) -> write(batch, name, stored, lease));
     weight = Math.max(weight, batch.count() - before);
-    // After the leases, so that an ended session leaves no floor behind.
+    // Write sessions after leases: deleting a lease's claims could otherwise recreate the
+    // ClaimFloors entry of an ended session.
     weight +=
         sessions.writeOut(
             (id, stored, session) -> {

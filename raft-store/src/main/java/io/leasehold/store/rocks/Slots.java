@@ -104,7 +104,10 @@ final class Slots<K, V> {
     }
   }
 
-  /** A slot may retain an earlier, larger value as its stored one. */
+  /**
+   * Counts a slot at its largest weight so far, because it may still reference an earlier, larger
+   * value as the stored row.
+   */
   private void weigh(Slot slot) {
     int current = weightOf(slot);
     if (current > slot.largestWeight) {

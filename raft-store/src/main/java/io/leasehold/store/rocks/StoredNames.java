@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads lease rows, and skips the database for most names that have none. Not thread-safe.
+ * Reads lease rows, and skips the database for most names that have no row. Not thread-safe.
  *
  * <p>A counter per hash bucket tracks the stored names, as in a counting Bloom filter. A zero
  * proves absence, so every write of a lease row must be {@linkplain #added recorded}. A full
@@ -17,8 +17,8 @@ final class StoredNames {
   static final int MISSES_BEFORE_FILTER = 1_000;
 
   /**
-   * Building it blocks the apply thread for a scan, which also steps over deleted rows. A table
-   * that has been larger than this since it was opened therefore gets no filter.
+   * Building the filter blocks the apply thread for a scan, which also steps over deleted rows. A
+   * table that has been larger than this since it was opened therefore gets no filter.
    */
   static final int LEASES_SCANNED_MAX = 20_000;
 

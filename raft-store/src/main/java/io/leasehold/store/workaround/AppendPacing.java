@@ -15,7 +15,10 @@ import java.util.List;
  */
 final class AppendPacing {
 
-  /** Also the longest delay that pacing can add to a commit. */
+  /**
+   * The time between appends to a paced follower, and so the longest delay that pacing can add to a
+   * commit.
+   */
   static final Duration INTERVAL = Duration.ofMillis(10);
 
   /** How long pacing stays off after a read or a hand-over has waited for a follower. */

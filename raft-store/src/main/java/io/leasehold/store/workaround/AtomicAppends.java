@@ -48,7 +48,7 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
   private static final String APPEND =
       RaftServerProtocolServiceGrpc.getAppendEntriesMethod().getFullMethodName();
 
-  private static final long LOOK_MILLIS = 100;
+  private static final long POLL_MILLIS = 100;
 
   private final Server server;
 
@@ -121,7 +121,7 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
   private boolean await(CompletableFuture<?> done) {
     while (server.isAlive()) {
       try {
-        done.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        done.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
         return true;
       } catch (ExecutionException e) {
         return true;
@@ -156,7 +156,7 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
           if (request.getEntriesCount() == 0 || !server.isBound()) {
             super.onMessage(cast(request));
           } else if (!append(request, () -> super.onMessage(cast(request)))) {
-            breakOff("this member is not a follower", request.getServerRequest().getCallId());
+            failStream("this member is not a follower", request.getServerRequest().getCallId());
           }
         }
       };
@@ -194,7 +194,7 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
           && reply.getResult() == AppendResult.SUCCESS
           && !reply.getIsHearbeat()
           && reply.getMatchIndex() > server.flushedIndex()) {
-        breakOff(
+        failStream(
             "entry " + reply.getMatchIndex() + " is not on disk yet",
             reply.getServerReply().getCallId());
       } else {
@@ -203,7 +203,7 @@ public final class AtomicAppends implements GrpcServices.Customizer, ServerInter
     }
 
     /** Fails the stream, so that the leader reconnects and retries from this call. */
-    private void breakOff(String why, long callId) {
+    private void failStream(String why, long callId) {
       LOG.info("Closing the append stream: {}", why);
       over = true;
       StatusRuntimeException failure = GrpcUtil.wrapException(new IOException(why), callId);

@@ -8,7 +8,10 @@ import java.time.Duration;
  */
 final class CommitNotice {
 
-  /** Also limits the heartbeats for deferred notices to 100 a second. */
+  /**
+   * How long a deferred notice waits for an append. This limits the resulting heartbeats to 100 a
+   * second.
+   */
   static final Duration DEFERRAL = Duration.ofMillis(10);
 
   private long urgent = -1;
@@ -56,7 +59,7 @@ final class CommitNotice {
 
   /**
    * Returns the time until the deferral ends, or {@link Long#MAX_VALUE} once it has. The timeout
-   * outlives a dropped notice, which spares the next one a wake-up.
+   * keeps running after a notice is dropped, so that the next notice need not wake the appender.
    */
   synchronized long waitNanos(long nowNanos) {
     return dueNanos - nowNanos > 0 ? dueNanos - nowNanos : Long.MAX_VALUE;

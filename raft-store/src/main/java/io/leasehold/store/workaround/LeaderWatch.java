@@ -51,7 +51,7 @@ public final class LeaderWatch {
   private long campaignedNanos;
 
   /** Identifies the current probe; older ones are abandoned. */
-  private long looking;
+  private long currentProbeId;
 
   /**
    * @param voters this node campaigns only if it is one of them
@@ -107,7 +107,7 @@ public final class LeaderWatch {
 
   public void leaderChanged(Optional<String> leader) {
     watched = leader;
-    looking++;
+    currentProbeId++;
     List<Member> members = voters.get();
     if (members.stream().anyMatch(member -> member.id().equals(node))) {
       members.stream()
@@ -124,29 +124,29 @@ public final class LeaderWatch {
   private void broken(Member leader) {
     if (follows(leader)) {
       watch(leader); // it may be only partitioned or reconnecting
-      looking++;
-      look(leader, looking, SOON);
+      currentProbeId++;
+      probe(leader, currentProbeId, SOON);
     }
   }
 
   /** Probes until the leader is dead or reconnected. Another disconnect restarts probing. */
-  private void look(Member leader, long mine, Duration pause) {
-    if (follows(leader) && mine == looking) {
+  private void probe(Member leader, long probeId, Duration pause) {
+    if (follows(leader) && probeId == currentProbeId) {
       var unused =
           network
               .refuses(leader)
-              .thenAccept(gone -> later(Duration.ZERO, () -> seen(leader, mine, pause, gone)));
+              .thenAccept(gone -> later(Duration.ZERO, () -> seen(leader, probeId, pause, gone)));
     }
   }
 
-  private void seen(Member leader, long mine, Duration pause, boolean gone) {
-    if (!follows(leader) || mine != looking) {
+  private void seen(Member leader, long probeId, Duration pause, boolean gone) {
+    if (!follows(leader) || probeId != currentProbeId) {
       return;
     }
     if (gone && ticker.nanos() - campaignedNanos >= PAUSE.toNanos()) {
       ended(leader);
     } else if (gone || !network.isConnected(leader)) {
-      later(pause, () -> look(leader, mine, AGAIN));
+      later(pause, () -> probe(leader, probeId, AGAIN));
     }
   }
 
@@ -165,10 +165,12 @@ public final class LeaderWatch {
             turn(leader, term, followers, true);
           }
         };
-    ifStillWithout(leader, term, position, turn);
+    ifStillLeaderless(leader, term, position, turn);
     if (position > 0) {
       // The delay lets the last appends arrive.
-      later(SOON, () -> ifEarlierTurnsLose(followers, () -> ifStillWithout(leader, term, 0, turn)));
+      later(
+          SOON,
+          () -> ifEarlierTurnsLose(followers, () -> ifStillLeaderless(leader, term, 0, turn)));
     }
   }
 
@@ -205,7 +207,7 @@ public final class LeaderWatch {
                             campaign(leader, term, followers.size());
                           } else if (once) {
                             // By then, a member with a newer log has had its turn.
-                            ifStillWithout(
+                            ifStillLeaderless(
                                 leader,
                                 term,
                                 followers.size(),
@@ -216,7 +218,7 @@ public final class LeaderWatch {
 
   private void campaign(Member leader, long term, int turns) {
     boolean behind = server.entriesToApply() > ENTRIES_BEHIND_MAX;
-    ifStillWithout(
+    ifStillLeaderless(
         leader,
         term,
         behind ? turns : 0,
@@ -227,7 +229,7 @@ public final class LeaderWatch {
   }
 
   /** Runs a task after some turns, unless an election has taken place. */
-  private void ifStillWithout(Member leader, long term, int turns, Runnable task) {
+  private void ifStillLeaderless(Member leader, long term, int turns, Runnable task) {
     later(
         TURN.multipliedBy(turns),
         () -> {

@@ -150,7 +150,7 @@ public final class LogAppenders {
      */
     @Override
     public void run() throws IOException {
-      if (!isMember()) { // An earlier attempt to add it may have used another address.
+      if (!isMember()) { // An earlier attempt to add this peer may have used another address.
         RatisInternals.redirect(getServer(), getFollowerId(), getFollower().getPeer().getAddress());
       }
       for (boolean first = true; ; first = false) {
@@ -256,7 +256,8 @@ public final class LogAppenders {
 
     @Override
     public long getWaitTimeMs() {
-      // Read first: if a delay ends meanwhile, the superclass finds the work due.
+      // Read the delays before calling the superclass. If a delay ends in between, the superclass
+      // sees the pending work and does not wait.
       long pacedNanos = pace.delayNanos();
       long delayNanos =
           Math.min(

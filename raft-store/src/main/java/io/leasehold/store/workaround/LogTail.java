@@ -81,7 +81,7 @@ public final class LogTail {
         LogTail tail = read(segment.file());
         OptionalLong torn = tail.tornAt();
         if (torn.isPresent()) {
-          cut(segment.file(), torn.getAsLong());
+          truncate(segment.file(), torn.getAsLong());
         }
         tail.writeAgain(segment.file());
         DurableFiles.force(segment.file().resolveSibling("."));
@@ -223,7 +223,7 @@ public final class LogTail {
     return isZero(end, bytes.length) ? OptionalInt.empty() : OptionalInt.of(end);
   }
 
-  private static void cut(Path file, long length) throws IOException {
+  private static void truncate(Path file, long length) throws IOException {
     LOG.warn(
         "{} ends with a torn write, probably from a crash; truncating it at byte {}", file, length);
     try (RandomAccessFile access = new RandomAccessFile(file.toFile(), "rw")) {
@@ -288,8 +288,8 @@ public final class LogTail {
     }
     // There is no hole, so only the end of the entry can be missing.
     return isCutShort(position, lastWritten)
-        && !hasEntryBehind(position, lastWritten)
-        && !isMadeWholeByOneBit(position);
+        && !hasValidEntryAfter(position, lastWritten)
+        && !isValidAfterOneBitFlip(position);
   }
 
   /** Whether the entry extends into a sector that was never written. */
@@ -299,10 +299,11 @@ public final class LogTail {
   }
 
   /**
-   * Whether a whole entry begins later, so that this one was whole once. The search is quadratic in
-   * garbage, so it has a budget, beyond which the log counts as corrupt and is left unchanged.
+   * Whether a valid entry follows the invalid one at this position, which shows that the invalid
+   * one was written completely. The search takes quadratic time on corrupt data, so it has a
+   * budget, beyond which the log counts as corrupt and is left unchanged.
    */
-  private boolean hasEntryBehind(int position, int lastWritten) {
+  private boolean hasValidEntryAfter(int position, int lastWritten) {
     long budget = SEARCH_BYTES_MAX;
     for (int start = position + 1; start <= lastWritten; start++) {
       long end = claimedEnd(start);
@@ -326,7 +327,7 @@ public final class LogTail {
   }
 
   /** Whether flipping one bit of the length makes the entry valid. */
-  private boolean isMadeWholeByOneBit(int position) {
+  private boolean isValidAfterOneBitFlip(int position) {
     int end = Math.min(position + LENGTH_BYTES_MAX, bytes.length);
     for (int bit = position * Byte.SIZE; bit < end * Byte.SIZE; bit++) {
       flip(bit);

@@ -66,7 +66,7 @@ public final class RatisGlobals {
     } catch (RuntimeException e) {
       LOG.debug("Cannot schedule the second release of Ratis' timers", e);
     }
-    var unused = releaseTimers(); // the one that was just created
+    var unused = releaseTimers(); // Release the timer that scheduling the task has just created.
   }
 
   private static synchronized void releaseTimersIfClosed() {

@@ -37,7 +37,7 @@ public final class RatisThreads {
   private final ServerView local;
   private int missesLeft = MISSES_AT_START_MAX;
 
-  /** The threads of the last complete search, which spare idle nodes the next. */
+  /** The threads found by the last search. While all are running, a check needs no new search. */
   private Thread[] found = {};
 
   /** The result of {@link #needed} for that search, or 0 if a thread was missing. */

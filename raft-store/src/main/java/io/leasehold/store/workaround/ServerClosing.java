@@ -46,7 +46,7 @@ public final class ServerClosing {
       for (long waited = 0; thread.isAlive() && waited < LIMIT.toMillis(); ) {
         stopLogWorker();
         if (waited >= GRACE.toMillis()) {
-          cutConnections();
+          dropConnections();
         }
         thread.join(STEP.toMillis());
         waited += STEP.toMillis();
@@ -69,7 +69,7 @@ public final class ServerClosing {
     }
   }
 
-  private void cutConnections() {
+  private void dropConnections() {
     Thread[] threads = new Thread[group.activeCount() + 8];
     int count = group.enumerate(threads);
     Arrays.stream(threads, 0, count)

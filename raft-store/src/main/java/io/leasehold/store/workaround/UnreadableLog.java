@@ -37,12 +37,12 @@ public final class UnreadableLog {
   }
 
   void readFailed(Throwable cause) {
-    if (hasGoneOn()) {
+    if (recordAndCheckPersistent()) {
       onPermanentFailure.accept(cause);
     }
   }
 
-  private synchronized boolean hasGoneOn() {
+  private synchronized boolean recordAndCheckPersistent() {
     long now = ticker.nanos();
     if (now - lastNanos > APART_MAX.toNanos()) {
       firstNanos = now;

@@ -86,18 +86,18 @@ public final class UnreadableMessages {
 
     @Override
     public boolean isLoggable(LogRecord line) {
-      return !isOfStranger(line.getThrown()) && (others == null || others.isLoggable(line));
+      return !isFromInvalidMessage(line.getThrown()) && (others == null || others.isLoggable(line));
     }
 
-    private static boolean isOfStranger(@Nullable Throwable thrown) {
+    private static boolean isFromInvalidMessage(@Nullable Throwable thrown) {
       if (thrown == null) {
         return false;
       }
-      Status told =
+      Status status =
           thrown instanceof StatusRuntimeException failure
               ? failure.getStatus()
               : Status.UNKNOWN.withCause(thrown);
-      return told.getCode() == Status.Code.RESOURCE_EXHAUSTED || in(told).isPresent();
+      return status.getCode() == Status.Code.RESOURCE_EXHAUSTED || in(status).isPresent();
     }
   }
 }

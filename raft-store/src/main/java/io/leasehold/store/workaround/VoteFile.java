@@ -117,7 +117,7 @@ public final class VoteFile {
       return; // The caller reports the lost Raft state.
     }
     Vote latest =
-        Stream.of(written, beside, forItself(termToBelieve(found, written)))
+        Stream.of(written, beside, forItself(trustedTerm(found, written)))
             .flatMap(Optional::stream)
             .reduce(Vote::later)
             .orElseThrow(this::lost);
@@ -128,12 +128,15 @@ public final class VoteFile {
           "node {} recovered term {}, which was missing from its vote file", node, latest.term);
     }
     if (found.term() != 0) {
-      note.write(Noted.NOTHING); // Later votes would make it stale.
+      note.write(Noted.NOTHING); // Clear the recorded term, which later votes would make outdated.
     }
   }
 
-  /** A record of a stale vote does not cover votes cast before the file was later emptied. */
-  private static long termToBelieve(Noted found, Optional<Vote> written) {
+  /**
+   * Returns the term from the {@link TermFile}, or 0 if it cannot be trusted. If the term was
+   * recorded for a stale vote file that is now empty, the member may have voted again since.
+   */
+  private static long trustedTerm(Noted found, Optional<Vote> written) {
     return found.lost() || written.isPresent() ? found.term() : 0;
   }
 
