@@ -130,7 +130,7 @@ byte i; byte who; byte by; bool underWay;
 #define NEXT ; i++ :: else -> break od; i=0
 #define IS_QUIET (appended==0 && slot[0].what==NOTHING && slot[1].what==NOTHING)
 
-inline check() { assert(!(ALIVE(0) && ALIVE(1))) }       /* one holder */
+inline check() { assert(!(ALIVE(0) && ALIVE(1))) }       /* at most one holder */
 
 inline clear(e) { e.what=NOTHING; e.from=0; e.stamp=0; e.ofCall=0; e.ofTerm=0; e.ofGrant=0 }
 inline copy(a,b) {

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks the models of the lease protocol with Spin; see docs/correctness.md.
 #
-#   run-model.sh                  what the build runs: fails if any interleaving violates a rule,
+#   run-model.sh                  the build's check: fails if any interleaving violates a rule,
 #                                 or if a seeded error is not caught
 #   run-model.sh large            larger settings, no seeded errors; takes minutes and gigabytes
 #   run-model.sh MODEL [-DX=Y…]   one model, with custom settings
@@ -39,7 +39,8 @@ clean() {
     echo "$1: $states states, no error, $((SECONDS - begun)) s"
   else
     echo "$1: FAILED"
-    grep -E 'assert|errors:|too small|memory|MEMLIM' pan.log || echo "no end within ${LIMIT:-600} s"
+    grep -E 'assert|errors:|too small|memory|MEMLIM' pan.log ||
+      echo "timed out after ${LIMIT:-600} s"
     exit 1
   fi
 }
@@ -96,7 +97,7 @@ case "${1:-}" in
   large)
     export TABLE=26 DEPTH=4000000 LIMIT=7200 BUILD=-DCOLLAPSE
     build sessions && clean 'sessions, two leases'
-    build lease -DQUEUE=2 && clean 'lease, two entries under way'
+    build lease -DQUEUE=2 && clean 'lease, two uncommitted entries'
     ;;
   *)
     if [ $# -gt 1 ] && [[ $2 != -D* ]]; then

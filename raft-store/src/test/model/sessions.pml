@@ -65,42 +65,45 @@
 #define EXCHANGES 3
 
 #define NOTHING 0
-/* owner */
+/* Values of Lease.owner: the lease's owner in the store */
 #define NOBODY 0
 #define NODE 1
 #define OTHERS 2
-/* is: the node's state for a lease */
+/* Values of Lease.is: the node's state for a lease */
 #define IDLE 0
 #define ASKING 1
 #define QUEUED 2
 #define LEAVING 3
 #define CONFIRMING 4
-/* hold, ledger: the token a node knows */
+/* Values of Lease.hold and Lease.ledger: the node has no token, the latest or an older one */
 #define NONE 0
 #define LAST 1
 #define OLDER 2
-/* back: the pending release, of one of the tokens above or of the last acquire's result */
+/* Values of Lease.back, the pending release: LAST or OLDER releases that token, and LEAVE
+ * cancels the last acquire */
 #define LEAVE 3
-/* ask */
+/* Values of Lease.ask: the pending acquire or confirm request */
 #define TRY 1
 #define WAIT 2
 #define CONFIRM_LAST 3
 #define CONFIRM_OLDER 4
-/* answer */
+/* Values of Lease.answer: the store's reply to an acquire or confirm request */
 #define GRANTED_LAST 1
 #define GRANTED_OLDER 2
 #define IN_QUEUE 3
 #define NO 4
 #define CONFIRMED 5
 #define NOT_HELD 6
-/* news, told: events for the node's hold or queue entry since its last batch */
+/* Values of Lease.news (pending in the store) and Lease.told (in the response):
+ * events for the node's hold or queue entry since its last batch */
 #define ENDED 1
 #define SKIPPED 2
 #define HANDED_LAST 3
 #define HANDED_OLDER 4
 #define HANDED_AND_REVOKED 5
 #define HANDED_AND_ENDED 6
-/* listed: whether the store has a hold, and whether the node knew it then */
+/* Values of Lease.listed: a grant in the store's list of the session's grants, and whether the
+ * node knew of that grant when the list was made */
 #define KNOWN 1
 #define UNKNOWN_LAST 2
 #define UNKNOWN_OLDER 3
@@ -124,11 +127,11 @@ Lease lease[LEASES];
 #define L lease[l]
 #define N lease[n]
 
-/* the session: in the store, lease time since its renewal; at the node, time since the batch that
- * was acknowledged last was first sent */
+/* The session. age is the lease time since the store renewed it; heard is the time since the node
+ * first sent its latest acknowledged batch. */
 bool open = true; byte age;
 bool hasSession = true; byte heard;
-/* the batch: none, in flight, applied */
+/* The current batch's state (none, in flight or applied), and the time since it was first sent. */
 byte batch; byte sent;
 #define ON_ITS_WAY 1
 #define APPLIED 2
@@ -164,7 +167,7 @@ inline check() {
   EACH
     assert(!ALIVE(l) || L.owner==NODE && L.hold==LAST);        /* the holder matches the store */
     assert(!ALIVE(l) || !L.dead);                              /* an ended hold never revives */
-    assert(L.unbelieved<=EXCHANGES);                           /* no orphan */
+    assert(L.unbelieved<=EXCHANGES);                           /* orphaned grants are released */
     assert(!L.revoked || L.revokedAge<TTL(l) || DUE(l));       /* revocation takes at most a TTL */
     assert(L.owner!=NODE || open)                              /* no hold without a session */
   NEXT
@@ -315,7 +318,8 @@ inline endOverdue() {
   NEXT
 }
 
-/* A revoked lease becomes free as soon as this release reaches the store. */
+/* Processes ended holds and skipped waits. The node releases an ended hold, so that a revoked
+ * lease becomes free as soon as the release reaches the store. */
 inline hearOfEnds() {
   EACH
     if
@@ -445,7 +449,7 @@ active proctype Session() {
 active [LEASES] proctype Steps() {
   byte n=_pid-1;
   do
-  /* callers, and the deadline */
+  /* the application's calls, and the end of a hold by release or deadline */
   :: atomic { N.is==IDLE && N.hold==NONE -> d_step { N.is=ASKING; N.ask=TRY } }
   :: atomic { n<WAITS && N.is==IDLE && N.hold==NONE -> d_step { N.is=ASKING; N.ask=WAIT } }
   :: atomic { n<CONFIRMS && N.is==IDLE && ALIVE(n) ->

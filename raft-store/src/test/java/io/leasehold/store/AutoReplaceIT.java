@@ -136,7 +136,8 @@ final class AutoReplaceIT {
         client.call(cluster.leader());
       }
     }
-    // Lets both poll the replaced member, which is now the only one that knows of the limit.
+    // Lets both restarted members poll the replaced member, which is now the only one that knows of
+    // the limit.
     await()
         .during(OBSERVED)
         .atMost(LIMIT)
@@ -281,7 +282,7 @@ final class AutoReplaceIT {
   }
 
   @Test
-  void isOffByDefault() throws Exception {
+  void wipedMemberIsNotReplacedByDefault() throws Exception {
     start("off", StoreOptions.DEFAULT);
 
     StoreNode wiped = wipe(cluster.follower().node());

@@ -183,7 +183,8 @@ final class BackupIT {
         refused++;
         assertThat(e).hasMessageNotContaining("null");
         assertThat(folder.resolve("node.properties")).doesNotExist();
-        StoreNode.restore(file, StoreConfig.of("new", "n1", members, folder)); // still empty
+        // Succeeds only if the failed restore left the directory empty.
+        StoreNode.restore(file, StoreConfig.of("new", "n1", members, folder));
       }
     }
     // Only unused bytes, such as the timestamp of a zip entry, have no checksum.

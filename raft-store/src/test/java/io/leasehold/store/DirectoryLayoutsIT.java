@@ -84,7 +84,7 @@ final class DirectoryLayoutsIT {
   }
 
   @Test
-  void nodeWithdrawsIfAnotherCreatedAStoreAtTheSameTime() throws Exception {
+  void startFailsAndLeavesNoIdentityIfAnotherNodeCreatedAStoreConcurrently() throws Exception {
     // This store appears after the second node has chosen its directory, and before it opens it.
     place("nightly", "dir");
 

@@ -26,7 +26,8 @@ final class HostEnvironmentIT {
   @TempDir Path root;
 
   @Test
-  void arabicLocaleUnderscoreHostsTlsProxiesAndSpecialCharactersInPaths() throws Exception {
+  void clusterWorksWithArabicLocaleUnderscoreHostsTlsProxiesAndSpecialCharactersInPaths()
+      throws Exception {
     TestCertificates certificates = new TestCertificates(root).authority("ca");
     for (String id : List.of("n1", "n2", "n3")) {
       certificates.node(id, "ca");
@@ -68,7 +69,8 @@ final class HostEnvironmentIT {
   }
 
   @Test
-  void turkishLocaleForeignClassLoaderNoTempDirectoryAndRelativeSymbolicLinks() throws Exception {
+  void clusterWorksWithTurkishLocaleForeignClassLoaderNoTempDirectoryAndRelativeSymlinks()
+      throws Exception {
     Path data = Files.createDirectory(root.resolve("data"));
     Files.createSymbolicLink(root.resolve("LINK"), data);
     Files.createSymbolicLink(data.resolve("n3"), Files.createDirectory(root.resolve("volume")));

@@ -35,7 +35,7 @@ final class LeaderCloseIT {
   }
 
   @Test
-  void leavesOnceItsVoteHasDecidedTheElection() {
+  void closingLeaderStopsOnceItsVoteHasDecidedTheElection() {
     Duration closeTimeout = Duration.ofSeconds(20);
     try (StoreCluster cluster = start(3, closeTimeout)) {
       String closing = settledLeader(cluster);
@@ -51,7 +51,7 @@ final class LeaderCloseIT {
   }
 
   @Test
-  void waitsForTheResultIfItsVoteIsNotEnough() {
+  void closingLeaderWaitsForTheElectionIfItsVoteIsNotDecisive() {
     Duration closeTimeout = Duration.ofSeconds(3);
     try (StoreCluster cluster = start(4, closeTimeout)) {
       String closing = settledLeader(cluster);

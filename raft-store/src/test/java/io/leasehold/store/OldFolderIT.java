@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Data written by earlier releases still opens. {@link #writeNode} produced the fixtures: {@code
  * node-folder-1.zip} at 2b73c7e, {@code node-folder-2.zip} and {@code backup-1.zip} at b6c38a8.
  * {@link #writeCluster} produced {@code cluster-9e6e8d9.zip} and {@code backup-9e6e8d9.zip}, and
- * {@link #writeMovedCluster} the two of f9b15d6. Never change a fixture; add one for each new
- * format.
+ * {@link #writeMovedCluster} produced {@code cluster-f9b15d6.zip} and {@code backup-f9b15d6.zip}.
+ * Never change a fixture; add one for each new format.
  */
 final class OldFolderIT {
 

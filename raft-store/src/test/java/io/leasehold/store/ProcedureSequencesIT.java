@@ -83,7 +83,7 @@ final class ProcedureSequencesIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void copyFromBeforeTheBootstrapCountsAsEmpty(boolean bootstrap) throws Exception {
+  void directoryCopiedBeforeTheBootstrapIsTreatedAsEmpty(boolean bootstrap) throws Exception {
     start("n1", three);
     stop("n1");
     Path copy = new FileTree(root.resolve("n1")).copyTo(root.resolve("copy")).root();
@@ -136,7 +136,9 @@ final class ProcedureSequencesIT {
     assertServes("n3");
   }
 
-  /** The state in which f9b15d6 leaves a member that was replaced after a move. */
+  /**
+   * Release 3 saves outdated addresses on a member that is replaced after the cluster has moved.
+   */
   @Test
   void memberThatSavedOutdatedAddressesRepairsThem() throws Exception {
     startCluster(three);
@@ -176,7 +178,7 @@ final class ProcedureSequencesIT {
   }
 
   @Test
-  void repeatedAdditionOnTheMemberItselfFailsUnlessItServes() throws Exception {
+  void memberThatAddsItselfAgainSucceedsOnlyWhileItServesRequests() throws Exception {
     startCluster(three);
     get(nodes.get("n1").addMember(three.get(0)), LIMIT);
     stop("n2");

@@ -37,7 +37,7 @@ public final class RawClient extends ClientCall.Listener<Response> implements Au
   private final ManagedChannel channel;
   private final ClientCall<Request, Response> call;
 
-  /** Ends with an empty element. */
+  /** The received responses. An empty element marks the end of the stream. */
   private final BlockingQueue<Optional<Response>> received = new LinkedBlockingQueue<>();
 
   private final CompletableFuture<Status> status = new CompletableFuture<>();

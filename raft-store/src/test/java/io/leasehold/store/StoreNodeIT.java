@@ -299,7 +299,10 @@ final class StoreNodeIT {
     }
   }
 
-  /** Keeps one session's events: a follower may still be applying what an earlier test did. */
+  /**
+   * Collects only one session's events, because a follower may still be applying the entries of an
+   * earlier test.
+   */
   private record Collecting(SessionId session, List<Event> events) implements LeaseStore.Watcher {
     @Override
     public void applied(long index, List<Event> applied) {

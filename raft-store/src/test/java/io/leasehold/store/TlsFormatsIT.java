@@ -52,7 +52,7 @@ final class TlsFormatsIT {
   }
 
   @Test
-  void mappingIsOptIn() {
+  void certificateWithOnlyADnsNameFailsTheStartWithoutAnIdentityMapping() {
     assertThatExceptionOfType(StoreStartException.class)
         .isThrownBy(() -> start("n1", FreeMembers.three(), files("ec-sec1.key", "mapped-n1.crt")))
         .withMessageContainingAll("DNS:n1.shop.example", "leasehold.tls.identity");

@@ -25,7 +25,7 @@ final class TokenFloorIT {
   private int grants;
 
   @Test
-  void emptyClusterContinuesAboveARestoredAndRecoveredOne() throws Exception {
+  void floorLetsANewClusterExceedTheTokensOfARestoredAndRecoveredCluster() throws Exception {
     StoreNode.restore(backup(0), alone("restored", "b"));
     startAndGrant(alone("restored", "b"), 0);
     StoreNode.recover(root.resolve("b"), alone("shop", "c"));
@@ -40,14 +40,14 @@ final class TokenFloorIT {
   }
 
   @Test
-  void floorAboveThatOfARestoreApplies() throws Exception {
+  void configuredFloorOverridesTheLowerFloorOfARestore() throws Exception {
     StoreNode.restore(backup(0), alone("restored", "b"));
 
     assertThat(startAndGrant(alone("restored", "b"), FLOOR)).isEqualTo(FLOOR + 1);
   }
 
   @Test
-  void backupOfAClusterAtTheGreatestFloorIsRestoredAboveIt() throws Exception {
+  void restoreOfAClusterAtTheMaximumFloorStillRaisesTheTokens() throws Exception {
     StoreNode.restore(backup(FLOOR), alone("restored", "b"));
 
     assertThat(startAndGrant(alone("restored", "b"), FLOOR)).isGreaterThan(FLOOR + (1L << 30));

@@ -13,7 +13,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The format gate while one member is down. */
+/**
+ * While one member is down, lease values are accepted only if that member is known to read entry
+ * format 2.
+ */
 final class ValueGateIT {
 
   private static final Duration TTL = Duration.ofMinutes(5);
@@ -54,7 +57,7 @@ final class ValueGateIT {
   }
 
   @Test
-  void valuesWorkWhileAnyRunningMemberKnowsTheAbsentOnesVersion(@TempDir Path root)
+  void valuesAreAcceptedOnlyIfARunningMemberKnowsTheStoppedMembersFormat(@TempDir Path root)
       throws IOException {
     try (StoreCluster cluster = StoreCluster.start(root)) {
       client.open(cluster.leader(), TTL);

@@ -99,7 +99,7 @@ final class FailureToleranceTest {
   }
 
   @Test
-  void olderMembersWarningExcludesAVoter() {
+  void voterIsNotCountedIfAMemberOfAnOlderVersionWarnsAboutIt() {
     start(3, 0);
     useOlderVersion();
     report(1).addMemberWarningsBuilder().setMember("n2").setText("has not responded");
@@ -108,7 +108,7 @@ final class FailureToleranceTest {
   }
 
   @Test
-  void partitionBetweenFollowersCountsButOneOfAListenerDoesNot() {
+  void partitionBetweenFollowersLowersTheToleranceButAPartitionedListenerDoesNot() {
     start(3, 1);
     report(3).getQuorumBuilder().clearHealthy();
     assertThat(tolerance()).isOne();

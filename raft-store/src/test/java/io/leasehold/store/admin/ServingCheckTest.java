@@ -46,7 +46,7 @@ final class ServingCheckTest {
   }
 
   @Test
-  void acceptsAVersionThatCannotReport() {
+  void memberWithoutTheAdminProtocolIsAssumedToServe() {
     response = AdminCodec.indeterminate("member n3 " + MemberCalls.UNSUPPORTED);
     time.advance(Duration.ofSeconds(1));
 

@@ -153,7 +153,7 @@ final class ClientEventsTest {
   }
 
   @Test
-  void aClientThatStopsReadingIsDroppedAlone() {
+  void clientThatStopsReadingIsDisconnectedWithoutAffectingOthers() {
     client.send(watch("", true));
     observer.send(watch("", true));
     observer.reading = false;

@@ -99,7 +99,7 @@ final class ClientLimitsTest {
   }
 
   @Test
-  void unansweredAcquiresCount() {
+  void acquiresInFlightCountTowardsTheLeaseLimit() {
     member.partitioned = true;
     client.send(propose(client.batch(acquire("a"), acquire("b"))));
     member.partitioned = false;
@@ -117,7 +117,7 @@ final class ClientLimitsTest {
   }
 
   @Test
-  void cyclesBelowTheLimitDoNotCountTheTableAgain() {
+  void acquiresAndReleasesBelowTheLimitDoNotRecountTheClientsRows() {
     for (int i = 0; i < 5; i++) {
       client.call(new Command.Release("a", client.hold("a")));
     }

@@ -128,7 +128,7 @@ final class ClientPrefixesTest {
   }
 
   @Test
-  void retryThroughAMemberThatPermitsTheNameFailsWithoutADenial() {
+  void deniedBatchRetriedThroughAPermittingMemberFailsButIsNotReportedAsDenied() {
     FakeClient before = connect(RIGHTS, "a").open();
     Batch batch = before.batch(acquire("b/1"));
     before.propose(batch);

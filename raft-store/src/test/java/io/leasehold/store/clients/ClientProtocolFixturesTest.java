@@ -57,8 +57,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Released clients and members still understand this version. 9e6e8d9 wrote the fixtures from
- * {@link #schema}, {@link #requests} and {@link #responses}, and f9b15d6 the second schema. New
+ * Released clients and members still understand this version. Release 2 wrote the fixtures from
+ * {@link #schema}, {@link #requests} and {@link #responses}, and release 3 the second schema. New
  * fields need no change here.
  */
 final class ClientProtocolFixturesTest {

@@ -187,7 +187,7 @@ final class ClientQuotaTest {
   }
 
   @Test
-  void retryWithoutCommandsLearnsWhyTheyWereRejected() {
+  void retryWithoutCommandsGetsTheRejectionReasonOfTheOriginalBatch() {
     call(0, acquire("a"), acquire("b"), acquire("c"));
     Batch refused = batch(0, acquire("more"));
     var unused = send(refused, 0);

@@ -76,7 +76,7 @@ final class ClientRightsTest {
   }
 
   @Test
-  void aMalformedRequestFailsAlone() {
+  void malformedRequestFailsWithoutEndingTheStream() {
     FakeClient client = member.connect("a").open();
     for (Request.Builder request :
         List.of(

@@ -26,7 +26,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.TextFormat;
 import org.junit.jupiter.api.Test;
 
-/** The admin protocol and the client fields that f9b15d6 added, as that release encoded them. */
+/** The admin protocol and the client fields that release 3 added, as that release encoded them. */
 final class ProtocolMessagesTest {
   private static final String REPORT =
       """

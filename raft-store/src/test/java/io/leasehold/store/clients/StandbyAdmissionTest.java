@@ -70,7 +70,7 @@ final class StandbyAdmissionTest {
   }
 
   @Test
-  void leasesAcquiredThroughAnotherMemberCountAfterAReturn() {
+  void leasesAcquiredThroughAnotherMemberCountTowardsTheLimitWhenAStandbyBecomesActive() {
     client.send(ping(true));
     member.apply(client.batch(Requests.acquire("x")));
 
@@ -102,7 +102,7 @@ final class StandbyAdmissionTest {
   }
 
   @Test
-  void aSearchThatAvoidsThisMemberDoesNotReplaceTheStreamInUse() {
+  void helloThatExcludesThisMemberIsRejectedAndLeavesTheActiveStreamOpen() {
     Request.Builder hello = Requests.hello("test", "a");
     hello.getHelloBuilder().setAvoidedMember("n1");
     FakeClient search = new FakeClient(member, Optional.empty(), "a");

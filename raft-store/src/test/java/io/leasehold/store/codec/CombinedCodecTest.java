@@ -41,7 +41,7 @@ final class CombinedCodecTest {
   }
 
   @Test
-  void readerOfSingleBatchesRejectsIt() {
+  void singleBatchDecoderRejectsCombinedBatches() {
     assertThatThrownBy(() -> codec.decode(join(List.of(batch(1), batch(2)))))
         .isInstanceOf(MalformedBatchException.class);
   }

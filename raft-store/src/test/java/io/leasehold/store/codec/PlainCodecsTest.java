@@ -36,7 +36,7 @@ final class PlainCodecsTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void batchesHaveTheSameBytesAndErrors(long seed) {
+  void batchesMatchTheGeneratedCodeInBytesAndErrors(long seed) {
     Random random = new Random(seed);
     for (int i = 0; i < 20; i++) {
       Batch batch =
@@ -56,7 +56,7 @@ final class PlainCodecsTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void repliesHaveTheSameBytesAndErrors(long seed) {
+  void repliesMatchTheGeneratedCodeInBytesAndErrors(long seed) {
     Random random = new Random(seed);
     for (int i = 0; i < 20; i++) {
       BatchReply reply =
@@ -76,7 +76,7 @@ final class PlainCodecsTest {
   }
 
   @Test
-  void otherAndOversizedContentsHaveTheSameBytesAndErrors() {
+  void uncommonAndOversizedContentsMatchTheGeneratedCodeInBytesAndErrors() {
     List<Batch> all = new ArrayList<>(Samples.batches().values());
     Stream.of(
             new Command.Release("\u20ac".repeat(171), 1),

@@ -20,7 +20,7 @@ final class CommandKindTest {
 
   @ParameterizedTest
   @MethodSource("commands")
-  void everyCommandHasARowWithAllItsStringsAndItsTtl(Class<?> type) throws Exception {
+  void everyCommandHasAKindThatReportsAllItsStringsAndItsTtl(Class<?> type) throws Exception {
     Command command = (Command) example(type);
     List<RecordComponent> components = List.of(type.getRecordComponents());
 

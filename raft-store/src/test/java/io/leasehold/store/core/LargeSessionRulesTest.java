@@ -92,7 +92,7 @@ final class LargeSessionRulesTest {
   }
 
   @Test
-  void droppedEventsStillConcernTheirSession() {
+  void outcomeAffectsAnotherSessionEvenIfThatSessionsEventsOverflow() {
     Scenario narrow = new Scenario(new Limits(10, 10, 10, 10, 1)).opened(A, B);
     narrow.with(A, acquire("a", 1)).with(B, queue("b", 1));
 

@@ -38,7 +38,7 @@ final class LocalizedDigitsTest {
   }
 
   @Test
-  void localizedLeftoversBecomeOrdinarySnapshots() throws IOException {
+  void snapshotsWithLocalizedDigitsAreRenamedToAscii() throws IOException {
     assumeTrue("UTF-8".equals(System.getProperty("sun.jnu.encoding")), "needs UTF-8 file names");
     for (String name : List.of("١_٣", "١_٥", "1_5", "٢_١٧")) {
       Files.createDirectories(root.resolve("sm/snapshot." + name));

@@ -100,7 +100,7 @@ final class CertificateExpiryTest {
   }
 
   @Test
-  void caWarnsByItsOwnLifetimeEvenIfTheCertificateExpiresFirst() throws IOException {
+  void caNearItsExpiryCausesAWarningEvenIfTheCertificateExpiresFirst() throws IOException {
     certificates.authority("brief", "-validity", "8");
     Validity validity =
         validity(

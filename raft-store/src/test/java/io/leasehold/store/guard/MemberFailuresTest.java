@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Failures in the words of gRPC, Netty and the JDK, and their explanations. */
+/** The explanations that operators get for the exceptions of gRPC, Netty and the JDK. */
 final class MemberFailuresTest {
 
   private static Status io(Throwable cause) {
@@ -74,7 +74,7 @@ final class MemberFailuresTest {
 
   @ParameterizedTest
   @MethodSource("failures")
-  void explainsInPlainWords(Status status, String expected) {
+  void knownFailureIsExplainedWithoutLowLevelDetails(Status status, String expected) {
     assertThat(MemberFailures.explain(new CompletionException(status.asException())).orElseThrow())
         .contains(expected)
         .doesNotContain("error(", "Hex dump", "unknown reason", "SSL/TLS record");

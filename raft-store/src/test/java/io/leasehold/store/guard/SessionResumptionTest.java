@@ -192,7 +192,9 @@ final class SessionResumptionTest {
     assertThat(List.of(resumes(), resumes(), resumes())).containsExactly(false, true, true);
   }
 
-  /** A member's ports and channels get their context once. */
+  /**
+   * Always supplies the same context, because a member's ports and channels fetch theirs only once.
+   */
   private static Supplier<SslContext> kept(SslContext context) {
     return () -> context;
   }

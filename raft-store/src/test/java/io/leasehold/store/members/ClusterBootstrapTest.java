@@ -273,7 +273,7 @@ final class ClusterBootstrapTest {
   }
 
   @Test
-  void copyThatAgreedToAnotherGroupDoesNotVote() {
+  void copiedDirectoryThatAgreedToBootstrapAnotherGroupDoesNotJoin() {
     RaftPeerId n1 = peer("n1");
     RaftPeerId n2 = peer("n2");
     RaftGroup group = group(next(n1, MEMBERS, responses(groupless(n2), groupless(peer("n3")))));

@@ -63,7 +63,7 @@ final class EntryFormatsTest {
   }
 
   @Test
-  void neitherASilentMemberNorItsReplacementMakesAClusterMixed() {
+  void olderNodeCannotReplaceAMemberOfUnknownVersionInAnUpgradedCluster() {
     formats.record(node("n2", 2));
     formats.record(OLD);
 

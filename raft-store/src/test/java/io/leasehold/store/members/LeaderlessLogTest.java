@@ -46,12 +46,12 @@ final class LeaderlessLogTest {
   }
 
   @Test
-  void silentLeaderCountsAsNone() {
+  void unresponsiveLeaderCausesTheNoLeaderWarning() {
     assertThat(check(6, Optional.of(Duration.ofSeconds(2)))).hasSize(1);
   }
 
   @Test
-  void localPauseDoesNotCount() {
+  void localPauseDoesNotCountAsTimeWithoutALeader() {
     check(1, NO_LEADER);
     time.advance(Duration.ofMinutes(1));
 

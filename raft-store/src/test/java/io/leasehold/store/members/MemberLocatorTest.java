@@ -75,7 +75,7 @@ final class MemberLocatorTest {
   }
 
   @Test
-  void neverBypassesAListedAddressThatIsInUse() {
+  void noOtherAddressIsProbedIfTheSavedAddressIsTheConfiguredOne() {
     running.put(REPORTED, N2);
 
     miss(LISTED, 10);

@@ -16,7 +16,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A follower may get the leader's response before the entry that ends joint consensus. */
+/**
+ * The preconditions and completion of membership changes. Completion is checked locally, because a
+ * follower may get the leader's response before the entry that ends joint consensus.
+ */
 final class MembershipChangeTest {
 
   private static final String N1 = "n1@000011110000000000aa";
@@ -47,7 +50,10 @@ final class MembershipChangeTest {
         voters(N1), voters(N1, "n2@000011110000000000dd"), List.of(peer(N1), listener(N2)));
   }
 
-  /** Each attempt derives its compare-and-set from the membership that this check has seen. */
+  /**
+   * The check cannot race with another change, because each attempt is a compare-and-set on the
+   * membership that was checked.
+   */
   @ParameterizedTest
   @MethodSource("withoutTheFormerVoter")
   void automaticReplacementYieldsToAnEarlierChange(List<RaftPeer> now) {
@@ -57,7 +63,7 @@ final class MembershipChangeTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("changes")
-  void isDoneOnlyAfterTheJointPhase(
+  void changeCompletesOnlyAfterJointConsensusEnds(
       String what, Change change, List<RaftPeer> before, List<RaftPeer> after) {
     FakeGroup first = new FakeGroup(before, voters());
     FakeGroup last = new FakeGroup(after, voters());

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 final class PeerInfoServiceTest {
 
-  /** The decoded form of 9e6e8d9's empty request. */
+  /** The decoded form of the empty request that release 2 sends. */
   private static final PeerQuestion OLDER = new PeerQuestion(false, Map.of(), Optional.empty());
 
   private static final Optional<RaftGroup> GROUP =

@@ -18,7 +18,7 @@ final class ReplacementLimitTest {
   private final ReplacementLimit follower = new ReplacementLimit(time, "n3"::equals);
 
   @Test
-  void attemptCountsOnlyOnceTheFormerPeerIsGone() {
+  void hourlyLimitAppliesToTheSuccessorButNotToThePeerBeingReplaced() {
     leader.starting(FORMER);
 
     assertThat(leader.remaining(FORMER)).isEmpty();

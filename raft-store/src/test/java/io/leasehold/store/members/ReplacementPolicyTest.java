@@ -162,7 +162,7 @@ final class ReplacementPolicyTest {
 
   @ParameterizedTest
   @MethodSource("obstacles")
-  void obstaclePreventsTheReplacement(Consumer<ReplacementPolicyTest> obstacle) {
+  void unmetPreconditionPreventsTheReplacement(Consumer<ReplacementPolicyTest> obstacle) {
     obstacle.accept(this);
 
     assertThat(poll(200)).noneMatch(Replace.class::isInstance).hasSizeLessThan(3);

@@ -48,7 +48,7 @@ final class SilentConnectionsIT {
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final int KEPT = 2_000;
 
-  /** See ConnectionFilter. */
+  /** ConnectionFilter's limit on connections that have sent nothing within the grace period. */
   private static final int WAITING_MAX = 64;
 
   @TempDir static Path certificateFolder;

@@ -202,7 +202,7 @@ final class CombinerTest {
   }
 
   @Test
-  void failedEntryFailsItsBatchesAndReleasesTheNext() {
+  void failedEntryFailsItsBatchesAndTheNextEntryIsSent() {
     CompletionStage<BatchReply> first = propose(1, DELAY);
     CompletionStage<BatchReply> second = propose(2, Duration.ZERO);
     propose(3, Duration.ZERO);

@@ -51,7 +51,7 @@ final class ConfigWarningsTest {
   }
 
   @Test
-  void everyOtherPathAndTheClientAddressAreChecked() {
+  void unexpandedVariablesInTlsPathsAndTheClientAddressCauseWarnings() {
     TlsFiles tls =
         new TlsFiles(Path.of("~/key"), Path.of("$A"), Path.of("$B"))
             .withPassword(TlsPassword.fromFile(Path.of("$C")))

@@ -953,7 +953,7 @@ final class LeaseStateMachineTest {
 
     @Override
     public void begins(RaftServer server, RaftGroupId begun) {
-      // Not recorded.
+      // No test checks this event.
     }
 
     @Override

@@ -73,7 +73,8 @@ final class LeaseTableTest {
   private static List<Claim> claimsIn(LeaseView table, SessionId id) {
     List<Claim> claims = new ArrayList<>();
     for (HeldLease lease : NAMES.stream().flatMap(name -> table.lease(name).stream()).toList()) {
-      if (lease.holder().session().equals(id)) { // its waiters have the same session
+      // In this test's data, a lease's waiters have the same session as its holder.
+      if (lease.holder().session().equals(id)) {
         claims.add(new Claim(id, lease.ttlNanos(), lease.name(), lease.acquisitionId()));
         for (Waiter waiter : lease.queue()) {
           claims.add(new Claim(id, waiter.ttlNanos(), lease.name(), waiter.acquisitionId()));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.time.VirtualTime;
 import org.junit.jupiter.api.Test;
 
-/** The pace of two followers, of which a commit needs one unless stated. */
+/** Pacing of appends to two followers. Unless a test says otherwise, a commit needs one of them. */
 final class AppendPacingTest {
 
   private final VirtualTime time = new VirtualTime();
@@ -31,7 +31,7 @@ final class AppendPacingTest {
   }
 
   @Test
-  void followersChangePlacesWhenTheFastOneStalls() {
+  void pacingMovesToTheFastFollowerWhenItStalls() {
     replicate(1, 1);
 
     assertThat(slow.acknowledge(2, true, 1)).isFalse();
@@ -49,7 +49,7 @@ final class AppendPacingTest {
   }
 
   @Test
-  void listenerDoesNotReplaceAVoter() {
+  void listenersAcknowledgementDoesNotCauseAVoterToBePaced() {
     fast.acknowledge(1, false, 1);
     slow.acknowledge(1, true, 1);
 

@@ -214,7 +214,7 @@ final class LeaderWatchTest {
   }
 
   @Test
-  void followerSkipsTheTurnOfOneThatCannotWin() {
+  void followerCampaignsEarlyIfThePrecedingFollowerCannotWin() {
     LeaderWatch unused = watching("n2");
     cluster.lagging = List.of("n1");
     cluster.leaderExits();

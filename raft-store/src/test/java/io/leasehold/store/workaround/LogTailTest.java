@@ -203,7 +203,10 @@ public final class LogTailTest {
     return "RaftLog1".getBytes(StandardCharsets.UTF_8);
   }
 
-  /** An entry as Ratis writes it: it begins with an 8, and none of its bytes is zero. */
+  /**
+   * Returns an entry in Ratis' framing. Its payload starts with 8, the protobuf tag of the term,
+   * and has no zero byte.
+   */
   private static byte[] entry(int length) {
     byte[] bytes = new byte[length];
     for (int i = 0; i < length; i++) {

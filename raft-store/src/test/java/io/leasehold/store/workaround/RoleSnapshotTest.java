@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class RoleSnapshotTest {
 
-  /** Makes the assertion of a leader in term 1, as Ratis does. */
+  /** Imitates Ratis' role query on a leader of term 1, which throws unless {@code actual} is 1. */
   private static RoleInfoProto leader(String field, long actual) {
     Preconditions.assertSame(1L, actual, field);
     return RoleInfoProto.newBuilder().setLeaderInfo(LeaderInfoProto.getDefaultInstance()).build();

@@ -27,7 +27,8 @@ final class ServerStartTest {
   private final AtomicBoolean groupFailed = new AtomicBoolean();
 
   @Test
-  void groupFailsOnlyOnceTheServerCanBeClosed(@TempDir Path storage) throws IOException {
+  void groupCreationFailureIsDeferredUntilTheServerCanBeClosed(@TempDir Path storage)
+      throws IOException {
     RaftProperties properties = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));
     GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");

@@ -116,7 +116,8 @@ final class VoteFileTest {
   }
 
   @Test
-  void emptyVoteFileIsRecordedImmediatelyAndLostIfItStaysEmpty() throws IOException {
+  void emptyVoteFileCausesTheTermToBeRecordedAndIsReportedAsLostOnTheSecondCheck()
+      throws IOException {
     write(file, "3 a");
     VoteFile votes = open();
     assertThat(votes.isLost(() -> 3)).isFalse();
@@ -153,7 +154,7 @@ final class VoteFileTest {
    * The file is stale if its replacement cannot be created, or if a candidacy has overwritten it.
    */
   @Test
-  void staleVoteFileIsRecordedButNotLost() throws IOException {
+  void staleVoteFileCausesTheTermToBeRecordedButIsNotReportedAsLost() throws IOException {
     write(file, "3 a");
     VoteFile votes = open();
 
