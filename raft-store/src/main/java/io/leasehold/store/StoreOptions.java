@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * The settings of a replica that {@link StoreConfig} cannot hold, because a released record gains
@@ -101,27 +102,11 @@ public record StoreOptions(
   }
 
   public StoreOptions withClientAdmins(Set<String> identities) {
-    return new StoreOptions(
-        identities,
-        clientMonitors,
-        clientPrefixes,
-        autoReplaceAfter,
-        bootstrap,
-        fencingTokenFloor,
-        ephemeralPort,
-        warning);
+    return with(copy -> copy.clientAdmins = identities);
   }
 
   public StoreOptions withClientMonitors(Set<String> identities) {
-    return new StoreOptions(
-        clientAdmins,
-        identities,
-        clientPrefixes,
-        autoReplaceAfter,
-        bootstrap,
-        fencingTokenFloor,
-        ephemeralPort,
-        warning);
+    return with(copy -> copy.clientMonitors = identities);
   }
 
   public StoreOptions withClientPrefixes(Map<String, Set<String>> prefixes) {
@@ -129,74 +114,51 @@ public record StoreOptions(
       throw new IllegalArgumentException(
           "client-prefixes lists no identity; add one, or leave it unset to permit every name");
     }
-    return new StoreOptions(
-        clientAdmins,
-        clientMonitors,
-        prefixes,
-        autoReplaceAfter,
-        bootstrap,
-        fencingTokenFloor,
-        ephemeralPort,
-        warning);
+    return with(copy -> copy.clientPrefixes = prefixes);
   }
 
   public StoreOptions withAutoReplaceAfter(Duration delay) {
-    return new StoreOptions(
-        clientAdmins,
-        clientMonitors,
-        clientPrefixes,
-        Optional.of(delay),
-        bootstrap,
-        fencingTokenFloor,
-        ephemeralPort,
-        warning);
+    return with(copy -> copy.autoReplaceAfter = Optional.of(delay));
   }
 
   public StoreOptions withBootstrap(boolean allowed) {
-    return new StoreOptions(
-        clientAdmins,
-        clientMonitors,
-        clientPrefixes,
-        autoReplaceAfter,
-        allowed,
-        fencingTokenFloor,
-        ephemeralPort,
-        warning);
+    return with(copy -> copy.bootstrap = allowed);
   }
 
   public StoreOptions withFencingTokenFloor(long floor) {
-    return new StoreOptions(
-        clientAdmins,
-        clientMonitors,
-        clientPrefixes,
-        autoReplaceAfter,
-        bootstrap,
-        floor,
-        ephemeralPort,
-        warning);
+    return with(copy -> copy.fencingTokenFloor = floor);
   }
 
   public StoreOptions withEphemeralPort() {
-    return new StoreOptions(
-        clientAdmins,
-        clientMonitors,
-        clientPrefixes,
-        autoReplaceAfter,
-        bootstrap,
-        fencingTokenFloor,
-        true,
-        warning);
+    return with(copy -> copy.ephemeralPort = true);
   }
 
   public StoreOptions withWarning(String text) {
+    return with(copy -> copy.warning = Optional.of(text));
+  }
+
+  private StoreOptions with(Consumer<MutableCopy> change) {
+    MutableCopy copy = new MutableCopy();
+    change.accept(copy);
     return new StoreOptions(
-        clientAdmins,
-        clientMonitors,
-        clientPrefixes,
-        autoReplaceAfter,
-        bootstrap,
-        fencingTokenFloor,
-        ephemeralPort,
-        Optional.of(text));
+        copy.clientAdmins,
+        copy.clientMonitors,
+        copy.clientPrefixes,
+        copy.autoReplaceAfter,
+        copy.bootstrap,
+        copy.fencingTokenFloor,
+        copy.ephemeralPort,
+        copy.warning);
+  }
+
+  private final class MutableCopy {
+    Set<String> clientAdmins = clientAdmins();
+    Set<String> clientMonitors = clientMonitors();
+    Map<String, Set<String>> clientPrefixes = clientPrefixes();
+    Optional<Duration> autoReplaceAfter = autoReplaceAfter();
+    boolean bootstrap = bootstrap();
+    long fencingTokenFloor = fencingTokenFloor();
+    boolean ephemeralPort = ephemeralPort();
+    Optional<String> warning = warning();
   }
 }
