@@ -66,7 +66,7 @@ public final class AdminService {
             call.sendHeaders(new Metadata());
             finish(
                 call,
-                deny(caller, noRight(store, caller) + "; client-monitors permits only the status"));
+                deny(caller, noRight(store, caller) + ". To read only the status, use client-monitors instead"));
             return new ServerCall.Listener<>() {};
           }
           return new Exchange(call, isAdmin ? requests : monitorRequests) {

@@ -143,7 +143,7 @@ public final class HttpAccess {
       throw Refusal.invalid(
           401,
           "Authorization",
-          "missing or wrong bearer token; send an Authorization header, or pass --token-file");
+          "missing or wrong bearer token; send the header 'Authorization: Bearer TOKEN', or pass --token-file");
     }
   }
 
