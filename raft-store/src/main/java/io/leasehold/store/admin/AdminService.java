@@ -56,7 +56,7 @@ public final class AdminService {
   /** Returns the service for the client port, which admins may use, and monitors for the status. */
   public ServerServiceDefinition forClients(
       StoreConfig store, StoreOptions options, BackupSender backups) {
-    // Separate, so that monitors cannot keep an admin out.
+    // Monitors have their own limit, so that their requests cannot block an admin.
     Semaphore monitorRequests = new Semaphore(AdminProtocol.IN_FLIGHT_MAX);
     return define(
         (call, headers) -> {
@@ -66,7 +66,10 @@ public final class AdminService {
             call.sendHeaders(new Metadata());
             finish(
                 call,
-                deny(caller, noRight(store, caller) + ". To read only the status, use client-monitors instead"));
+                deny(
+                    caller,
+                    noRight(store, caller)
+                        + ". To read only the status, use client-monitors instead"));
             return new ServerCall.Listener<>() {};
           }
           return new Exchange(call, isAdmin ? requests : monitorRequests) {

@@ -104,7 +104,10 @@ record CommandPolicy(
             () -> isRetry || !(command instanceof Command.Acquire) ? unknownReason() : overLimit());
   }
 
-  /** The other commands reach only the session's own claims, which outlast a withdrawn right. */
+  /**
+   * Returns the denial if the client lacks the right to a revoke or an acquire. Other commands need
+   * no right: they affect only leases that the session already holds or waits for.
+   */
   private Optional<String> missingRight(Command command) {
     if (CommandKind.of(command).sender() == CommandKind.Sender.REVOKER && !mayRevoke) {
       return Optional.of(
