@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The code that members and clients run.
  *
  * @param store a {@link FleetStore#name}
- * @param jvmOptions in which {@code {}} stands for the name of the process
+ * @param jvmOptions the JVM's options, in which {@code {}} stands for the name of the process
  */
 record Build(String store, String classPath, List<String> jvmOptions) {
 
@@ -30,8 +30,8 @@ record Build(String store, String classPath, List<String> jvmOptions) {
   }
 
   /**
-   * Starts a program with these arguments: the store, the name, the given ones and any
-   * certificates.
+   * Starts a JVM. Its arguments are the store, {@code name}, {@code arguments} and, for TLS, the
+   * certificates' directory.
    */
   ChildProcess start(Class<?> main, String name, List<?> arguments, @Nullable Path certificates)
       throws IOException {

@@ -75,7 +75,8 @@ final class FleetMonitor {
     for (Tracked tracked : clients) {
       OptionalLong previous = tracked.renewed;
       tracked.renewed = tracked.client.renewedNanos();
-      // The previous deadline may have applied until now, so a late sample cannot hide a minimum.
+      // Assume that the previous deadline applied until now, so that late sampling cannot overstate
+      // the least remaining validity.
       if (previous.isPresent()) {
         leastValidity =
             Math.min(leastValidity, previous.getAsLong() + VALIDITY - clock.getAsLong());

@@ -242,7 +242,9 @@ final class FleetRun implements AutoCloseable {
     holders.ask("fault " + System.nanoTime());
   }
 
-  /** Polls a count until it covers all clients or the limit has passed, and returns it. */
+  /**
+   * Repeats a command until its count reaches {@code all} or time is up; returns the last count.
+   */
   private int await(ChildProcess clients, String command, int all) {
     long start = System.nanoTime();
     while (true) {

@@ -35,7 +35,7 @@ public final class ManyPartitions implements Callable<Integer> {
   private static final int PARTITIONS_PER_WORKER = 100;
   private static final int WORKERS_MAX = 160;
 
-  /** About two renewal intervals. */
+  /** The length of an observation: about two renewal intervals. */
   private static final Duration WINDOW = Clients.TTL.multipliedBy(2).dividedBy(3);
 
   @Option(
@@ -154,7 +154,8 @@ public final class ManyPartitions implements Callable<Integer> {
       add("Traffic until balanced, MB", 0, loopbackMegabytes() - before);
       add("All owners known after, s", 1, seconds + Double.parseDouble(group.ask("owners")));
       add("Traffic until all owners are known, MB", 0, loopbackMegabytes() - before);
-      Patience.rest(WINDOW); // a delayed renewal can still lose a lease
+      // Wait, because a renewal that the start delayed can still cause a lease loss.
+      Patience.rest(WINDOW);
       add("Task starts", 0, Double.parseDouble(group.ask("starts")));
       double lost = Double.parseDouble(group.ask("lost"));
       double overlaps = Double.parseDouble(group.ask("overlaps"));
@@ -164,7 +165,10 @@ public final class ManyPartitions implements Callable<Integer> {
     }
   }
 
-  /** Includes the members' replication, and any other process of this machine. */
+  /**
+   * Returns the total loopback traffic, which includes the members' replication and any other
+   * process of this machine.
+   */
   private static double loopbackMegabytes() throws IOException {
     String counters =
         Files.readAllLines(Path.of("/proc/net/dev")).stream()
@@ -195,7 +199,7 @@ public final class ManyPartitions implements Callable<Integer> {
     var unused = group.awaitOwners();
     int starts = group.takePeriod().starts();
     add("Log entries/s at rest", 1, entriesPerSecond(member));
-    // After the window, so that losses and reconnections that the start caused are included.
+    // Read the counters only now, to include late losses and reconnections caused by the start.
     add("Cold start, s", 1, seconds);
     add("Cold start: task starts", 0, starts);
     add("Cold start: lost leases", 0, group.lostLeases());

@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One run: the plaintext clusters and their scenarios, then the TLS clusters, then new ones. */
+/** One run of the comparison: plaintext scenarios, then TLS, then newly started clusters. */
 final class Comparison {
 
   /**
@@ -63,7 +63,8 @@ final class Comparison {
     }
     for (boolean tls : new boolean[] {false, true}) {
       runPhase(
-          tls ? plan.warmUp.dividedBy(2) : plan.warmUp, // TLS has one row
+          // TLS has only one scenario to warm up.
+          tls ? plan.warmUp.dividedBy(2) : plan.warmUp,
           plan.scenarios.stream()
               .filter(scenario -> scenario.setting != Scenario.Setting.COLD)
               .filter(scenario -> (scenario.setting == Scenario.Setting.TLS) == tls)

@@ -41,7 +41,7 @@ final class DelayLine {
     }
     Programs.run(
         folder, "ip route add " + Site.HOST + " dev " + DEVICE + " src " + Site.HOST + " table 1");
-    // Makes room for a rule ahead of local delivery.
+    // Lowers the priority of local delivery, so that a rule for delayed packets can precede it.
     Programs.run(folder, "ip rule add pref 2 lookup local");
     Programs.run(folder, "ip rule del pref 0");
   }

@@ -133,7 +133,8 @@ public final class HttpRenewals implements Callable<Integer> {
       Results results = each.holders().pace(PACED_TTL, Duration.ofSeconds(paced));
       print(each.store() + ", paced", results);
       lost += each.saturated().lost.get() + results.lost.get();
-      each.cluster().close(); // Its expiring leases would disturb the next store.
+      // Stop this cluster, because its expiring leases would disturb the next store's measurement.
+      each.cluster().close();
     }
     return lost;
   }

@@ -16,7 +16,8 @@ final class NewNames implements Contender {
   NewNames(String prefix, Function<String, Contender> contenders) {
     this.prefix = prefix;
     this.contenders = contenders;
-    this.current = contenders.apply(prefix); // connects before the round
+    // Creating a contender now keeps the connection setup out of the measured round.
+    this.current = contenders.apply(prefix);
   }
 
   @Override

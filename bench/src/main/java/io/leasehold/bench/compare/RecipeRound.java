@@ -18,7 +18,9 @@ record RecipeRound(List<Arrival> arrivals, RecipeCalls.Outcome outcome, CpuTime 
     return Math.min(sorted.get(rank - 1), (double) RecipeCalls.MAX_WAIT.toMillis());
   }
 
-  /** The success rate of the calls that arrived between two seconds of the round. */
+  /**
+   * The success rate of the calls that arrived {@code from} to {@code to} seconds into the round.
+   */
   double grantedPercent(int from, int to) {
     return IntStream.range(0, arrivals.size())
         .filter(i -> arrivals.get(i).at() >= from && arrivals.get(i).at() < to)

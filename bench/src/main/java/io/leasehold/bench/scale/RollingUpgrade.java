@@ -120,7 +120,8 @@ public final class RollingUpgrade implements Callable<Integer> {
       }
       nodes.get(place).awaitQuorum();
     }
-    ClusterPlan next = ClusterPlan.ofThree(plan.folder()); // while the old ports are in use
+    // Choose the new ports while the old ones are still bound, so that they differ.
+    ClusterPlan next = ClusterPlan.ofThree(plan.folder());
     nodes.forEach(ScaleProcess::shutDown);
     nodes.clear();
     System.out.println(

@@ -88,7 +88,8 @@ final class Nodes implements AutoCloseable {
               nanos.put(thread, Long.parseLong(statistics.split(" ")[0]));
             }
           } catch (IOException e) {
-            if (Files.exists(thread)) { // otherwise it has just ended
+            // Ignore the error if the thread has just ended.
+            if (Files.exists(thread)) {
               throw e;
             }
           }

@@ -95,7 +95,7 @@ public final class Waits implements Callable<Integer> {
         nodes.start();
         nodes.ask(nodes.followers().get(0), "warm " + WARM_UP_CYCLES);
       }
-      Patience.rest(IDLE_WINDOW); // lets the compilers finish
+      Patience.rest(IDLE_WINDOW); // lets the JIT compilers finish
     }
     if (rows.contains(Row.READS)) {
       for (String call : List.of("find", "health", "watch")) {
@@ -187,7 +187,10 @@ public final class Waits implements Callable<Integer> {
     return (System.nanoTime() - start) / 1e6;
   }
 
-  /** Subtracts the other follower's growth, which is the replica's log and caches. */
+  /**
+   * Returns a holder's heap use per lease. Subtracts the heap growth of a follower that holds no
+   * leases, to exclude the replica's log and caches.
+   */
   private static double heapPerLease(Nodes nodes) {
     List<String> followers = nodes.followers();
     String holder = followers.get(0);

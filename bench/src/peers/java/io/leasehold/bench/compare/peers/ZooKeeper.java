@@ -103,8 +103,8 @@ public final class ZooKeeper implements Store {
     @Override
     public RecipeLock recipeLock(int connection, String name) {
       CuratorFramework client = client(connection);
-      // Each call has its own instance: the waiters of a shared one wake each other, and set their
-      // watches one at a time under its monitor.
+      // Each call has its own Curator recipe instance. Waiters that share an instance wake each
+      // other, and set their watches one at a time under its monitor.
       return (access, maxWait) -> {
         if (access == RecipeLock.Access.PERMIT) {
           Lease permit =
