@@ -19,7 +19,7 @@ final class LeaseSettingsTest {
   private static final LeaseSettings BASE = LeaseSettings.of("printer", "a", TTL);
 
   @Test
-  void defaultsAreAThirdOfTheTtlAndThreeAttempts() {
+  void defaultsRenewEveryThirdOfTheTtlAndMakeThreeAttempts() {
     assertThat(BASE)
         .isEqualTo(
             new LeaseSettings(

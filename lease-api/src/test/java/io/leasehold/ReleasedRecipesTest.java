@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
- * Recipes of different versions exclude each other only if they use the same leases. f9b15d6 wrote
- * the fixture from {@link #transcript}.
+ * Recipes of different versions exclude each other only if they use the same leases. Release 3
+ * (f9b15d6) wrote the fixture from {@link #transcript}.
  */
 final class ReleasedRecipesTest {
   private static final Duration WAIT = Duration.ofMinutes(5);
@@ -36,7 +36,10 @@ final class ReleasedRecipesTest {
     }
   }
 
-  /** Applies the two later changes, on which exclusion does not depend; see MixedReleasesTest. */
+  /**
+   * Updates release 3's transcript with two later changes: the semaphore's tickets and the marker
+   * in a writer's owner. Exclusion depends on neither; see MixedReleasesTest.
+   */
   private static String withCurrentQueues(String released) {
     return released
         .replaceAll(

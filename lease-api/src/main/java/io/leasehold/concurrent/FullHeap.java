@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Protects the few steps that nothing else would repeat if a full heap dropped them.
+ * Retries a step after an {@link OutOfMemoryError}. Used for the few steps that no other mechanism
+ * would repeat.
  *
  * @hidden
  */
@@ -15,7 +16,8 @@ public final class FullHeap {
   private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
 
   static {
-    pause(0); // links the calls now, which takes memory
+    // The JVM allocates when it first links a call, so link these before the heap can be full.
+    pause(0);
   }
 
   private FullHeap() {}

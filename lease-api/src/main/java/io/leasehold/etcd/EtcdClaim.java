@@ -82,7 +82,10 @@ final class EtcdClaim implements Claim {
     return hedging.send(() -> client.getKVClient().get(key)).thenApply(GetResponse::getKvs);
   }
 
-  /** Surplus etcd leases from repeated grants have no key and expire. */
+  /**
+   * Creates an etcd lease, and then writes the key. If the request is resent, the extra etcd leases
+   * have no key and expire.
+   */
   private CompletableFuture<OptionalLong> askForFreeKey() {
     return hedging
         .send(() -> client.getLeaseClient().grant(wholeSeconds(settings.ttl())))

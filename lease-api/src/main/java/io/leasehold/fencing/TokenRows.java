@@ -79,7 +79,7 @@ record TokenRows(Connection transaction, String table) {
   }
 
   private Optional<Row> select(String lease, String locking) throws SQLException {
-    // The order keeps fencing safe in a table that lacks its primary key.
+    // Read the greatest token, since a table without its primary key can have duplicate rows.
     String sql =
         "select lease, fencing_token from %s where lease = ? order by fencing_token desc%s"
             .formatted(table, locking);

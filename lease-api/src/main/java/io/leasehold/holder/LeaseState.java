@@ -210,11 +210,11 @@ final class LeaseState implements SharedHold {
       return;
     }
     end(lost);
-    tell(lost, reason, message);
+    reportLoss(lost, reason, message);
     giveBack(lost.settings(), lost.claim());
   }
 
-  private void tell(Grant lost, LeaseLost.Reason reason, String message) {
+  private void reportLoss(Grant lost, LeaseLost.Reason reason, String message) {
     LeaseLost loss = new LeaseLost(name, owner, lost.token(), reason, message);
     List.copyOf(handlers).forEach(handler -> handler.tell(loss));
   }
@@ -236,7 +236,7 @@ final class LeaseState implements SharedHold {
     if (held != null) {
       end(held);
       if (expiresOnClose || !workStopped) {
-        tell(
+        reportLoss(
             held,
             LeaseLost.Reason.CLOSED,
             "the provider was closed while the lease was in use; it is left to expire");
@@ -249,7 +249,7 @@ final class LeaseState implements SharedHold {
           fault ->
               fault.ifPresent(
                   why ->
-                      tell(
+                      reportLoss(
                           held,
                           LeaseLost.Reason.CLOSED,
                           "the provider was closed and could not release it: " + why)));

@@ -23,10 +23,10 @@ public final class Recipients {
   /**
    * Records the outcome of one delivery.
    *
-   * @param hasHeard false if the call had been cancelled
+   * @param received false if the call had been cancelled
    */
-  public void told(boolean hasHeard) {
-    if (hasHeard) {
+  public void told(boolean received) {
+    if (received) {
       delivered = true; // must be visible before the count reaches zero
     }
     pending.decrementAndGet();

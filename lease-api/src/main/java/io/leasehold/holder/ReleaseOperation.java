@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Releases the current grant and any grant that acquires still in progress obtain. Shared by all
- * release calls until the next acquire. Also runs without a caller, to release a lease that the
- * backend may still store for this holder, although it is locally invalid, before the next acquire.
- * Guarded by the client's lock.
+ * release calls until the next acquire. Also runs without a caller when a grant is no longer valid
+ * locally but may still be in the store; the next acquire waits for that release. Guarded by the
+ * client's lock.
  */
 final class ReleaseOperation implements Operation {
 

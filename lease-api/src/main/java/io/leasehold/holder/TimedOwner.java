@@ -21,8 +21,8 @@ public final class TimedOwner {
   }
 
   /**
-   * Returns whether an owner has this form. Only for display, because any owner may. Allocates
-   * nothing.
+   * Returns whether an owner has this form. Use the result only for display, because the owner of
+   * an ordinary lease can have the same form. Allocates nothing.
    */
   public static boolean matches(String owner) {
     int start = owner.length() - DIGITS;

@@ -12,7 +12,8 @@ import io.leasehold.LeaseSettings;
 public final class Trust {
 
   /**
-   * The safety margin is the TTL divided by this. A fifth covers clock rates that differ by 11 %.
+   * The safety margin is the TTL divided by this. A fifth suffices if the holder's clock runs up to
+   * 11 % slow while the store's runs up to 11 % fast.
    */
   private static final int MARGIN_DIVISOR = 5;
 

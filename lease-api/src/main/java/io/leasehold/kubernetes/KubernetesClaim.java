@@ -38,7 +38,10 @@ final class KubernetesClaim implements Claim {
 
   private volatile boolean givenBack;
 
-  /** The result of a recent write. An outdated one only costs a conflict. */
+  /**
+   * The object's state after a recent write. If it is outdated, the next write conflicts and is
+   * retried.
+   */
   private volatile LeaseObject.@Nullable State written;
 
   KubernetesClaim(
@@ -145,7 +148,8 @@ final class KubernetesClaim implements Claim {
         written = renewed.get();
         return Optional.empty();
       }
-      // After a conflict with a concurrent renewal, its result saves the read.
+      // If the conflict came from a concurrent renewal, use that renewal's result instead of
+      // reading the object again.
       found = Objects.equals(before, written) ? object.read() : Optional.ofNullable(written);
     }
     throw tooManyConflicts();

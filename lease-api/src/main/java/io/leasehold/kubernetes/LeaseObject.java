@@ -108,7 +108,10 @@ record LeaseObject(KubernetesClient client, String namespace, String lease) {
         read, spec.edit().withRenewTime(changes ? now : before.plus(1, ChronoUnit.MICROS)).build());
   }
 
-  /** Clears the holder; as {@link #grant}. fabric8's LeaderElector requires both times to stay. */
+  /**
+   * Clears the holder, and returns as {@link #grant} does. Keeps the acquire and renewal times,
+   * which fabric8's LeaderElector requires.
+   */
   Optional<State> free(State read) {
     LeaseSpec spec = read.object().getSpec();
     return replace(read, spec.edit().withHolderIdentity(null).build());

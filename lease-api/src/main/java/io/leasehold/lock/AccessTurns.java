@@ -7,10 +7,16 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A reader proceeds when no earlier writer has a ticket, and a writer when nobody earlier has. */
+/**
+ * A reader proceeds when no earlier writer has a ticket, and a writer when there is no earlier
+ * ticket at all.
+ */
 final class AccessTurns implements Turns {
 
-  /** "Exclusive" and "shared", so that a listing has the writers' tickets first. */
+  /**
+   * The prefixes of ticket ids: "e" for exclusive and "s" for shared. These letters make the
+   * writers' tickets sort first in a listing.
+   */
   static final String WRITE = "e";
 
   static final String READ = "s";

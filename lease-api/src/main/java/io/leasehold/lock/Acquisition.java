@@ -43,7 +43,7 @@ final class Acquisition<T extends HeldLease> {
   /** Longer waits have no deadline, which prevents overflow in timers. */
   private static final Duration ENDLESS = Duration.ofDays(36_500);
 
-  /** Limits {@link #deliver} if the store does not respond. */
+  /** The longest that {@link #deliver} waits for a watch event before it uses the timer. */
   private static final Duration DELIVERY_MAX = Duration.ofMillis(100);
 
   private final Contender contender;
@@ -59,7 +59,7 @@ final class Acquisition<T extends HeldLease> {
   private final List<CompletableFuture<?>> releases = new ArrayList<>();
   private boolean ended;
 
-  /** Completes after {@link #ended} is set, and before the user's actions run. */
+  /** Completes after {@link #ended} is set, and before the user's callbacks on the result run. */
   private final CompletableFuture<Void> decided = new CompletableFuture<>();
 
   private final List<Thread> sharedThreads = new CopyOnWriteArrayList<>();
@@ -74,7 +74,7 @@ final class Acquisition<T extends HeldLease> {
   /**
    * Runs a recipe. Completing the returned future, as by cancelling it, withdraws the call.
    *
-   * @param subject what is acquired, as the start of the timeout's message
+   * @param subject names the requested resource at the start of error messages
    * @param recipe the steps, of which the last is {@link #keep}
    */
   static <T extends HeldLease> CompletableFuture<T> start(
@@ -97,12 +97,14 @@ final class Acquisition<T extends HeldLease> {
       return future.get();
     } catch (InterruptedException interrupted) {
       future.cancel(false);
-      var unused = future.thenAccept(HeldLease::release); // granted before the cancellation
+      // Release a grant that arrived before the cancellation.
+      var unused = future.thenAccept(HeldLease::release);
       throw interrupted;
     } catch (ExecutionException failed) {
       Throwable cause = failed.getCause();
       if (cause instanceof TimeoutException) {
-        throw new TimeoutException(cause.getMessage()); // with the caller's stack trace
+        // A new exception has the caller's stack trace.
+        throw new TimeoutException(cause.getMessage());
       }
       throw cause instanceof RuntimeException known ? known : new CompletionException(cause);
     }
@@ -183,9 +185,11 @@ final class Acquisition<T extends HeldLease> {
     return response.whenComplete(
         (granted, failure) -> {
           if (failure != null && isRequested(lease)) {
-            fail(Futures.unwrap(failure)); // without waiting for parallel requests
+            // Fail now, without waiting for this call's other pending requests.
+            fail(Futures.unwrap(failure));
           } else if (failure == null && !granted) {
-            forget(lease); // its release would undo a later grant of the same name
+            // Releasing this rejected request could undo a later grant of the same name.
+            forget(lease);
           }
         });
   }
@@ -226,19 +230,25 @@ final class Acquisition<T extends HeldLease> {
             .thenCompose(now -> steps.get())
             .whenComplete(
                 (value, failure) -> {
-                  // A request that this call has withdrawn ends like a timeout.
+                  // Ignore timeouts: they come from requests that this call has withdrawn.
                   if (failure != null && !(Futures.unwrap(failure) instanceof TimeoutException)) {
                     fail(Futures.unwrap(failure));
                   }
                 });
   }
 
-  /** Returns a future that the recipe completes when a phase is over, as does the call's end. */
+  /**
+   * Returns a future for the end of one phase of the recipe. The recipe completes it; it also
+   * completes when the call ends.
+   */
   CompletableFuture<Void> newPhase() {
     return decided.copy();
   }
 
-  /** Starts a phase in which the call holds a lease and waits for events. A loss also ends it. */
+  /**
+   * Starts a phase in which the call holds a lease and waits for events. Losing the lease also ends
+   * the phase.
+   */
   CompletableFuture<Void> newPhaseHolding(Lease lease) {
     CompletableFuture<Void> phase = newPhase();
     Subscription loss = lease.onLost(lost -> phase.complete(null));
@@ -251,8 +261,9 @@ final class Acquisition<T extends HeldLease> {
   }
 
   /**
-   * A closed provider ends its watches silently, but fails its waiters, so this queues behind the
-   * call's own lease. Failing now would be too early: work that is stopping may need the result.
+   * Makes the call fail once the provider has closed. Closing ends watches silently but fails
+   * queued acquires, so this method queues an acquire behind the call's own lease. Failing as soon
+   * as the close begins would be too early: work that is still stopping may need the grant.
    */
   private CompletionStage<?> failOnceClosed(Lease held, CompletableFuture<Void> phase) {
     inBackground(
@@ -266,7 +277,8 @@ final class Acquisition<T extends HeldLease> {
   }
 
   /**
-   * Runs a step on a thread that other calls depend on, so the user's actions must not block it.
+   * Runs a step on the current thread, and marks that thread as shared with other calls. {@link
+   * #deliver} then runs the user's callbacks, which may block, on another thread.
    */
   void onSharedThread(Runnable step) {
     sharedThreads.add(Thread.currentThread());
@@ -277,7 +289,11 @@ final class Acquisition<T extends HeldLease> {
     }
   }
 
-  /** Completes the result. From a shared thread, a watch's first event provides another thread. */
+  /**
+   * Completes the result. On a {@linkplain #onSharedThread shared thread}, it instead opens a watch
+   * and completes the result in the first event, which moves the user's callbacks to the provider's
+   * callback executor.
+   */
   private void deliver(Runnable completion) {
     if (!sharedThreads.contains(Thread.currentThread())) {
       completion.run();
@@ -349,7 +365,10 @@ final class Acquisition<T extends HeldLease> {
     }
   }
 
-  /** Reports a refusal only after the releases, since the store is evidently responding. */
+  /**
+   * Fails the call. If a lease was not granted, the store is evidently responding, so this first
+   * waits until the call's other leases are released.
+   */
   private CompletionStage<Void> stepFailed(Throwable failure) {
     CompletableFuture<Void> released =
         failure instanceof TimeoutException ? releaseAllExcept(List.of()) : completedFuture(null);

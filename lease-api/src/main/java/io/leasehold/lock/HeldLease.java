@@ -91,7 +91,8 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
    */
   public Subscription onLost(Consumer<LeaseLost> handler) {
     Arguments.checkNotNull("handler", handler);
-    Consumer<LeaseLost> registered = lost -> handler.accept(lost); // one per subscription
+    // The wrapper gives each subscription its own identity, even for the same handler.
+    Consumer<LeaseLost> registered = lost -> handler.accept(lost);
     handlers.add(registered);
     if (loss.isDone()) {
       callOnce(registered);
@@ -100,7 +101,8 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
   }
 
   private void reportLoss() {
-    grants.forEach(grant -> grant.losses().close()); // the holder may never close a lost lease
+    // Unsubscribe now, because the application might never close a lost lease.
+    grants.forEach(grant -> grant.losses().close());
     handlers.forEach(this::callOnce);
   }
 

@@ -132,7 +132,10 @@ public final class LeaseSemaphore {
                 : tryFreeSlot(call, IntStream.range(0, permits).boxed().toList()));
   }
 
-  /** Guesses a slot if nobody is waiting, which costs the same for any number of holders. */
+  /**
+   * Tries a random slot if nobody is waiting, and queues otherwise or if that slot is held. Unlike
+   * listing the free slots, this costs the same for any number of holders.
+   */
   private CompletionStage<Permit> tryAnySlotOrWait(Acquisition<Permit> call) {
     if (queue.divertsNewcomers()) {
       return waitInQueue(call);
@@ -146,7 +149,10 @@ public final class LeaseSemaphore {
                     : waitInQueue(call));
   }
 
-  /** Tries the free slots in random order, each at most once, while the waiters leave one over. */
+  /**
+   * Tries the free slots in random order, each at most once, as long as there are more free slots
+   * than waiters.
+   */
   private CompletionStage<Permit> tryFreeSlot(Acquisition<Permit> call, List<Integer> candidates) {
     return inspector
         .listPrefix(name + WATCHED, "", PERMITS_MAX + permits)
@@ -163,7 +169,7 @@ public final class LeaseSemaphore {
             });
   }
 
-  /** Leaves out callers that have their permit and are releasing their ticket. */
+  /** Counts the waiters, except for those that have their permit and are releasing their ticket. */
   private int waitersAmong(List<LeaseStatus> leases) {
     Set<String> owners = new HashSet<>();
     leases.stream().filter(queue::isTicket).forEach(ticket -> owners.add(ticket.owner()));
@@ -179,8 +185,9 @@ public final class LeaseSemaphore {
   }
 
   /**
-   * Requests each slot that the queue reserves, normally one, and keeps the first grant. A request
-   * that comes too late stays queued for its slot, so callers without tickets cannot starve it.
+   * Requests each slot that the queue reserves, normally one, and keeps the first grant. If another
+   * caller takes the slot first, the request stays in that slot's queue, so callers without tickets
+   * cannot starve it.
    */
   private CompletionStage<Permit> waitInQueue(Acquisition<Permit> call) {
     record Granted(Lease lease, int slot) {}

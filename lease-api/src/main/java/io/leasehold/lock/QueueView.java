@@ -14,19 +14,22 @@ import java.util.TreeMap;
  */
 final class QueueView {
 
-  /** The tickets that may precede a waiter, as for the waiters of a lease. */
+  /** The most tickets that may precede a waiter; equal to the limit of a lease's own queue. */
   static final int AHEAD_MAX = 1_000;
 
-  /** Ends the name of a lease that is no ticket, and only causes a change. */
+  /** The name suffix of a marker: a lease that is acquired only to trigger a watch event. */
   static final String MARKER = "-";
 
   /** A local call with a ticket. */
   interface Waiter {
 
-    /** The ticket has a {@linkplain Turns#turnOf turn}. This can happen repeatedly. */
+    /** Called, possibly repeatedly, when the ticket gets a {@linkplain Turns#turnOf turn}. */
     void proceed(int turn);
 
-    /** The ticket was part of the watch's initial state, whose end only a change reveals. */
+    /**
+     * Asks the waiter to trigger a watch event. Its ticket arrived in the watch's initial state,
+     * and only a later change shows that this state is complete.
+     */
     void causeChange();
 
     void reject();
@@ -38,7 +41,10 @@ final class QueueView {
   private final NavigableMap<Long, Ticket> byNumber = new TreeMap<>();
   private final NavigableMap<Long, Waiter> waiters = new TreeMap<>();
 
-  /** The greatest token in a change. The watch has reported all held leases with lower tokens. */
+  /**
+   * The greatest token in any event that was not part of the watch's initial state. The watch has
+   * reported all held leases with lower tokens.
+   */
   private long knownUpTo;
 
   private long newestLocal;
@@ -52,14 +58,15 @@ final class QueueView {
   }
 
   /**
-   * Returns false while the watch lags behind this provider's own tickets. Newcomers then read
-   * first, so a stalled replica does not fill the queue with waiters that cannot see their turn.
+   * Returns whether a new caller should queue without reading the store first. False while the
+   * watch lags behind this provider's own tickets, so that a stalled replica does not fill the
+   * queue with waiters that cannot see their turn.
    */
   synchronized boolean divertsNewcomers() {
     return newestLocal <= knownUpTo && turns.divertsNewcomers();
   }
 
-  /** Adds a waiter, whose ticket the watch reports earlier or later. */
+  /** Adds a waiter. The watch may report its ticket before or after this call. */
   synchronized Runnable register(long number, Waiter waiter) {
     waiters.put(number, waiter);
     newestLocal = Math.max(newestLocal, number);

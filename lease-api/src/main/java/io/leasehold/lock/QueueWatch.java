@@ -29,7 +29,8 @@ final class QueueWatch {
 
   /**
    * The open watches by prefix. Only its provider and its waiters refer to a watch strongly, so
-   * this retains neither. Its lock also guards the mutable fields.
+   * this map keeps neither watches nor providers from being garbage-collected. The map's lock also
+   * guards the mutable fields.
    */
   private static final Map<LeaseProvider, Map<String, WeakReference<QueueWatch>>> OPEN =
       new WeakHashMap<>();
@@ -134,7 +135,10 @@ final class QueueWatch {
             .thenAccept(held -> view.revocationChecked(event, held).forEach(Runnable::run));
   }
 
-  /** A view that has missed an event would otherwise block callers for as long as they arrive. */
+  /**
+   * Closes the watch and fails its waiters. Otherwise new callers would keep a view that has missed
+   * an event in use, and could be blocked by it indefinitely.
+   */
   private void fail(Throwable cause) {
     List<Consumer<Throwable>> affected;
     synchronized (OPEN) {

@@ -52,11 +52,15 @@ public final class ReadWriteLease {
   /** The readers that a writer awaits at a time; well below a remote client's lease limit. */
   static final int PAGE_SIZE = 100;
 
-  /** Large, because a writer that needs many listings lets readers queue faster than they leave. */
+  /**
+   * The page size for listing readers. It is large, because a writer that needs many listings lets
+   * readers queue faster than they leave.
+   */
   static final int READERS_LISTED = 2_000;
 
   /**
-   * Small, because a remote client limits its concurrent listings by the rows that they ask for.
+   * The page size of a writer's first listing. It is small, because a remote client limits its
+   * concurrent listings by the rows that they ask for.
    */
   static final int FIRST_LISTED = 100;
 
@@ -67,9 +71,9 @@ public final class ReadWriteLease {
   private static final String TICKETS = WRITER + "#";
 
   /**
-   * Replaces the last hexadecimal digit of the owner of the writer's lease. It tells readers that
-   * the holder ignores those with greater tokens. A writer of release 3 waits for all that it
-   * lists.
+   * A marker that replaces the last hexadecimal digit in the owner of the writer's lease. It shows
+   * readers that this writer does not wait for readers with greater tokens. A writer of release 3
+   * has no marker, and waits for every reader that it finds.
    */
   private static final String TOKEN_ORDER = "t";
 
@@ -161,7 +165,7 @@ public final class ReadWriteLease {
         .thenCompose(
             writers -> {
               long token = tokenOf(reader);
-              // A page that ends in a writer's ticket may hide an earlier one.
+              // If a full page ends in a writer's ticket, the next page may have an older ticket.
               boolean queued =
                   (writers.size() == WRITERS_LISTED
                           && isWritersTicketBefore(writers.get(WRITERS_LISTED - 1), Long.MAX_VALUE))
@@ -194,7 +198,10 @@ public final class ReadWriteLease {
         .thenCompose(reader -> awaitWriter(call, reader));
   }
 
-  /** Queues, and holds the ticket until the lease is granted, so that tokens follow the queue. */
+  /**
+   * Queues, and holds the ticket until the lease is granted, so that fencing tokens increase in
+   * queue order.
+   */
   private CompletionStage<Lease> takeInTurn(
       Acquisition<LeaseScope> call, String request, Lease lease) {
     CompletableFuture<Integer> turn = new CompletableFuture<>();
@@ -212,7 +219,7 @@ public final class ReadWriteLease {
 
   /**
    * Waits until no writer has a lower token. Each reader has its own watch, which starts after the
-   * reader's grant, and whose thread the user's actions may block.
+   * reader's grant, so a user's callback that blocks the watch's thread delays no other reader.
    */
   private CompletionStage<LeaseScope> awaitWriter(Acquisition<LeaseScope> call, Lease reader) {
     long token = tokenOf(reader);
@@ -229,7 +236,8 @@ public final class ReadWriteLease {
             case ENTER -> keep(call, reader);
             case LOOK_AGAIN -> awaitWriter(call, reader);
             case PASS_THROUGH_THE_WRITERS_LEASE -> {
-              call.discard(reader); // the writer may be waiting for it
+              // The writer may be waiting for this reader's lease.
+              call.discard(reader);
               yield readBehindOlderWriter(call);
             }
             case START_OVER -> {
@@ -243,7 +251,8 @@ public final class ReadWriteLease {
   private static Optional<Next> nextAfter(LeaseEvent writer, long readersToken) {
     return switch (writer.kind()) {
       case FREE, RELEASED, EXPIRED, TAKEN_OVER -> Optional.of(Next.ENTER);
-      case REVOKED -> Optional.of(Next.LOOK_AGAIN); // the event does not say whether it is free
+      // The event does not show whether the writer's lease is already free.
+      case REVOKED -> Optional.of(Next.LOOK_AGAIN);
       case CURRENT, GRANTED -> {
         if (writer.fencingToken() > readersToken) {
           yield Optional.of(Next.ENTER);
@@ -284,7 +293,10 @@ public final class ReadWriteLease {
             granted -> granted ? writeUnlessOthersWait(call, writer) : writeInTurn(call, writer));
   }
 
-  /** One page normally has both the readers and the tickets, which saves a read. */
+  /**
+   * Queues the writer if there is an earlier ticket, and otherwise waits for the readers. One
+   * listing normally returns both the readers and the tickets, which saves a read.
+   */
   private CompletionStage<LeaseScope> writeUnlessOthersWait(
       Acquisition<LeaseScope> call, Lease writer) {
     return inspector
@@ -329,8 +341,8 @@ public final class ReadWriteLease {
 
   /**
    * Waits for the earlier readers on this page and the following ones. Acquiring a reader's lease
-   * succeeds once that reader has finished. Of many readers it awaits the latest and then lists
-   * again, since most others have left by then.
+   * succeeds once that reader has finished. With more than {@link #PAGE_SIZE} readers, the writer
+   * waits for the newest ones and then lists again, since most others have left by then.
    */
   private CompletionStage<LeaseScope> awaitReaders(
       Acquisition<LeaseScope> call, Lease writer, String after, List<LeaseStatus> page) {
@@ -357,12 +369,18 @@ public final class ReadWriteLease {
             });
   }
 
-  /** Excludes the leases of a recipe with a nested name. */
+  /**
+   * Returns whether a lease is one of this lock's readers, and not part of another recipe whose
+   * name starts with the readers' prefix.
+   */
   private boolean isReader(String lease) {
     return lease.startsWith(name + READERS) && lease.indexOf('/', (name + READERS).length()) < 0;
   }
 
-  /** Returns zero for a lost lease, which then waits for nobody and is rejected as the result. */
+  /**
+   * Returns the lease's token, or zero if it is lost. No token is below zero, so the call then
+   * waits for nobody, and detects the loss before it returns.
+   */
   private static long tokenOf(Lease lease) {
     return lease.fencingToken().orElse(0);
   }

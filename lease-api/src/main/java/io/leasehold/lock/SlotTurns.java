@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reserves a different free slot for each of the first tickets, so that they proceed together
- * without competing. A ticket whose slot goes to another caller keeps its place and gets the next.
+ * without competing. A ticket whose slot goes to another caller keeps its place and gets the next
+ * free slot.
  */
 final class SlotTurns implements Turns {
 
@@ -33,7 +34,10 @@ final class SlotTurns implements Turns {
     this.slotPrefix = slotPrefix;
   }
 
-  /** Returns a caller's highest slot in two hexadecimal digits, since counts may differ. */
+  /**
+   * Encodes a caller's highest slot as two hexadecimal digits for its ticket's name, since callers
+   * may use different permit counts.
+   */
   static String request(int permits) {
     return HexFormat.of().toHexDigits(permits - 1L, 2);
   }
@@ -69,7 +73,8 @@ final class SlotTurns implements Turns {
     }
     Ticket served = byOwner.get(owner);
     if (served != null) {
-      remove(served); // its release is on the way
+      // The ticket's owner now has a permit, and is about to release the ticket.
+      remove(served);
     }
     Ticket displaced = ticketBySlot.get(slot);
     if (displaced != null) {
@@ -98,7 +103,8 @@ final class SlotTurns implements Turns {
   }
 
   /**
-   * Starts at the ticket's number, so that providers mostly agree even if their histories differ.
+   * Chooses a slot for a ticket. The search starts at the ticket's number modulo the permit count,
+   * so that providers mostly choose the same slot even if they have seen different events.
    */
   private int freeSlotFor(Ticket ticket) {
     int permits = HexFormat.fromHexDigits(ticket.request(), 0, 2) + 1;
@@ -108,8 +114,9 @@ final class SlotTurns implements Turns {
   }
 
   /**
-   * Prefers a displaced ticket to later ones. Otherwise two providers could each reserve the last
-   * free slot for the other's waiter.
+   * Takes the slot reserved for the newest later ticket, to give it to a ticket that lost its own
+   * slot to another caller. Otherwise two providers could each reserve the last free slot for the
+   * other's waiter.
    */
   private int takeLatestReservation(Ticket ticket, int permits) {
     for (var later : slotByTicket.tailMap(ticket, false).descendingMap().entrySet()) {

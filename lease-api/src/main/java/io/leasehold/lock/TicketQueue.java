@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * unique name, its ticket, and the tickets' fencing tokens give the order. Thread-safe.
  *
  * @param prefix the start of the tickets' names, which are a stored format. Tickets have no value,
- *     which members of release 1 would reject
+ *     because members of release 1 reject values
  * @param watched the start of all names that the {@link Turns} need, including the tickets
  */
 record TicketQueue(Contender contender, String prefix, String watched, Supplier<Turns> turns) {
@@ -35,7 +35,7 @@ record TicketQueue(Contender contender, String prefix, String watched, Supplier<
    *
    * @param request follows the prefix in the ticket's name
    * @param onTurn receives each {@linkplain Turns#turnOf turn}, and must not block
-   * @return leaves the queue when closed, as the end of the call does
+   * @return a subscription that leaves the queue when closed; the end of the call also leaves it
    */
   Subscription join(Acquisition<?> call, String request, IntConsumer onTurn) {
     Consumer<Throwable> user =
@@ -49,7 +49,10 @@ record TicketQueue(Contender contender, String prefix, String watched, Supplier<
     return () -> left.complete(null);
   }
 
-  /** The longest recipe names shorten the id. A caller whose name is in use waits for it. */
+  /**
+   * Returns a ticket name with a random id, which is truncated if the name would be too long. If
+   * two names then collide, the second caller waits until the first releases its ticket.
+   */
   private String newName(String request) {
     int room =
         LeaseLimits.NAME_BYTES_MAX - (prefix + request).getBytes(StandardCharsets.UTF_8).length;
@@ -91,8 +94,9 @@ record TicketQueue(Contender contender, String prefix, String watched, Supplier<
     }
 
     /**
-     * Acquires and releases a marker. Its name precedes the ticket's, so a watch that reads its
-     * state in pages has passed it, and reports the change.
+     * Triggers a watch event by acquiring and releasing a marker lease. The marker's name sorts
+     * before the ticket's, so a watch that reads its initial state in pages is already past that
+     * name, and reports the grant as a change.
      */
     @Override
     public void causeChange() {

@@ -29,6 +29,6 @@ interface Turns {
   /** Returns the slot that a ticket may request, zero if there are no slots, or {@link #NONE}. */
   int turnOf(Ticket ticket);
 
-  /** Returns whether a newcomer would certainly be sent to the queue. */
+  /** Returns whether the known tickets already force a new caller to queue. */
   boolean divertsNewcomers();
 }

@@ -160,7 +160,7 @@ final class LeaseClient {
     if (event.claim().session() == session) {
       dispatch(event);
     }
-    List.copyOf(watches).forEach(watch -> watch.tell(event));
+    List.copyOf(watches).forEach(watch -> watch.deliver(event));
   }
 
   private void dispatch(StoreEvent event) {

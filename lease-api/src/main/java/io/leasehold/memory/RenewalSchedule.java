@@ -88,8 +88,8 @@ final class RenewalSchedule {
 
   private void onTimer() {
     timer = null;
-    // Check all of them: a reader may have invalidated a grant concurrently with an
-    // acknowledgement.
+    // Check every lease: another thread may have seen a grant's deadline pass just as an
+    // acknowledgement extended it.
     client.states().inUse().forEach(LeaseState::checkDeadline);
     shortestValidityNanos = NEVER_NANOS;
     shortestIntervalNanos = NEVER_NANOS;

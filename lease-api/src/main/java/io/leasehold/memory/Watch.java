@@ -53,10 +53,10 @@ final class Watch implements Subscription {
     }
     current.forEach(lease -> free.remove(lease.name()));
     held.clear();
-    free.forEach(it -> tell(new LeaseEvent(LeaseEvent.Kind.FREE, it, null, null, 0)));
+    free.forEach(it -> deliver(new LeaseEvent(LeaseEvent.Kind.FREE, it, null, null, 0)));
     for (StoredLease lease : current) {
       held.add(lease.name());
-      tell(
+      deliver(
           new LeaseEvent(
               LeaseEvent.Kind.CURRENT,
               lease.name(),
@@ -67,7 +67,7 @@ final class Watch implements Subscription {
     }
   }
 
-  void tell(StoreEvent event) {
+  void deliver(StoreEvent event) {
     if (event.kind() == StoreEvent.Kind.SKIPPED || !filter.matches(event.name())) {
       return;
     }
@@ -76,10 +76,10 @@ final class Watch implements Subscription {
     } else if (event.kind() != StoreEvent.Kind.REVOKED) { // a revoked lease may still be held
       held.remove(event.name());
     }
-    tell(event.forObservers());
+    deliver(event.forObservers());
   }
 
-  private void tell(LeaseEvent event) {
+  private void deliver(LeaseEvent event) {
     strand.add(
         () -> {
           if (open) {

@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease that a worker holds only to tell the group something. Confined to the worker's event
- * queue.
+ * A lease that a worker holds only to publish its state to the group. Confined to the worker's
+ * event queue.
  */
 final class Announcement {
 
@@ -18,7 +18,7 @@ final class Announcement {
   private final Runnable onReleased;
   private @Nullable Singleton holder;
 
-  /** Null once the release has begun. */
+  /** The lease's value; null once the release has begun. */
   private @Nullable String value;
 
   /**

@@ -1,12 +1,13 @@
 package io.leasehold.partition;
 
 /**
- * Computes the worker that should hold each partition. Workers are identified by their rank.
+ * Computes the worker that should hold each partition. Workers are identified by their rank, which
+ * is their position in {@link GroupView#ranked}.
  *
- * <p>Each worker keeps its lowest partitions up to its quota. The rest are dealt in ascending
- * blocks to the workers with room. Carrying out a move does not change the result, so workers agree
- * even if they have seen different parts of a rebalance. Changing these rules requires a new {@link
- * Registration#VERSION}.
+ * <p>Each worker keeps its lowest-numbered partitions up to its quota. The rest are assigned in
+ * ascending blocks to the workers that are below their quota. Carrying out a move does not change
+ * the result, so workers agree even if they have seen different parts of a rebalance. Changing
+ * these rules requires a new {@link Registration#VERSION}.
  */
 final class Assignment {
 
@@ -43,7 +44,10 @@ final class Assignment {
     return plan;
   }
 
-  /** Fills all workers to the highest common level, and gives the remainder to the first ranks. */
+  /**
+   * Returns the number of partitions for each rank: an equal number as far as the caps allow, with
+   * the remainder going to the first ranks.
+   */
   private static int[] quotas(int count, int[] caps) {
     int level = 0;
     for (int step = Integer.highestOneBit(count); step > 0; step /= 2) {

@@ -11,11 +11,11 @@ final class Breaker {
 
   enum State {
     HEALTHY,
-    /** All tasks fail. The worker says so, and keeps trying. */
+    /** All tasks fail. The worker reports this to the group, and keeps retrying them. */
     FAILING,
-    /** The worker has no share. */
+    /** The worker accepts no partitions until its back-off ends. */
     OPEN,
-    /** The worker tries a minimal share. */
+    /** The worker accepts a few partitions, to test whether its tasks work again. */
     PROBING
   }
 
@@ -54,10 +54,11 @@ final class Breaker {
   }
 
   /**
-   * Reacts to failures that the history already contains. The worker reports that it is failing one
-   * round before it opens, so that in a general outage every worker sees the others' reports.
+   * Updates the state after task failures, which must already be in the {@link TaskHistory}. The
+   * worker reports that it is failing one retry before the breaker opens, so that in a general
+   * outage every worker sees the others' reports and keeps its share.
    *
-   * @param failures the longest streak among those failures
+   * @param failures the highest count of consecutive failures among the tasks that just failed
    * @param share the partitions that this worker runs or should run
    * @param replaceable whether the healthy workers can run all partitions
    */
@@ -87,10 +88,12 @@ final class Breaker {
   }
 
   /**
-   * Follows the passing of time and the group.
+   * Updates the state when the back-off has elapsed, the other workers can no longer take over, or
+   * this worker has no partitions.
    *
-   * @param free the number of free partitions. A probe takes one more, because the plan deals these
-   *     first, and they may fail everywhere
+   * @param free the number of free partitions. A probing worker accepts one partition more than
+   *     this, because the plan assigns it the free ones first, and their tasks may fail on every
+   *     worker
    */
   void review(boolean hasShare, boolean replaceable, int free) {
     if (isBackingOff() && !replaceable) {
@@ -101,7 +104,8 @@ final class Breaker {
         enter(State.PROBING);
       }
     } else if (!hasShare) {
-      succeeded(); // a standby has no task with which to prove itself
+      // A worker without partitions has no task whose success could reset the breaker.
+      succeeded();
     }
   }
 

@@ -16,7 +16,10 @@ final class ColdStart {
   /** The watch events that a group's pending acquires of free partitions may cause. */
   private static final int EVENTS_MAX = 50_000;
 
-  /** Also bounds the rejected requests of a client at its lease limit. */
+  /**
+   * The most free partitions that one worker requests at a time. This also bounds the rejected
+   * requests of a client that has reached its lease limit.
+   */
   private static final int ACQUIRES_MAX = 256;
 
   private final int count;
@@ -31,7 +34,10 @@ final class ColdStart {
     this.pause = PAUSE_PER_THOUSAND.multipliedBy(count / 1_000);
   }
 
-  /** Returns the length of one pause; zero for a small group. */
+  /**
+   * Returns the step by which a starting worker postpones its first plan; zero for fewer than 1,000
+   * partitions.
+   */
   Duration pause() {
     return pause;
   }
@@ -45,14 +51,16 @@ final class ColdStart {
       pausesLeft = 0;
       return Duration.ZERO;
     }
-    knownWorkers = pausesLeft == PAUSES_MAX ? 0 : workers; // the first pause is for registering
+    // Workers may still be registering during the first pause, so allow a second one.
+    knownWorkers = pausesLeft == PAUSES_MAX ? 0 : workers;
     pausesLeft--;
     return pause;
   }
 
   /**
-   * Returns how long a latecomer waits while a large group is still taking its partitions. Founders
-   * would not notice that it takes theirs, and would wait for them. Once zero, it stays zero.
+   * Returns how long a worker that joined late waits while a large group is still acquiring its
+   * partitions. The {@linkplain Founding founders} would not notice if it took partitions of their
+   * shares, and would keep waiting for those. Once the result is zero, it stays zero.
    */
   Duration nextWait(int workers, int held) {
     boolean starting = held > knownHeld && (long) (count - held) * workers > EVENTS_MAX;
@@ -71,15 +79,19 @@ final class ColdStart {
         : Math.max(1, Math.min(ACQUIRES_MAX, EVENTS_MAX / workers / workers));
   }
 
-  /** Returns whether a new group starts with a {@link Founding}, which needs the pauses. */
+  /**
+   * Returns whether a new group is large enough to start with a {@link Founding}. That requires a
+   * nonzero {@link #pause()}, during which the workers register.
+   */
   static boolean isLarge(int count, int workers) {
     return count >= 1_000 && (long) count * workers > EVENTS_MAX;
   }
 
   /**
-   * Like {@link #acquiresMax}, for a founder. Latecomers and workers of earlier releases still
-   * receive its grants, but founders times other workers is at most a quarter of the workers
-   * squared.
+   * Like {@link #acquiresMax}, but up to four times as high, for a {@linkplain Founding founder}.
+   * Founders do not watch partitions, so their grants cause events only for workers that joined
+   * later or run an earlier release. Among n workers, there are at most n * n / 4 pairs of a
+   * founder and such a watcher.
    */
   static int founderAcquiresMax(int count, int workers) {
     return Math.min(ACQUIRES_MAX, 4 * acquiresMax(count, workers));

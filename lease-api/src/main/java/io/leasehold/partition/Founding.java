@@ -4,13 +4,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Decides when a worker of a large new group does without the partitions' events, which would
- * otherwise number partitions times workers and delay the grants themselves.
+ * Decides when a worker of a large new group temporarily stops watching the partitions. Otherwise
+ * every grant would send an event to every worker, and that load would delay the grants.
  *
  * <p>The <i>founders</i> are the workers registered at the group's first grant. They all see that
  * grant at the same point of their watches, so they compute the same plan. Each then watches only
- * the workers, starts its share, and reads the holders when it is its turn. Founders that disagree
- * leave partitions free until then. Only {@link #isActive} is thread-safe.
+ * the workers' registrations and starts its share. Afterwards the founders read the partitions'
+ * holders, staggered by rank. If their plans differ, some partitions stay free until that read.
+ * Only {@link #isActive} is thread-safe.
  */
 final class Founding {
 
@@ -18,8 +19,9 @@ final class Founding {
   private static final int LEASES_PER_SECOND = 100_000;
 
   /**
-   * After this time without a grant, other workers probably hold the rest of the share. Longer than
-   * an election or a slow commit, which reading would make worse.
+   * A founder that gets no grant for this long assumes that other workers hold the rest of its
+   * share, and goes on to read the holders. The time exceeds an election or a slow commit, during
+   * which the read would only add load.
    */
   private static final Duration STALL = Duration.ofSeconds(8);
 
@@ -73,13 +75,16 @@ final class Founding {
         && !view.isHeldUnderOtherScheme();
   }
 
-  /** Returns whether the view lacks holders. */
+  /** Returns whether this worker is a founder that has not yet read all partitions' holders. */
   boolean isActive() {
     Phase current = phase;
     return current == Phase.ACQUIRING || current == Phase.READING;
   }
 
-  /** Called on each tick. The wait for the turn begins once the share has started or is stalled. */
+  /**
+   * Records the progress on each tick. Schedules this founder's read of the holders once all tasks
+   * of its share have started, or none has started for {@link #STALL}.
+   */
   void progressed(long unstarted) {
     if (unstarted < fewestUnstarted) {
       fewestUnstarted = unstarted;

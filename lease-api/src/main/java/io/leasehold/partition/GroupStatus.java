@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * A group as its leases show it to an outside observer. The components' names are the JSON fields
  * of {@code leasehold partitions}.
  *
- * @param count the oldest worker's count, which applies to the group; null if another version wrote
- *     it
+ * @param count the oldest worker's partition count, which applies to the group; null if another
+ *     version wrote it
  * @param workers the registered workers, oldest first, and then the other holders of partitions
  * @param partitions the held partitions in ascending order, including those beyond the count
  * @param unowned the free partitions in ascending order; empty if the count is unknown
@@ -82,7 +82,7 @@ public record GroupStatus(
     if (LeaseLimits.faultInName(names.partition(0)).isPresent()) {
       return Optional.empty();
     }
-    // Partitions first, so that a worker that joins meanwhile is not shown as leaving.
+    // Read the partitions first, so that a worker that joins meanwhile is not shown as leaving.
     Map<Integer, LeaseStatus> held = new TreeMap<>();
     for (LeaseStatus lease : list.apply(names.partitionPrefix())) {
       names.partitionIn(lease.name()).ifPresent(number -> held.put(number, lease));

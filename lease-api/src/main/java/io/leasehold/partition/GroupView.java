@@ -23,7 +23,7 @@ final class GroupView {
   /** A worker. Its registration is null if another version wrote it. */
   record Peer(String id, long token, @Nullable Registration registration) {}
 
-  /** A worker with this worker's version and count. */
+  /** A worker that has the same format version and partition count as the local one. */
   record Ranked(String id, long token, Registration registration) {
     Ranked withCap(int cap) {
       return new Ranked(id, token, registration.withCap(cap));
@@ -50,7 +50,10 @@ final class GroupView {
     this.holders = new Holders(count);
   }
 
-  /** No further event follows an unsafe revocation, so every revocation counts as the end. */
+  /**
+   * Returns whether the lease is held after an event. A revoked lease counts as free, because no
+   * further event follows an unsafe revocation.
+   */
   static boolean isHeld(LeaseEvent event) {
     return event.kind() == Kind.CURRENT || event.kind() == Kind.GRANTED;
   }
@@ -113,7 +116,10 @@ final class GroupView {
     return peer != null && peer.token() == token;
   }
 
-  /** Returns the oldest worker if its version or count, which apply to the group, are not ours. */
+  /**
+   * Returns the oldest worker if its format version or partition count differs from this worker's.
+   * The oldest worker's values apply to the whole group.
+   */
   Optional<Peer> conflict() {
     return peers.values().stream()
         .min(Comparator.comparingLong(Peer::token))

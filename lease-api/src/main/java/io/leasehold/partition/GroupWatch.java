@@ -32,7 +32,7 @@ final class GroupWatch implements Subscription {
   private final Map<String, Long> tokens = new HashMap<>();
   private final Set<String> differing = new HashSet<>();
 
-  /** The leases that were held before the prefix changed, and have had no event since. */
+  /** The leases that were held before the watched prefix changed, and have had no event since. */
   private final Set<String> unconfirmed = new HashSet<>();
 
   /** The leases with an event since the pending read began, which that read may not include. */
@@ -106,12 +106,18 @@ final class GroupWatch implements Subscription {
     }
   }
 
-  /** Returns whether all partitions have been reported, which sort before the workers. */
+  /**
+   * Returns whether the watch has reported all held partitions. Their names sort before the
+   * workers' leases, so this is true from the first event for a worker.
+   */
   boolean isComplete() {
     return reachedWorkers && prefix.equals(names.prefix());
   }
 
-  /** A new watch does not report the leases that became free while the prefix changed. */
+  /**
+   * Looks up {@link #unconfirmed} leases and reports those that are free. The watch is reopened
+   * when its prefix changes, and misses the releases in between.
+   */
   void findMissedReleases() {
     if (!reachedWorkers) {
       return;
@@ -141,7 +147,9 @@ final class GroupWatch implements Subscription {
   }
 
   private void deliver(LeaseEvent event) {
-    observer.accept(event); // first, so that the audit notices if this fails
+    // Notify before recording the event, so that an audit finds a difference if the observer
+    // throws.
+    observer.accept(event);
     unconfirmed.remove(event.name());
     if (GroupView.isHeld(event)) {
       tokens.put(event.name(), event.fencingToken());
@@ -158,7 +166,10 @@ final class GroupWatch implements Subscription {
     }
   }
 
-  /** Reads the next page. If that fails, the next audit reads it again. */
+  /**
+   * Compares the next page of stored leases with the events received. If that fails, the next audit
+   * reads it again.
+   */
   void audit() {
     long audit = ++audits;
     Set<String> ignored = new HashSet<>();

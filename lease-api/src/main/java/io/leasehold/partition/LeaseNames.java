@@ -21,7 +21,8 @@ final class LeaseNames {
     this.prefix = group + "/";
     this.partitions = prefix + "partitions/";
     this.workers = prefix + "workers/";
-    // No longer than the workers' prefix, which limits the length of a group's name.
+    // These two prefixes must not be longer than the workers' prefix, from which the maximum length
+    // of a group's name is derived.
     this.failing = prefix + "failing/";
     this.present = prefix + "present/";
   }
@@ -51,7 +52,7 @@ final class LeaseNames {
     return workers + workerId;
   }
 
-  /** Returns the rest of the name if it is in the workers' range, and otherwise an empty string. */
+  /** Returns the worker id in a registration's lease name, or an empty string for other names. */
   String workerIn(String name) {
     return name.startsWith(workers) ? name.substring(workers.length()) : "";
   }
@@ -83,7 +84,7 @@ final class LeaseNames {
     return partitions + number;
   }
 
-  /** Returns the number for exactly the names that {@link #partition} creates. */
+  /** Returns the partition number in a name that {@link #partition} created; otherwise empty. */
   OptionalInt partitionIn(String name) {
     int digits = name.length() - partitions.length();
     if (digits < 1 || digits > DIGITS_MAX || !name.startsWith(partitions)) {

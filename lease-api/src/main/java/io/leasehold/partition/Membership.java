@@ -59,9 +59,10 @@ final class Membership {
   }
 
   /**
-   * Takes the next step towards announcing this state.
+   * Starts the acquires and releases that make this worker's leases match the arguments.
    *
-   * @param newcomer the worker to which this one must show that it is present
+   * @param newcomer a newer worker with the same owner, which is on {@link Probation} until this
+   *     worker confirms that it is alive
    * @throws IllegalStateException if the provider is closed
    */
   void announce(Registration registration, boolean failing, Optional<String> newcomer) {
@@ -106,7 +107,10 @@ final class Membership {
     }
   }
 
-  /** Follows this worker's own lease. Without it, the others no longer plan for this worker. */
+  /**
+   * Handles the events of this worker's registration lease. While that lease is not held, the other
+   * workers assign no partitions to this one.
+   */
   private final class WorkerLease extends LeaseFailures {
     private final String value;
     private boolean isFirstAttempt = true;
@@ -125,7 +129,8 @@ final class Membership {
     public void ended(boolean cancelled, @Nullable Throwable cause) {
       events.execute(
           () -> {
-            if (worker.announces(value)) { // otherwise it is leaving or changing its cap
+            // The end is not a loss if the worker released the lease to leave or to change its cap.
+            if (worker.announces(value)) {
               log.unregistered();
               onLoss.run();
             }

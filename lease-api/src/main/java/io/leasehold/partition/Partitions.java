@@ -90,8 +90,8 @@ public final class Partitions implements AutoCloseable {
    * @param settings the group's name, this worker's owner and value, and the TTL. Several workers
    *     may have the same owner
    * @param count the number of partitions, from 1 to {@value #COUNT_MAX}
-   * @throws InvalidLeaseArgumentException if the count is invalid, a text leaves no room for the
-   *     worker's id, or the settings ask for reclaim
+   * @throws InvalidLeaseArgumentException if the count is invalid, the name, owner or value is too
+   *     long, or the settings ask for reclaim
    */
   public static Builder builder(LeaseProvider provider, LeaseSettings settings, int count) {
     return new Builder(provider, settings, count);

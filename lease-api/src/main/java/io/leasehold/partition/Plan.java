@@ -34,7 +34,7 @@ final class Plan {
   /**
    * Computes the plan.
    *
-   * @param held this worker's holdings according to its tasks, which the watch lags behind
+   * @param held the partitions that this worker's tasks hold; more current than {@code holders}
    */
   static Plan of(List<Ranked> workers, Holders holders, String ownId, List<Integer> held) {
     List<String> ids = workers.stream().map(Ranked::id).toList();
@@ -44,10 +44,11 @@ final class Plan {
     return new Plan(ids, Assignment.plan(current, caps(workers)), ownRank);
   }
 
-  /** Computes the plan for a group that has carried out this one. */
+  /** Computes the next plan, assuming that all partitions are held as this plan assigns them. */
   Plan next(List<Ranked> workers, String ownId) {
     List<String> nextIds = workers.stream().map(Ranked::id).toList();
-    int[] nextRanks = ids.stream().mapToInt(nextIds::indexOf).toArray(); // NOBODY if it has left
+    // For a worker that has left, indexOf returns -1, which is NOBODY.
+    int[] nextRanks = ids.stream().mapToInt(nextIds::indexOf).toArray();
     int[] current =
         IntStream.of(ranks).map(it -> it == Assignment.NOBODY ? it : nextRanks[it]).toArray();
     return new Plan(nextIds, Assignment.plan(current, caps(workers)), nextIds.indexOf(ownId));

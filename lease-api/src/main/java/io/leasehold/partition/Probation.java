@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Decides which newcomers may be part of a crash loop, and so get no share yet. A registration
  * outlives its process by a TTL, and partitions moved to it would be idle for that time.
  *
- * <p>There are two signs. The previous worker with the newcomer's owner does not show that it is
- * {@linkplain LeaseNames#present present}, or two workers have recently expired soon after joining.
- * Not thread-safe.
+ * <p>A crash loop is suspected if the previous worker with the newcomer's owner does not
+ * {@linkplain LeaseNames#present confirm that it is alive}, or if the registrations of two workers
+ * have recently expired soon after joining. Not thread-safe.
  */
 final class Probation {
 
@@ -36,8 +36,8 @@ final class Probation {
     final long seenAt = clock.now();
     boolean joinSeen;
 
-    /** Whether this worker has shown the member that it is present. */
-    boolean greeted;
+    /** Whether the local worker has confirmed to this newcomer that it is alive. */
+    boolean presenceConfirmed;
 
     long requiredAge;
     @Nullable String silentPredecessor;
@@ -65,7 +65,7 @@ final class Probation {
     this.clock = clock;
   }
 
-  /** Applies an event, and returns whether it shows that a worker is present. */
+  /** Applies an event, and returns whether it is a worker's confirmation that it is alive. */
   boolean apply(LeaseEvent event) {
     String id = names.workerIn(event.name());
     if (!GroupView.isHeld(event)) {
@@ -124,7 +124,7 @@ final class Probation {
   private void confirmed(String predecessor, String newcomer) {
     Member member = members.get(newcomer);
     if (member != null) {
-      member.greeted |= predecessor.equals(ownId);
+      member.presenceConfirmed |= predecessor.equals(ownId);
       if (predecessor.equals(member.silentPredecessor)) {
         member.silentPredecessor = null;
       }
@@ -151,7 +151,10 @@ final class Probation {
         .filter(this::appliesTo);
   }
 
-  /** Returns the newcomer for which this worker must show that it is present. */
+  /**
+   * Returns the next newer worker with the same owner, if it still needs this worker to confirm
+   * that it is alive.
+   */
   Optional<String> awaitingThisWorker() {
     Member self = members.get(ownId);
     return self == null
@@ -159,7 +162,7 @@ final class Probation {
         : siblings(self)
             .filter(it -> it.token > self.token)
             .min(Comparator.comparingLong(it -> it.token))
-            .filter(it -> !it.greeted && it.isNew())
+            .filter(it -> !it.presenceConfirmed && it.isNew())
             .map(it -> it.id);
   }
 }

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  */
 record Registration(int count, int cap, int priority, String value) {
 
-  /** Covers this format, the {@link LeaseNames} and the {@link Assignment}. */
+  /** The version of this format, the {@link LeaseNames} and the {@link Assignment}. */
   static final int VERSION = 1;
 
   private static final Pattern TEXT =
@@ -42,7 +42,10 @@ record Registration(int count, int cap, int priority, String value) {
     return VERSION + " " + count + " " + cap + " " + priority + " " + value;
   }
 
-  /** Returns the value of this worker's partition leases, which outlive its own lease. */
+  /**
+   * Returns the version and partition count, as the value for this worker's partition leases. Those
+   * leases repeat the two because they can outlive the registration.
+   */
   String scheme() {
     return VERSION + " " + count;
   }

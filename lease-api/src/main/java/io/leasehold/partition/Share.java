@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Decides which partitions one worker competes for and gives up. The plan is corrected by evidence:
+ * Decides which partitions one worker competes for and gives up. It adjusts the {@link Plan} for
  * failures of local tasks, crashes of other workers, and partitions that stay free. Confined to the
  * worker's event queue.
  */
@@ -37,13 +37,16 @@ final class Share {
 
   private Plan plan = Plan.NONE;
 
-  /** Whether something has happened that the plan did not foresee. */
+  /** Whether the plan must be recomputed. */
   private boolean stale = true;
 
-  /** Whether partitions may have become overdue, which only a tick can cause. */
+  /** Whether to look for partitions that have been free for too long. Set once per tick. */
   private boolean mayAdopt;
 
-  /** The longest streak that has grown since the breaker last checked the whole share. */
+  /**
+   * The highest count of consecutive failures among the tasks that have failed since the last
+   * report to the breaker.
+   */
   private int newFailures;
 
   Share(
@@ -100,7 +103,8 @@ final class Share {
   }
 
   /**
-   * Leaves out planned partitions that another worker still holds: they say nothing about this one.
+   * Returns the partitions that this worker runs or could have run. Omits planned partitions that
+   * another worker still holds, since they do not show whether tasks fail on this worker.
    */
   private IntStream attempted() {
     return IntStream.concat(
@@ -130,7 +134,7 @@ final class Share {
   }
 
   /**
-   * Brings the slots in line with the share.
+   * Requests the partitions that this worker should run, and withdraws its other requests.
    *
    * @return the running partitions to stop as soon as a successor has queued
    * @throws IllegalStateException if the provider is closed
@@ -141,7 +145,8 @@ final class Share {
       replan(workers);
     }
     List<String> healthy = healthy(workers).map(Ranked::id).toList();
-    // A failing worker pauses partitions only for healthy workers that cannot take all of them.
+    // A healthy worker backs off from a partition whose task keeps failing. A failing worker does
+    // so only if there are healthy workers, but they cannot take over all partitions.
     boolean pauses =
         breaker.isHealthy() || (!breaker.isBackingOff() && !healthy.isEmpty() && !isReplaceable());
     IntPredicate allowed =
@@ -175,15 +180,18 @@ final class Share {
   }
 
   /**
-   * Like {@link #reconcile}, while the holders are unknown: assumes that the previous plan was
-   * carried out. A newcomer alone does not interrupt the start, because it sees the actual holders
-   * and would not take the partitions left to it.
+   * Like {@link #reconcile}, for a {@linkplain Founding founder}, which does not know the holders
+   * and assumes that the previous plan was carried out. Until its whole share has started, it
+   * replans only if a worker leaves. A joining worker plans from the actual holders, so it would
+   * not take the partitions that a founder's new plan left to it.
    */
   Set<Integer> reconcileAsFounder(List<Ranked> workers) {
     if (plan.workers() == 0) {
-      return Set.of(); // withdrawn, so there is nothing to assume
+      // The worker has withdrawn, so there is no previous plan to continue from.
+      return Set.of();
     }
-    reportFailures(() -> false); // the other workers' failures are unknown, too
+    // A founder does not watch failure reports, so it cannot rely on others to take over.
+    reportFailures(() -> false);
     if (stale && (unstarted() == 0 || !plan.ids().stream().allMatch(view::hasWorker))) {
       follow(plan.next(withProbation(workers), id));
     }
@@ -209,7 +217,10 @@ final class Share {
     slots.add(plan.own(), view.holders::isFree, 1, breaker.cap());
   }
 
-  /** Ignores the first grants, of which the founders may know different ones. */
+  /**
+   * Plans as if all partitions were free, because founders may have seen different early grants and
+   * must still compute the same plan.
+   */
   void planAsFounder(List<Ranked> workers) {
     follow(Plan.of(withProbation(workers), new Holders(registration.count()), id, List.of()));
   }
@@ -235,7 +246,8 @@ final class Share {
   }
 
   /**
-   * A worker on probation gets nothing, or keeps what it has if the others have no room for that.
+   * Lowers the cap of each worker on probation to zero, or to the number of partitions that it
+   * holds if the other workers cannot run all partitions.
    */
   private List<Ranked> withProbation(List<Ranked> workers) {
     boolean covered = haveRoomForAll(workers.stream().filter(it -> !probation.appliesTo(it.id())));
@@ -284,7 +296,10 @@ final class Share {
         && (vacancies.wasLastHeldBy(partition, id) || vacancies.isOverdue(partition, 0));
   }
 
-  /** Gives up no working partition in exchange for an adopted one that may still fail. */
+  /**
+   * Returns the surplus partitions to hand over. Holds back one for each recently adopted partition
+   * in this worker's plan, so that a working task is not exchanged for one that may still fail.
+   */
   private Set<Integer> offers(List<Integer> surplus) {
     long unproven = adopted.stream().filter(it -> plan.isOwn(it) && isOnTrial(it)).count();
     Set<Integer> offers = new TreeSet<>(surplus);

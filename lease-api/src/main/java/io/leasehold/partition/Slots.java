@@ -18,9 +18,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The singletons with which one worker competes for its partitions. A partition has at most one,
- * because a second would share its grant. Changed on the worker's event queue; the queries are
- * thread-safe.
+ * The singletons with which one worker competes for its partitions. A <i>slot</i> holds one
+ * partition's singleton. A partition has at most one, because a second would share its grant.
+ * Changed on the worker's event queue; the queries are thread-safe.
  */
 final class Slots {
 
@@ -58,7 +58,7 @@ final class Slots {
   }
 
   /**
-   * Gives up the other partitions, unless their task is running.
+   * Gives up the partitions that are not wanted, unless their task is running.
    *
    * @return the unwanted partitions whose task keeps running, in ascending order
    */
@@ -69,8 +69,9 @@ final class Slots {
         if (slot.isRunning()) {
           surplus.add(slot.partition);
         } else {
-          slot.close(); // also an unreported task, since the plan may not have counted it in the
-          // cap
+          // This also stops a task whose start event is still queued, since the plan may not have
+          // counted that task towards the cap.
+          slot.close();
         }
       }
     }
@@ -85,7 +86,7 @@ final class Slots {
     }
   }
 
-  /** Makes up for dropped events. */
+  /** Updates each slot from its singleton's state, in case an event was dropped. */
   void reconcile() {
     slots.values().forEach(Slot::reconcile);
   }
@@ -141,7 +142,8 @@ final class Slots {
       if (room > 0 && !has(partition) && (!isFree.test(partition) || acquiring++ < acquiresMax)) {
         room--;
         Slot slot = new Slot(partition);
-        slots.put(partition, slot); // first, so that a full heap leaves no singleton without a slot
+        // Add the slot first, so that an OutOfMemoryError cannot leave a singleton untracked.
+        slots.put(partition, slot);
         slot.singleton = starter.apply(partition, slot);
       }
     }
@@ -190,7 +192,7 @@ final class Slots {
     private volatile boolean hasStarted;
     private volatile boolean stuck;
 
-    /** Null if it could not be started. */
+    /** The partition's singleton; null if starting it failed. */
     private @Nullable Singleton singleton;
 
     /** The last run whose start the event queue has processed. */

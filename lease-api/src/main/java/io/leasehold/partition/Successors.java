@@ -15,18 +15,22 @@ import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 
 /**
- * Finds out which of the partitions on offer have a waiter. Watches do not report waiters, so this
- * polls, less often the longer nobody comes. Confined to the worker's event queue.
+ * Detects when another worker has queued for a partition that this worker offers to hand over.
+ * Watches do not report waiters, so this class polls with exponential back-off. Confined to the
+ * worker's event queue.
  */
 final class Successors {
 
-  /** Usually enough for the successor to queue. */
+  /** The delay before the first poll, which is usually enough for the successor to queue. */
   private static final Duration FIRST_DELAY = Duration.ofMillis(250);
 
-  /** Stays well below a remote client's limit of pending reads. */
+  /** The most concurrent polls; well below a remote client's limit of pending reads. */
   private static final int READS_MAX = 64;
 
-  /** The watch events per second that a group's hand-overs may cause, at two per worker each. */
+  /**
+   * The watch events per second that a group's hand-overs may cause. Each hand-over sends two
+   * events to every worker.
+   */
   private static final int EVENTS_PER_SECOND = 50_000;
 
   private static final int READS_PER_SECOND_MIN = 4;
@@ -73,7 +77,8 @@ final class Successors {
   /**
    * Replaces the partitions on offer, and renews each offer whose timer or response was dropped.
    *
-   * @param heldFraction this worker's part of the partitions, and so of the group's rate of reads
+   * @param heldFraction the fraction of all partitions that this worker holds; it may use the same
+   *     fraction of the group's polling rate
    */
   void offer(Set<Integer> partitions, int workers, double heldFraction) {
     readsPerSecond =

@@ -7,14 +7,15 @@ import java.util.stream.Stream;
 /** The consecutive failures of each partition's task on this worker. Not thread-safe. */
 final class TaskHistory {
 
-  /** A task keeps failing after this many consecutive failures. */
+  /** The number of consecutive failures from which a task counts as failing persistently. */
   static final int REPEATED = 3;
 
   /** A free partition's back-off doubles only once, because nobody is doing its work. */
   private static final int FREE_BACK_OFF_MAX = 2;
 
   /**
-   * @param lasted the length of the last run, or zero if it was a long one
+   * @param lasted the ticks that the last run took, or zero if it exceeded {@link
+   *     WorkerClock#longRun}
    */
   private record Streak(int failures, long at, long lasted) {}
 
@@ -50,13 +51,19 @@ final class TaskHistory {
     return streak != null && streak.at() >= time;
   }
 
-  /** Returns whether a run of this length has clearly outlasted the failed ones. */
+  /**
+   * Returns whether a run of this many ticks counts as a success: it must exceed both the TTL and
+   * twice the length of the last failed run.
+   */
   boolean isSuccess(int partition, long lasted) {
     Streak streak = streaks.get(partition);
     return lasted > Math.max(clock.ttl, 2 * (streak == null ? lastLasted : streak.lasted()));
   }
 
-  /** Returns whether to leave a partition alone, for long enough that another worker tries it. */
+  /**
+   * Returns whether this worker is backing off from a partition whose task keeps failing. The
+   * back-off is long enough for another worker to try the partition.
+   */
   boolean isPaused(int partition, boolean free) {
     Streak streak = streaks.get(partition);
     if (streak == null || streak.failures() < REPEATED) {

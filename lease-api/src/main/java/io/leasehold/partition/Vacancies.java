@@ -20,7 +20,7 @@ final class Vacancies {
     this.lastHolders = new String[count];
   }
 
-  /** Records a change that the view already contains. */
+  /** Records that a partition was granted or freed. The {@link GroupView} must be updated first. */
   void changed(int partition) {
     if (partition < changedAt.length) {
       changedAt[partition] = clock.now();
@@ -31,7 +31,10 @@ final class Vacancies {
     }
   }
 
-  /** Disregards the time until now, because the view was unreliable or nobody could start. */
+  /**
+   * Resets the time for which each partition counts as free. Called while the view is unreliable or
+   * no worker may start tasks.
+   */
   void restart() {
     countedFrom = clock.now();
   }
@@ -46,7 +49,8 @@ final class Vacancies {
   }
 
   /**
-   * Returns the partitions that a healthy worker would have taken over {@code margin} ticks ago.
+   * Returns the partitions that have been free for longer than a healthy worker needs to acquire
+   * them, plus {@code margin} ticks.
    */
   IntStream overdue(long margin) {
     return view.holders.held() == changedAt.length
@@ -64,8 +68,8 @@ final class Vacancies {
   }
 
   /**
-   * Returns the overdue partitions that a worker may take, whatever the plan says. They are dealt
-   * evenly to the healthy workers, and after half a TTL anyone may take them.
+   * Returns the overdue partitions that a worker may take, whatever the plan says. They are divided
+   * evenly among the healthy workers, and after another half TTL any worker may take them.
    */
   IntStream adoptable(String id, List<String> healthy, Plan plan, long margin) {
     int rank = healthy.indexOf(id);
@@ -82,7 +86,7 @@ final class Vacancies {
             });
   }
 
-  /** Returns whether no worker takes any partition. */
+  /** Returns whether all partitions are free, and overdue by more than half a TTL. */
   boolean isAbandoned() {
     return view.holders.held() == 0 && overdue(clock.ttl / 2).count() == changedAt.length;
   }

@@ -152,9 +152,9 @@ final class Worker implements PartitionStatistics {
   }
 
   /**
-   * The others release partitions as soon as they see this worker. In a large group it therefore
-   * registers once the watch has reached the workers' leases, or the group turns out to be empty,
-   * and otherwise after a pause.
+   * Registers this worker, after which the other workers assign partitions to it. In a large group,
+   * this is therefore delayed until the watch has reported all held partitions, the group turns out
+   * to be empty, or {@link ColdStart#pause()} has elapsed.
    */
   private void register() {
     if (begun) {
@@ -178,7 +178,10 @@ final class Worker implements PartitionStatistics {
     }
   }
 
-  /** Each singleton makes the provider wait for its own task, so there is nothing to wait for. */
+  /**
+   * Starts leaving the group when the provider closes. Returns a completed stage, because each
+   * partition's singleton makes the provider wait for its own task.
+   */
   private CompletionStage<Void> stopWork() {
     events.execute(this::close);
     return CompletableFuture.completedFuture(null);
@@ -248,7 +251,8 @@ final class Worker implements PartitionStatistics {
     }
     if (share.apply(event)) {
       if (view.hasWorkers() && !names.workerIn(event.name()).isEmpty()) {
-        register(); // also answers a newcomer without waiting for the next plan
+        // Also confirms to a newcomer that this worker is alive, ahead of the next plan.
+        register();
       }
       changed();
     }
@@ -319,7 +323,10 @@ final class Worker implements PartitionStatistics {
     var unused = timer.schedule(delay, () -> events.execute(this::rebalance));
   }
 
-  /** Workers sort after partitions, so the watch has reported those before this worker's lease. */
+  /**
+   * Returns whether the watch has reported this worker's current registration. The partitions'
+   * names sort earlier, so the watch has then reported them too.
+   */
   private boolean isRegistered() {
     OptionalLong token = membership.token();
     return token.isPresent() && view.hasWorker(id, token.getAsLong());

@@ -3,8 +3,9 @@ package io.leasehold.partition;
 import java.time.Duration;
 
 /**
- * A worker's time and the periods that it derives from its settings, all in ticks. Counting ticks
- * keeps a pause of this process from being held against other workers. Not thread-safe.
+ * A worker's time and the periods that it derives from its settings, all in ticks. Ticks stop while
+ * this process is paused, so a local pause does not make other workers appear slow. Not
+ * thread-safe.
  */
 final class WorkerClock {
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A worker's log messages. One fault often affects all partitions, so repeats within ten seconds
- * are logged at DEBUG. Thread-safe, except for the reports of a plan.
+ * are logged at DEBUG. Thread-safe, except for {@link #planned} and {@link #conflict}.
  */
 final class WorkerLog {
 
@@ -97,7 +97,8 @@ final class WorkerLog {
       return;
     }
     LOGGER.log(
-        limited(Level.WARNING, message.replaceAll("\\d", "")), // ignores the partition's number
+        // Messages that differ only in the partition number count as repeats.
+        limited(Level.WARNING, message.replaceAll("\\d", "")),
         prefix + "cannot acquire a lease, retrying: " + Quoted.line(message));
   }
 

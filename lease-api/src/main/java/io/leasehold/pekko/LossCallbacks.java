@@ -48,15 +48,16 @@ final class LossCallbacks {
   /**
    * Sets the callback for the current grant, replacing any earlier one. It is called at most once.
    *
-   * @param told completes when the caller has the acquire's result; the callback waits for it
+   * @param resultDelivered completes when the caller has the acquire's result; the callback waits
+   *     for it
    * @return whether the lease is held
    */
-  boolean put(Consumer<Optional<Throwable>> callback, CompletionStage<?> told) {
+  boolean put(Consumer<Optional<Throwable>> callback, CompletionStage<?> resultDelivered) {
     synchronized (lock) {
-      // If the grant is valid here, its loss handler has yet to take this lock.
+      // If the grant is still valid, its loss handler has not run yet and will find the callback.
       OptionalLong token = lease.fencingToken();
       if (token.isPresent()) {
-        callbacks.put(token.getAsLong(), new Callback(callback, told));
+        callbacks.put(token.getAsLong(), new Callback(callback, resultDelivered));
       }
       return token.isPresent();
     }
@@ -87,11 +88,11 @@ final class LossCallbacks {
     }
     if (callback != null) {
       CompletionStage<Void> unusedAfterwards =
-          callback.told().thenRun(() -> tell(callback.receiver(), lost));
+          callback.resultDelivered().thenRun(() -> invoke(callback.receiver(), lost));
     }
   }
 
-  private void tell(Consumer<Optional<Throwable>> receiver, LeaseLost lost) {
+  private void invoke(Consumer<Optional<Throwable>> receiver, LeaseLost lost) {
     try {
       receiver.accept(
           Optional.of(
@@ -108,5 +109,6 @@ final class LossCallbacks {
     }
   }
 
-  private record Callback(Consumer<Optional<Throwable>> receiver, CompletionStage<?> told) {}
+  private record Callback(
+      Consumer<Optional<Throwable>> receiver, CompletionStage<?> resultDelivered) {}
 }

@@ -65,7 +65,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   /** Like {@link #acquire(Consumer)}, but keeps any callback of the current grant. */
   @Override
   public CompletionStage<Boolean> acquire() {
-    return acquireHolding(told -> lease.checkAlive());
+    return acquireHolding(resultDelivered -> lease.checkAlive());
   }
 
   /**
@@ -80,7 +80,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   @Override
   public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> leaseLostCallback) {
     losses.open();
-    return acquireHolding(told -> losses.put(leaseLostCallback, told));
+    return acquireHolding(resultDelivered -> losses.put(leaseLostCallback, resultDelivered));
   }
 
   /**
@@ -93,8 +93,8 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
       return completedFuture(false);
     }
     system.use(this);
-    CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    CompletableFuture<Void> told = new CompletableFuture<>();
+    CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+    CompletableFuture<Void> resultDelivered = new CompletableFuture<>();
     // The timeout completes the acquire's own future, which withdraws the request.
     CompletableFuture<Boolean> acquired =
         withTimeout(lease.acquire(settings.acquireWait()).toCompletableFuture());
@@ -102,13 +102,13 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
         acquired.whenComplete(
             (granted, failure) -> {
               if (failure != null) {
-                answer.completeExceptionally(toPekkoException("acquire", failure));
+                outcome.completeExceptionally(toPekkoException("acquire", failure));
               } else {
-                answer.complete(granted && holds.test(told));
+                outcome.complete(granted && holds.test(resultDelivered));
               }
-              told.complete(null);
+              resultDelivered.complete(null);
             });
-    return answer;
+    return outcome;
   }
 
   /**
@@ -121,29 +121,29 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
   @Override
   public CompletionStage<Boolean> release() {
     losses.clear();
-    CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    lastRelease = answer;
+    CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+    lastRelease = outcome;
     if (lease.checkAlive()) {
       CompletableFuture<?> stopped =
           SingletonWatcher.whenStopped(pekko.leaseName(), actors).toCompletableFuture();
       if (!stopped.isDone()) {
-        releaseSent = stopped.thenRun(() -> sendRelease(answer));
-        return answer;
+        releaseSent = stopped.thenRun(() -> sendRelease(outcome));
+        return outcome;
       }
     }
-    sendRelease(answer);
-    return answer;
+    sendRelease(outcome);
+    return outcome;
   }
 
-  private void sendRelease(CompletableFuture<Boolean> answer) {
+  private void sendRelease(CompletableFuture<Boolean> outcome) {
     CompletableFuture<Boolean> unusedAnswered =
         withTimeout(lease.release().thenApply(done -> true).toCompletableFuture())
             .whenComplete(
                 (released, failure) -> {
                   if (failure != null) {
-                    answer.completeExceptionally(toPekkoException("release", failure));
+                    outcome.completeExceptionally(toPekkoException("release", failure));
                   } else {
-                    answer.complete(released);
+                    outcome.complete(released);
                   }
                 });
   }

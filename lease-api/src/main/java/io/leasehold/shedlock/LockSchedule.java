@@ -111,8 +111,8 @@ final class LockSchedule {
           }
           state = State.UNLOCKED;
           boolean deferred = !remaining().isZero();
-          // Neither case is the task's failure: a deferred unlock is retried, and after a close the
-          // lease expires by itself.
+          // Do not fail the task if the unlock is deferred, since it is retried, or if the provider
+          // is closing, since the lease then expires by itself.
           return deferred || providerClosing
               ? update().exceptionally(this::unlockFailed)
               : update();

@@ -11,12 +11,15 @@ import java.util.stream.Stream;
 /** Recognizes the exceptions with which a task merely acknowledges its cancellation. */
 final class Interrupts {
 
-  /** A chain of causes can be cyclic. */
+  /** Limits the search, because a chain of causes can be cyclic. */
   private static final int CAUSES_MAX = 16;
 
   private Interrupts() {}
 
-  /** A suppressed exception is a failed cleanup, such as a checkpoint in a {@code close} method. */
+  /**
+   * Returns whether an interrupt or cancellation fully explains a failure. Any other suppressed
+   * exception means that a cleanup failed, such as a checkpoint in a {@code close} method.
+   */
   static boolean explain(Throwable failure) {
     List<Throwable> causes =
         Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX).toList();
@@ -31,6 +34,7 @@ final class Interrupts {
         || cause instanceof CancellationException
         || cause instanceof ClosedByInterruptException
         || cause instanceof FileLockInterruptionException
-        || cause.getClass() == InterruptedIOException.class; // its subclasses are timeouts
+        // Match the exact class, because subclasses of InterruptedIOException are timeouts.
+        || cause.getClass() == InterruptedIOException.class;
   }
 }

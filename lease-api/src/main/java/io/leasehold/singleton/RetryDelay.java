@@ -11,7 +11,10 @@ final class RetryDelay {
   /** Prevents overflow, since timers count in nanoseconds. */
   private static final Duration INTERVAL_MAX = Duration.ofDays(36_500);
 
-  /** Only an operator can grant a right, but the application should then need no restart. */
+  /**
+   * The extra delay after access is denied. It is long because an operator has to grant the right,
+   * and finite so that the application then needs no restart.
+   */
   private static final Duration DENIAL_PAUSE = Duration.ofMinutes(1);
 
   private final Duration interval;

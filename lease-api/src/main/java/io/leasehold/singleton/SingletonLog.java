@@ -30,8 +30,8 @@ final class SingletonLog implements SingletonListener {
 
   /**
    * Logs every denial, and each other type of failure once, so that an earlier timeout does not
-   * hide a rejection. A first attempt that fails is no fault yet: the cluster or the connection may
-   * still be starting.
+   * hide a rejection. A failed first attempt is expected: the cluster or the connection may still
+   * be starting.
    */
   @Override
   public void acquireFailed(Throwable cause) {

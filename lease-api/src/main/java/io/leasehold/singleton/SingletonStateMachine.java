@@ -38,7 +38,7 @@ final class SingletonStateMachine {
   /** A pending acquire is repeated after this many TTLs, in case its failure was dropped. */
   private static final int ACQUIRE_TTLS = 10;
 
-  /** A release is left to the provider's retries after this many TTLs. */
+  /** The singleton stops waiting for a release after this many TTLs; the provider retries it. */
   private static final int RELEASE_TTLS = 2;
 
   private final Lease lease;
@@ -59,7 +59,7 @@ final class SingletonStateMachine {
   private Timer.Cancellable alarm = () -> {};
   private Duration rest = Duration.ZERO;
 
-  /** The time in the current state, rounded up to whole checks. */
+  /** The time in the current state, rounded up to a multiple of the check interval. */
   private Duration inState = Duration.ZERO;
 
   /** The task's stage, until a callback is attached to it. */
@@ -169,8 +169,9 @@ final class SingletonStateMachine {
   }
 
   /**
-   * No loss is reported if the lease is released through another handle, or by a provider that does
-   * not wait for the task.
+   * Detects a task that has ended or no longer has its lease. This needs polling, because no loss
+   * is reported if the lease is released through another handle, or by a provider that does not
+   * wait for the task.
    */
   private void checkTask(TaskRun current) {
     observe(current);

@@ -26,7 +26,8 @@ final class TaskThreads implements AsyncSingletonTask {
       throw new IllegalStateException("The thread factory returned null");
     }
     context.onCancel(thread::interrupt);
-    thread.start(); // last, because a failure of this method releases the lease
+    // Start last: if this method throws, the lease is released, so the task must not be running.
+    thread.start();
     return run.ended;
   }
 

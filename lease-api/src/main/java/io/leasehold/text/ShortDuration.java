@@ -13,7 +13,10 @@ import java.time.Duration;
 public final class ShortDuration {
   private ShortDuration() {}
 
-  /** Rounds to the nearest tenth of a second from one second, and second from one minute. */
+  /**
+   * Formats a duration in milliseconds if it is below one second, to the nearest tenth of a second
+   * below one minute, and otherwise to the nearest second.
+   */
   public static String of(Duration duration) {
     long millis = duration.toMillis();
     long step = step(millis);

@@ -46,7 +46,8 @@ public final class ExecutorTimer implements Timer, AutoCloseable {
               return thread;
             });
     executor.setRemoveOnCancelPolicy(true);
-    LockSupport.parkNanos(0); // links the call now, which takes memory
+    // The JVM allocates when it first links a call, so link this one before the heap can be full.
+    LockSupport.parkNanos(0);
   }
 
   /** The executor tries only once to replace its thread, which fails while the heap is full. */

@@ -155,7 +155,8 @@ public interface LockRecipeRules {
 
     assertThat(nextPermit.checkAlive()).isTrue();
     assertThat(permit.checkAlive()).isFalse();
-    var unused = living.release(); // a leader change may have ended it already
+    // Ignore the result: a leader change may already have ended this reader's lease.
+    var unused = living.release();
     assertThat(recipes.retried(() -> recipes.write(N3)).checkAlive()).isTrue();
     assertThat(reader.checkAlive()).isFalse();
   }

@@ -106,7 +106,7 @@ final class FencedFileTest {
                   try {
                     own.write(token, DATA);
                   } catch (StaleTokenException older) {
-                    // Another writer is ahead.
+                    // Another writer has already used a greater token.
                   } catch (IOException e) {
                     throw new UncheckedIOException(e);
                   }

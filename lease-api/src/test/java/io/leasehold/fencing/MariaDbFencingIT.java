@@ -54,7 +54,7 @@ final class MariaDbFencingIT extends FencingTableContract {
 
   @ParameterizedTest
   @ValueSource(strings = {"latin1", "utf8mb4"})
-  void upgradeKeepsTokensAndSeparatesNames(String charset) throws Exception {
+  void collationChangeKeepsTokensAndDistinguishesNamesByCase(String charset) throws Exception {
     server.execute("drop table fencing");
     server.execute(PLAIN_TABLE + " character set " + charset);
     server.execute("insert into fencing values ('user/aB', 9), ('café', 7)");

@@ -43,7 +43,7 @@ final class StoreLeasesTest
   }
 
   @Test
-  void valueIsRejected() {
+  void settingsWithAValueAreRejected() {
     assertThatThrownBy(() -> cluster.node("n1").lease(scene.settings("a").withValue("host:1")))
         .isInstanceOf(InvalidLeaseArgumentException.class)
         .hasMessageContaining("this store does not keep values");

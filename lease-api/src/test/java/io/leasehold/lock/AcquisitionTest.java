@@ -55,7 +55,7 @@ final class AcquisitionTest {
       };
     }
 
-    /** Makes the recipe wait, until the result is run. */
+    /** Acquires leases that make the recipe wait, and returns an action that releases them. */
     Runnable block(RecipeFixture fixture) {
       LeaseProvider node = fixture.node("blocker");
       List<? extends HeldLease> held =
@@ -268,7 +268,7 @@ final class AcquisitionTest {
 
   @ParameterizedTest
   @EnumSource
-  void workThatIsStoppingCanStillWaitForAGrant(Recipe recipe) {
+  void beforeCloseActionCanStillWaitForAGrant(Recipe recipe) {
     Runnable unblock = recipe.block(fixture);
     LeaseProvider node = fixture.node("n1");
     List<CompletionStage<Void>> calls = new ArrayList<>();

@@ -227,7 +227,8 @@ final class LeaseSemaphoreTest {
     n1.inspector().watchAll(event -> events.add(event.kind()));
 
     held.forEach(Permit::close);
-    fixture.time.advance(STEP.multipliedBy(2)); // the event and the response
+    // One step delivers the watch event, and one the acquire's response.
+    fixture.time.advance(STEP.multipliedBy(2));
 
     assertThat(waiters.subList(0, permits)).allMatch(waiter -> granted(waiter).checkAlive());
     assertThat(waiters.get(permits)).isNotDone();

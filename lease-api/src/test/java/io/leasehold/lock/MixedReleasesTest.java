@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Callers of f9b15d6 beside current ones, as during a deployment. */
+/** Callers of release 3 (f9b15d6) beside current ones, as during a deployment. */
 final class MixedReleasesTest {
 
   private static final LockCalls RELEASED = ReleasedRecipes.load(LockCalls.class, LockDriver.class);

@@ -40,7 +40,7 @@ final class QueueViewTest {
   }
 
   @Test
-  void ticketInTheInitialStateWaitsForTheRestOfThatState() {
+  void ticketGetsNoSlotUntilTheInitialWatchStateIsComplete() {
     register(10);
     report(Kind.CURRENT, "#01a", 10);
     report(Kind.CURRENT, "/0", 9);
@@ -52,7 +52,7 @@ final class QueueViewTest {
   }
 
   @Test
-  void displacedTicketTakesTheReservationOfALaterOne() {
+  void ticketWhoseSlotIsTakenGetsTheSlotReservedForALaterTicket() {
     register(10);
     report(Kind.GRANTED, "#01a", 10);
     report(Kind.GRANTED, "#01b", 11);

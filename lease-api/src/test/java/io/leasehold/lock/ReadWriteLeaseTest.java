@@ -92,7 +92,7 @@ final class ReadWriteLeaseTest {
   }
 
   @Test
-  void readerThatLosesItsTurnBehindAnOlderWriterDoesNotJoinTheNext() {
+  void readerBehindARelease3WriterFailsIfItLosesTheWritersLeaseWhileRegistering() {
     Lease first = n1.lease(settings("catalog/writer"));
     assertThat(granted(first.acquire())).isTrue();
     var reader = fixture.read(fixture.slowNode("n2"), FOREVER);
@@ -121,7 +121,7 @@ final class ReadWriteLeaseTest {
   }
 
   @Test
-  void nestedNameIsIndependent() {
+  void lockNamedUnderTheReadersPrefixDoesNotBlockAWriter() {
     ReadWriteLease nested = ReadWriteLease.of(n1, settings("catalog/readers/eu"));
 
     assertThat(nested.acquireWriteAsync(ZERO)).isCompleted();
@@ -174,7 +174,8 @@ final class ReadWriteLeaseTest {
       assertThat(tokens.getMin()).isGreaterThan(earlierToken);
       earlierToken = tokens.getMax();
       inside.forEach(LeaseScope::release);
-      fixture.time.advance(STEP); // one event, and no request
+      // One step suffices: the next group needs one event, and no further request.
+      fixture.time.advance(STEP);
     }
     assertThat(fixture.stored()).isEmpty();
   }

@@ -50,7 +50,7 @@ final class AbsentWorkersTest {
 
   @ParameterizedTest
   @CsvSource({"a, b, c, 5", "same, same, same, 5", "a, b, c, 40"})
-  void crashLoopingWorkerBlocksAtMostOneShareAndLaterNone(
+  void crashLoopingWorkerIdlesAtMostItsShareAndEventuallyGetsNoPartitions(
       String first, String second, String crasher, int downSeconds) {
     Partitions a = join("a", first);
     Partitions b = join("b", second);
@@ -84,7 +84,7 @@ final class AbsentWorkersTest {
   }
 
   @Test
-  void liveWorkersWithOneOwnerShareWithoutDelayOrExtraMoves() {
+  void liveWorkersWithTheSameOwnerBalanceWithoutDelayOrExtraMoves() {
     List<Partitions> workers = Stream.of("a", "b", "c", "d").map(it -> join(it, "same")).toList();
 
     assertThat(workers).allMatch(it -> it.owned().size() == 6);
@@ -121,7 +121,7 @@ final class AbsentWorkersTest {
   }
 
   @Test
-  void adoptionRespectsTheCapAndTheRestIsReported() {
+  void workerAdoptsFreePartitionsUpToItsCapAndReportsTheRestAsUnowned() {
     registerIdleWorker(6);
     Partitions a = group.join("a", 6, it -> it.maxPerWorker(4));
     group.advance(5);
@@ -147,7 +147,7 @@ final class AbsentWorkersTest {
 
   @ParameterizedTest
   @ValueSource(ints = {4, 300})
-  void workerThatMissedALeaveTakesOver(int count) {
+  void workerThatMissedAPeersDepartureStillTakesOverItsPartitions(int count) {
     Partitions a = joinLossy("a", count);
     Partitions b = group.join("b", count);
     group.advance(60);
@@ -163,7 +163,7 @@ final class AbsentWorkersTest {
   }
 
   @Test
-  void shutdownCompletesWithoutCallbacks() {
+  void shutdownCompletesEvenIfAllCallbacksAreDropped() {
     Partitions a = joinLossy("a", 2);
     dropping = true;
 

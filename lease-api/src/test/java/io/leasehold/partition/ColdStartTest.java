@@ -24,7 +24,7 @@ final class ColdStartTest {
   }
 
   @Test
-  void firstWorkerRegistersImmediatelyAndPausesTwice() {
+  void firstWorkerRegistersImmediatelyButStartsTasksOnlyAfterTwoPauses() {
     try (Group group = new Group()) {
       Partitions worker = group.join("a", 3_000);
       assertThat(group.leases("orders/")).hasSize(1);
@@ -82,7 +82,7 @@ final class ColdStartTest {
   }
 
   @Test
-  void onlyManyFreePartitionsWithManyWatchersArePaced() {
+  void acquiresAreThrottledOnlyWithManyFreePartitionsAndManyWorkers() {
     assertThat(ColdStart.acquiresMax(10_000, 100)).isEqualTo(5);
     assertThat(ColdStart.acquiresMax(10_000, 1_000)).isOne();
     assertThat(ColdStart.acquiresMax(10_000, 10)).isEqualTo(256);

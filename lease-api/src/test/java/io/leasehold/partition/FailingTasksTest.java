@@ -32,7 +32,7 @@ final class FailingTasksTest {
   }
 
   @Test
-  void badWorkerLosesItsShareProbesRarelyAndGetsItBack() {
+  void failingWorkerLosesItsShareRetriesRarelyAndRegainsItAfterRecovery() {
     group.failAfter(SOON, FailingTasksTest::isOnC);
     group.runs.clear();
     group.advance(25);
@@ -110,7 +110,7 @@ final class FailingTasksTest {
   }
 
   @Test
-  void badWorkerBacksOffBesideTasksThatReturn() {
+  void onlyTheFailingWorkerBacksOffWhenOtherWorkersTasksReturnNormally() {
     group.failAfter(SOON, FailingTasksTest::isOnC);
     group.onStart =
         group.onStart.andThen(

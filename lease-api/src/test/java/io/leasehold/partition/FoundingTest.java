@@ -89,7 +89,7 @@ final class FoundingTest {
   }
 
   @Test
-  void leaveAndJoinBeforeTheOwnersAreReadMoveTheMinimumWithoutDelay() {
+  void leaveAndJoinDuringTheGroupsStartMoveTheFewestPartitionsWithoutDelay() {
     launchUntilFirstTask(WORKERS);
     advanceMillis(50);
 

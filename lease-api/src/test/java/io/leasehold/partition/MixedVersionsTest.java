@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Workers and singletons of f9b15d6, on the nodes named "old…", beside current ones. */
+/**
+ * Workers and singletons of release 3 (f9b15d6), on the nodes named "old…", beside current ones.
+ */
 final class MixedVersionsTest {
 
   private static final Application OLD =
@@ -144,7 +146,7 @@ final class MixedVersionsTest {
   }
 
   @Test
-  void workersWithOneOwnerCoverEverythingAndBalanceAfterTheProbation() {
+  void workersWithTheSameOwnerRunAllPartitionsAndEventuallyBalance() {
     for (String node : List.of("new0", "old0", "new1", "old1")) {
       join(node, "same", time);
       assertThat(latest.values()).allMatch(this::isRunning);
@@ -188,7 +190,7 @@ final class MixedVersionsTest {
   }
 
   @Test
-  void newWorkersKeepEverythingBesideAnOldCrashLoop() {
+  void newWorkersKeepAllPartitionsWhileAnOldWorkerCrashLoops() {
     join("new0", "new1");
     for (int i = 0; i < 20; i++) {
       join("old" + i, "crasher", time);

@@ -81,7 +81,7 @@ final class PartitionsTest {
   }
 
   @Test
-  void invalidNumbersAreRejectedByName() {
+  void invalidNumberIsRejectedWithTheArgumentsName() {
     for (int count : List.of(-1, 0, Partitions.COUNT_MAX + 1)) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> Partitions.builder(leases, SETTINGS, count))
@@ -100,7 +100,7 @@ final class PartitionsTest {
   }
 
   @Test
-  void textsWorkAtTheirLimitsAndAreRejectedBeyondThem() {
+  void nameOwnerAndValueWorkAtTheirLengthLimitsAndAreRejectedBeyondThem() {
     LeaseSettings longest =
         SETTINGS.withOwner("o".repeat(243)).withName("n".repeat(247)).withValue("\n".repeat(960));
     VirtualTime time = new VirtualTime();

@@ -26,7 +26,7 @@ final class RebalanceTest {
   }
 
   @Test
-  void loneWorkerTakesMorePartitionsThanOneRoundOfAcquires() {
+  void singleWorkerTakesAllPartitionsEvenIfTheyExceedItsConcurrentAcquireLimit() {
     Partitions a = group.join("a", 600);
 
     assertThat(a.owned()).isEqualTo(IntStream.range(0, 600).boxed().toList());
@@ -97,7 +97,7 @@ final class RebalanceTest {
   }
 
   @Test
-  void workersWithTheSameOwnerOnOneProviderShare() {
+  void workersWithTheSameOwnerOnOneProviderSplitThePartitions() {
     Partitions first = group.join("a", 4);
     Partitions second = group.join("a", 4);
 
@@ -165,7 +165,7 @@ final class RebalanceTest {
   }
 
   @Test
-  void olderWorkerOfAnotherVersionKeepsThisOneIdle() {
+  void workerStaysIdleIfTheOldestWorkerHasAnotherFormatVersion() {
     var future = Group.settings("x").withName("orders/workers/x").withValue("2 unknown");
     assertThat(group.cluster.node("x").lease(future).acquire()).isCompletedWithValue(true);
 

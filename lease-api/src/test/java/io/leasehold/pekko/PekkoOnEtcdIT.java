@@ -20,7 +20,8 @@ final class PekkoOnEtcdIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
   @Test
-  void leaseIsGrantedAndNotReleasedUnderARunningSystem(@TempDir Path directory) throws Exception {
+  void leaseStaysHeldIfItsProviderClosesWhileTheActorSystemRuns(@TempDir Path directory)
+      throws Exception {
     try (EtcdProcess etcd = EtcdProcess.start(directory);
         Client client = Client.builder().endpoints("http://127.0.0.1:" + etcd.port()).build();
         LeaseProvider other = EtcdLeases.on(client)) {

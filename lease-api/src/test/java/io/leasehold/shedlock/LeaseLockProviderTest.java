@@ -169,7 +169,7 @@ final class LeaseLockProviderTest {
   }
 
   @Test
-  void unlockAfterTheLimitLeavesTheNextHolderAlone() {
+  void unlockAfterLockAtMostForDoesNotAffectTheNextHolder() {
     SimpleLock lock = lock(locks, AT_MOST, Duration.ZERO);
     time.advance(AT_MOST);
     SimpleLock next = lock(other, AT_MOST, Duration.ZERO);
@@ -378,7 +378,7 @@ final class LeaseLockProviderTest {
   }
 
   @Test
-  void extensionAfterTheLimitIsRejectedThoughTheTimerIsLate() {
+  void extensionAfterLockAtMostForIsRejectedEvenIfTheTimerIsLate() {
     LeaseLockProvider late =
         new LeaseLockProvider(
             cluster.node("n1"),
@@ -455,7 +455,7 @@ final class LeaseLockProviderTest {
   }
 
   @Test
-  void deniedExtensionWaitsForTheNextRenewal() {
+  void deniedExtensionIsRetriedOnlyOncePerRenewalInterval() {
     WithdrawnRights rights = new WithdrawnRights();
     LeaseSettings template = LeaseSettings.of("shedlock", "app", TTL);
     lock(

@@ -10,9 +10,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * Runs test code against the recipes of f9b15d6. The fixture holds the packages {@code lock},
- * {@code partition} and {@code singleton} of that release's jar. All other classes are the current
- * ones, so both versions can share a store.
+ * Runs test code against the recipes of release 3 (f9b15d6). The fixture holds the packages {@code
+ * lock}, {@code partition} and {@code singleton} of that release's jar. All other classes are the
+ * current ones, so both versions can share a store.
  */
 public final class ReleasedRecipes extends ClassLoader {
 
