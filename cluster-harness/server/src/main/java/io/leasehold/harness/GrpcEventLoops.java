@@ -36,7 +36,8 @@ final class GrpcEventLoops {
     int paused = 0;
     try {
       if (started > 0) {
-        // Channels take the loops in this order, and a task would start an unused one.
+        // gRPC assigns loops to channels in iteration order, so the started loops come first. The
+        // others are skipped, because submitting a task would start their threads.
         Iterator<EventExecutor> loops = sharedGroup().iterator();
         for (; paused < started && loops.hasNext(); paused++) {
           loops.next().execute(() -> LockSupport.parkNanos(PAUSE_NANOS));

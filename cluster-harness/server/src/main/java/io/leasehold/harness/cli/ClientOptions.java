@@ -28,7 +28,10 @@ import picocli.CommandLine.Spec;
 /** The options of a remote client. Each defaults to the library's environment variable. */
 final class ClientOptions {
 
-  /** Other variables belong to a member or an application in the same environment. */
+  /**
+   * The environment variables that a command reads. Other {@code LEASEHOLD_} variables belong to a
+   * member or an application in the same environment.
+   */
   static final Pattern VARIABLES =
       Pattern.compile(
           "LEASEHOLD_(CONNECT(_\\d+_?)?|CLUSTER|DISCOVERY|INSECURE(_NETWORK)?|REQUEST_TIMEOUT"
@@ -114,7 +117,10 @@ final class ClientOptions {
         : Optional.empty();
   }
 
-  /** The certificates in the environment belong to its key. */
+  /**
+   * Returns whether the options override an environment variable. A key option also overrides the
+   * certificates variable, whose certificates belong to the environment's key.
+   */
   private static boolean replaces(TextSource options, Setting variable) {
     return options.find(variable).isPresent()
         || (variable == TLS_CERTIFICATES && options.find(TLS_KEY).isPresent());

@@ -121,7 +121,10 @@ final class ClientPortConnection implements Connection {
     }
   }
 
-  /** The removed member may be the only one whose address this client has. */
+  /**
+   * Falls back to the earlier member list if the new list cannot be read, because the removed
+   * member may be the only one whose address this client has.
+   */
   @Override
   public Membership removeMember(String id) {
     Membership before = members();
@@ -174,7 +177,8 @@ final class ClientPortConnection implements Connection {
       if (ids.size() < 2) {
         throw new CommandFailedException("the cluster has one member; there is nothing to compare");
       }
-      // Connects before the members start to wait for the index, and fails without a quorum.
+      // This read connects the client before the members start to wait for the digest's log index.
+      // It also makes the comparison fail early without a quorum.
       await(inspector().list("", 1));
       return members.stream().mapToLong(this::appliedIndex).max().orElseThrow() + 1;
     }

@@ -57,7 +57,7 @@ final class ClientPortEvents implements EventSource {
 
   private void subscribe(@Nullable String name, String prefix) {
     LeaseInspector inspector = leases.inspector();
-    // A watch would report neither a wrong address nor a missing right.
+    // Read first, because a watch would report neither a wrong address nor a missing permission.
     CompletionStage<?> read =
         name == null ? inspector.listPrefix(prefix, "", 1) : inspector.find(name);
     Responses.await(read);
@@ -80,7 +80,9 @@ final class ClientPortEvents implements EventSource {
       health.problem().ifPresent(problem -> warnings.accept(problem + "; reconnecting"));
     }
     if (health.serves()) {
-      reportGap(); // No event follows a gap if no lease is held.
+      // Also check for a gap here, because a restarted watch may deliver no event if no lease is
+      // held.
+      reportGap();
     }
     if (before == null || !before.leader().equals(health.leader())) {
       events.put(EventView.leader(health.leader().orElse(null)));
@@ -103,7 +105,8 @@ final class ClientPortEvents implements EventSource {
     while (true) {
       if (check.isDone() && System.nanoTime() - checkedNanos >= CHECK_PERIOD.toNanos()) {
         checkedNanos = System.nanoTime();
-        // On another thread, because this one must keep draining the queue.
+        // Run onHealth on another thread: it may block on the event queue, which this thread
+        // drains.
         check = leases.health().thenAcceptAsync(this::onHealth).toCompletableFuture();
       }
       Optional<EventView> event = events.poll(CHECK_PERIOD);

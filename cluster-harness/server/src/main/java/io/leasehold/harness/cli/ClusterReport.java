@@ -40,7 +40,8 @@ record ClusterReport(String cluster, List<MemberReport> members, OptionalInt fai
           cell(member.release()));
       String problem = member.healthy() ? member.warning() : member.reason();
       if (problem != null) {
-        // Each part separately, because a member may have more problems than one line allows.
+        // Escape each problem separately, because Quoted.line would truncate a long list of
+        // problems.
         String text =
             Stream.of(problem.split("; ", -1)).map(Quoted::line).collect(Collectors.joining("; "));
         problems.append(colors.line(style(member), Quoted.line(member.node()) + ": " + text));

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * exception whose message is meant for the operator. Not thread-safe.
  */
 interface Connection extends AutoCloseable {
-  /** Returns the health of the one node over HTTP, and of all members over the client port. */
+  /**
+   * Returns the health of the addressed node over HTTP, and of all members over the client port.
+   */
   StatusReport status(boolean needsTolerance);
 
   List<LeaseRow> leases(String prefix);

@@ -107,8 +107,9 @@ final class ConnectionOptions {
   }
 
   /**
-   * In {@code members --connect A remove n1}, the subcommand would not see the address, and would
-   * change the cluster that the environment names.
+   * Rejects options that are misplaced before a subcommand. In {@code members --connect A remove
+   * n1}, the subcommand would not see the address, and would change the cluster that the
+   * environment names.
    */
   private void rejectOptionsOfParent(CommandSpec command) {
     CommandLine parent = command.commandLine().getParent();

@@ -11,7 +11,10 @@ final class DirOption {
 
   private DirOption() {}
 
-  /** Rejects a new store beside the nodes of {@code up}, which are in subdirectories. */
+  /**
+   * Rejects the root directory of an {@code up} cluster. Its nodes' stores are in subdirectories,
+   * so the command would create a new store beside them.
+   */
   static void requireNotOfUp(CommandSpec spec, Path dir) {
     if (Files.exists(dir.resolve("up.lock"))
         && StoreLocation.existing(dir.resolve("n1")).isPresent()

@@ -26,7 +26,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reaches standalone nodes through their HTTP API. Only a comparison uses more than the first. */
+/**
+ * Reaches standalone nodes through their HTTP API. Requests go to the first node, except that
+ * {@code compare} queries all nodes.
+ */
 final class HttpConnection implements Connection {
   private static final int SERVICE_UNAVAILABLE = 503;
 
@@ -44,7 +47,8 @@ final class HttpConnection implements Connection {
     // An older node rejects the request, and the rest of the status is still useful.
     CompletableFuture<OptionalInt> tolerance =
         node.failureTolerance().exceptionally(failure -> OptionalInt.empty());
-    if (!needsTolerance) { // Another member's silence must not slow down a probe of this node.
+    // The tolerance check waits for unresponsive members, which must not delay this node's status.
+    if (!needsTolerance) {
       tolerance = tolerance.completeOnTimeout(OptionalInt.empty(), 1, TimeUnit.SECONDS);
     }
     try {

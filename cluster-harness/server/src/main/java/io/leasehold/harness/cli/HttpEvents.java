@@ -37,11 +37,12 @@ final class HttpEvents implements EventSource {
     this.attempt = connect(false);
   }
 
-  private record Attempt(EventQueue events, AtomicBoolean heard, CompletableFuture<Void> ended) {}
+  private record Attempt(
+      EventQueue events, AtomicBoolean sawHeartbeat, CompletableFuture<Void> ended) {}
 
   private Attempt connect(boolean resumes) {
     EventQueue events = new EventQueue();
-    AtomicBoolean heard = new AtomicBoolean();
+    AtomicBoolean sawHeartbeat = new AtomicBoolean();
     AtomicBoolean gap = new AtomicBoolean(resumes);
     CompletableFuture<Void> ended =
         node.events(
@@ -52,9 +53,9 @@ final class HttpEvents implements EventSource {
               }
               events.put(event);
             },
-            () -> heard.set(true));
+            () -> sawHeartbeat.set(true));
     var unused = ended.whenComplete((done, failure) -> events.wake());
-    return new Attempt(events, heard, ended);
+    return new Attempt(events, sawHeartbeat, ended);
   }
 
   @Override
@@ -68,7 +69,7 @@ final class HttpEvents implements EventSource {
         reportedProblem = "";
         return event.get();
       }
-      boolean alive = attempt.heard().getAndSet(false) && !attempt.ended().isDone();
+      boolean alive = attempt.sawHeartbeat().getAndSet(false) && !attempt.ended().isDone();
       if (!alive && attempt.events().isEmpty()) {
         reconnect();
       }
@@ -92,7 +93,10 @@ final class HttpEvents implements EventSource {
     attempt = connect(true);
   }
 
-  /** A node that returns with another token or CA must not look like a long outage. */
+  /**
+   * Warns if a reconnection fails because of the token or TLS. Otherwise, a node that restarted
+   * with another token or CA would look like a long outage.
+   */
   private void reportAccessProblem(@Nullable Throwable failure) {
     if (failure instanceof NodeCallException call
         && (call.status() == 401 || call.getCause() instanceof SSLException)

@@ -81,10 +81,12 @@ public final class LeaseholdCommand implements Callable<Integer> {
     return requireNonNull(command.getAnnotation(Command.class)).name();
   }
 
-  /** Must follow the subcommands, because picocli applies a setting only to existing ones. */
+  /** Call after adding the subcommands, because picocli applies a setting only to existing ones. */
   private static CommandLine configure(CommandLine commandLine) {
     CommandText.register(commandLine);
-    // A node has always started in a garbled working directory, and finds its data there again.
+    // For compatibility, `node` skips the locale check of paths. Released versions start even if
+    // the locale cannot decode the working directory's name, and keep their data under the garbled
+    // name.
     Optional.ofNullable(commandLine.getSubcommands().get("node"))
         .ifPresent(node -> node.registerConverter(Path.class, Path::of));
     commandLine

@@ -24,7 +24,8 @@ final class LocaleInput {
     String previous = "";
     for (int i = stack.size() - 1; i >= 0; i--) {
       String argument = stack.get(i);
-      // A reason names nothing, and must not prevent a revocation.
+      // The text of --reason identifies no lease or file, so a garbled one must not block a
+      // revocation.
       boolean isReason = previous.equals("--reason") || argument.startsWith("--reason=");
       previous = argument;
       if (!isReason && isGarbled(argument, "cmdline")) {
@@ -55,7 +56,10 @@ final class LocaleInput {
     return path;
   }
 
-  /** U+FFFD is also a valid character, which only the process' original bytes can show. */
+  /**
+   * Returns whether the JVM failed to decode the text. The user may really have typed U+FFFD, so
+   * the text is compared with the process' original bytes in {@code /proc}.
+   */
   private static boolean isGarbled(String text, String procFile) {
     if (text.indexOf('\uFFFD') < 0) {
       return false;

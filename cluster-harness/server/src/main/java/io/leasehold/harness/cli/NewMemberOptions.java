@@ -41,7 +41,7 @@ final class NewMemberOptions {
   @SuppressWarnings("NullAway.Init") // picocli fills the fields
   NewMemberOptions() {}
 
-  /** The cluster name is part of every client's configuration and of every certificate. */
+  /** Returns a reminder to update the cluster name in the clients' settings and in certificates. */
   String clientAdvice() {
     return "Remote clients need the new cluster name, %s. With TLS, members and clients whose certificates name the old cluster need new ones, such as URI:leasehold-client:%s/ID."
         .formatted(cluster, cluster);

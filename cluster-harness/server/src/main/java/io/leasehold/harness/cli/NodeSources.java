@@ -91,7 +91,8 @@ final class NodeSources {
     if (fromEnvironment) {
       all.override(SettingFlags.variables(environment, name -> true));
     } else {
-      // The variables of the other commands may share a shell with a node.
+      // Client variables cause only a warning, even in strict mode, because they may be set for
+      // other commands in the same shell.
       unreadVariables(ClientOptions.VARIABLES.asMatchPredicate()).ifPresent(warnings);
       unreadVariables(ClientOptions.VARIABLES.asMatchPredicate().negate()).ifPresent(ignored::add);
     }
@@ -120,7 +121,8 @@ final class NodeSources {
     }
     ignored.forEach(warnings);
     values.checkSyntax(it -> given.find(it).isPresent());
-    // With flags, the member's password still opens the trust store for a client key.
+    // For compatibility, if flags give a client key and no trust store password is set, the
+    // member's --tls-password-file opens the trust store.
     if (given.find(TLS_CLIENT_KEY).isPresent()
         && !values.has(TLS_TRUSTED_PASSWORD)
         && !values.has(TLS_TRUSTED_PASSWORD_FILE)

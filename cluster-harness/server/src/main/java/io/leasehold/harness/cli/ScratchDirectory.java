@@ -14,7 +14,10 @@ final class ScratchDirectory implements AutoCloseable {
   private final Thread hook = new Thread(this::delete, "leasehold-scratch");
   private @Nullable Path directory;
 
-  /** Creates the directory. The lock makes an early shutdown wait until there is one to delete. */
+  /**
+   * Creates the directory. Synchronized, so that the shutdown hook cannot run before the directory
+   * exists and leave it behind.
+   */
   synchronized Path createIn(Path parent) throws IOException {
     Runtime.getRuntime().addShutdownHook(hook);
     try {

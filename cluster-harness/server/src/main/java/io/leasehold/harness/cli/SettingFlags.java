@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** A command's options for rows of the settings table. */
+/** The command-line options that are generated from {@link Setting} constants. */
 final class SettingFlags {
 
   static final String ORIGIN = "the command line";

@@ -43,7 +43,10 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     }
   }
 
-  /** Gives the file its name only once it is complete and synced. Returns its source. */
+  /**
+   * Downloads the backup to a temporary file, which gets its final name once it is complete and
+   * synced. Returns a description of the backup's source.
+   */
   private String save(Connection connection) {
     try (ScratchDirectory scratch = new ScratchDirectory()) {
       Path download = scratch.createIn(writableDirectory()).resolve("unfinished");

@@ -50,7 +50,8 @@ final class EventFeed {
       subscribe(exchange, prefix);
       return;
     }
-    // A denied watch would stay silent. After any other failure, the watch retries by itself.
+    // A watch does not report a missing permission, so test the permission with a read. Other
+    // failures of the read are ignored, because the watch retries by itself.
     exchange.then(
         inspector.listPrefix(prefix, "", 1),
         (page, failure) -> {

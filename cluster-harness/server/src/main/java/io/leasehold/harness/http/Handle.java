@@ -10,7 +10,7 @@ final class Handle {
   /** The lease, with the settings of the latest acquire. */
   Lease lease;
 
-  /** Closed when this handle is dropped. */
+  /** The subscription to the lease's losses, which is closed when this handle is dropped. */
   final Subscription losses;
 
   /** The number of pending acquires and releases. */
@@ -32,7 +32,10 @@ final class Handle {
     this.losses = losses;
   }
 
-  /** Prepares an acquire. Callers share the grant, so a shutdown releases it only if all agree. */
+  /**
+   * Prepares an acquire. Callers with the same owner share the grant, so a shutdown releases the
+   * lease only if all of them asked for {@code releaseOnShutdown}.
+   */
   void protect(boolean releaseOnShutdown) {
     expiresOnShutdown |= !releaseOnShutdown;
     ExternalHolder.protect(lease, expiresOnShutdown);

@@ -63,7 +63,8 @@ final class HoldRequests {
 
   void renew(Exchange exchange, String name, String holdId) {
     CompletableFuture<Optional<Hold>> renewal = holds.renew(name, holdId);
-    exchange.whenGone(() -> renewal.cancel(false)); // Retries would prolong a dead caller's lease.
+    // Cancel when the caller disconnects, because retries would prolong a dead caller's lease.
+    exchange.whenGone(() -> renewal.cancel(false));
     exchange.then(
         renewal,
         (hold, failure) -> {

@@ -203,7 +203,9 @@ final class LeaseRoutes {
       var token = handle.lease.fencingToken();
       long remaining = handle.lease.remaining().toMillis();
       if (token.isPresent() && handle.lease.checkAlive()) {
-        handle.reportedToken = token.getAsLong(); // A disconnected acquire must not release it now.
+        // A client now knows the token, so an acquire whose caller has disconnected must not
+        // release the lease.
+        handle.reportedToken = token.getAsLong();
         HolderView self = new HolderView(owner, node);
         exchange.answer(new HandleView(name, true, token.getAsLong(), remaining, self, null));
         return;

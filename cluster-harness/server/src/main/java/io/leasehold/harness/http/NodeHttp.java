@@ -107,7 +107,10 @@ public final class NodeHttp implements AutoCloseable {
         null);
   }
 
-  /** Probes do not verify certificates, so they would not reveal one that expires. */
+  /**
+   * Adds the HTTPS certificate's warning, if any, to the health. Probes do not verify certificates,
+   * so they would not otherwise reveal an expiry.
+   */
   private static HealthView withHttps(HealthView health, HttpAccess access) {
     Optional<String> warning = access.certificate().flatMap(HttpsCertificate::warning);
     if (warning.isEmpty() || !health.healthy()) {

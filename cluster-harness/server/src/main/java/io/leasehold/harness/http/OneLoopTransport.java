@@ -53,7 +53,8 @@ final class OneLoopTransport implements Transport {
   private final class Acceptor extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object connection) {
-      context.fireChannelRead(connection); // registers it with this loop
+      // The next handler registers the connection with this event loop.
+      context.fireChannelRead(connection);
       accepted.accept((Channel) connection);
     }
   }

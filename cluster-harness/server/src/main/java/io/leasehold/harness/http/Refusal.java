@@ -33,7 +33,7 @@ public final class Refusal extends RuntimeException {
     return new Refusal(400, "invalid", field, message);
   }
 
-  /** Returns another client error, such as 404. */
+  /** Returns a client error with the given status, such as 404. */
   public static Refusal invalid(int status, String field, String message) {
     return new Refusal(status, "invalid", field, message);
   }
@@ -61,7 +61,8 @@ public final class Refusal extends RuntimeException {
       return invalid(invalid.field(), messageOf(cause));
     }
     if (cause instanceof LeaseDeniedException) {
-      return invalid(403, "name", messageOf(cause)); // released clients know no other error code
+      // Reported as "invalid", because released clients would not recognize a new error code.
+      return invalid(403, "name", messageOf(cause));
     }
     if (cause instanceof LeaseUnavailableException) {
       return unavailable(messageOf(cause));

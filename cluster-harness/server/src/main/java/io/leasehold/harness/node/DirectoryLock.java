@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class DirectoryLock {
 
-  /** Not {@code node.lock}, which the store locks if it is in the same directory. */
+  /**
+   * The lock file's name. It differs from the store's {@code node.lock}, which may be in the same
+   * directory.
+   */
   private static final String FILE = NodeLog.FILE + ".lock";
 
   private static @Nullable FileLock lock;

@@ -7,7 +7,7 @@ import io.leasehold.store.guard.HttpsCertificate;
 import java.util.Optional;
 
 /**
- * What protects a node's HTTP port, besides its token.
+ * The HTTPS and read protection settings of a node's HTTP port.
  *
  * @param protectsReads whether reads also need the token
  * @param certificate empty for plaintext; the node starts and closes it

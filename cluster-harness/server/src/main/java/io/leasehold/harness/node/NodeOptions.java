@@ -61,7 +61,10 @@ public record NodeOptions(
         UnaryOperator.identity());
   }
 
-  /** Where a node creates its store, unless {@link StoreLocation} finds an existing one. */
+  /**
+   * Returns the directory in which a node creates its store, unless {@link StoreLocation} finds an
+   * existing one.
+   */
   public static Path storeIn(Path folder) {
     return folder.resolve(StoreLocation.SUBDIRECTORY);
   }

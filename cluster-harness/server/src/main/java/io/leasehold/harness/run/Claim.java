@@ -19,17 +19,20 @@ interface Claim {
    */
   record Grant(Lease lease, Map<String, String> variables) {}
 
-  /** Returns the subject of messages about this claim. */
+  /** Returns the phrase that names the lease or permit in messages. */
   String subject();
 
   /**
    * Makes at least one attempt, however short the wait. May be called again after a failure.
    *
-   * @return completes with empty if other owners were in the way
+   * @return completes with empty if the lease or permit was unavailable because of other owners
    */
   CompletionStage<Optional<Grant>> acquire(Duration maxWait);
 
-  /** Asks the store who is in the way, and completes with a phrase that follows the subject. */
+  /**
+   * Reads the conflicting holders from the store, and completes with a description to append to
+   * {@link #subject}.
+   */
   CompletionStage<String> describeConflict();
 
   static String holderOf(LeaseStatus held) {

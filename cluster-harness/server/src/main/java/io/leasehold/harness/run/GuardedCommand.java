@@ -119,8 +119,8 @@ public final class GuardedCommand {
 
   private int run(
       RemoteLeasesConfig config, LeaseSettings settings, Duration maxWait, Wrapper wrapper) {
-    // The grace period precedes the usual margin, which stays reserved for clock drift. More
-    // frequent renewals make up for the earlier deadline.
+    // Widen the margin by the grace period between SIGTERM and SIGKILL, so that the usual margin
+    // stays reserved for clock drift. More frequent renewals make up for the earlier deadline.
     try (RemoteLeases leases =
         RemoteLeases.connect(config.withMargin(config.margin() + Supervisor.LOSS_GRACE))) {
       LeaseSettings renewed = settings.withRenewalInterval(settings.ttl().dividedBy(5));
@@ -143,7 +143,8 @@ public final class GuardedCommand {
               .map(grant -> runHolding(claim, grant, wrapper))
               .orElseGet(() -> reportConflict(claim, signals));
     }
-    // Closing the client awaits this release, but would leave an unreleased permit to expire.
+    // Release explicitly, because closing the client would leave a permit to expire. The close
+    // waits for this release.
     var unused = acquired.thenAccept(grant -> grant.ifPresent(held -> held.lease().release()));
     return exitCode;
   }

@@ -20,7 +20,7 @@ final class ProcFs {
 
   private ProcFs() {}
 
-  /** Java reports a zombie as alive. */
+  /** Returns whether the process is alive and not a zombie, which Java reports as alive. */
   static boolean isRunning(ProcessHandle process) {
     String status = read(process, "status");
     return process.isAlive()
@@ -48,7 +48,10 @@ final class ProcFs {
     return stat(process, START_TIME_FIELD);
   }
 
-  /** Counts from 1, as proc(5) does. Field 2 is the name, which may contain any character. */
+  /**
+   * Returns a field of {@code /proc/PID/stat}, numbered from 1 as in proc(5). Parsing starts after
+   * field 2, the process name, which may contain any character.
+   */
   private static String stat(ProcessHandle process, int number) {
     String stat = read(process, "stat");
     String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);

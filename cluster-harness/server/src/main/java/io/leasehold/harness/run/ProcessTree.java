@@ -55,14 +55,15 @@ final class ProcessTree implements Job, AutoCloseable {
       Consumer<String> warnings)
       throws IOException {
     String marker = Long.toString(UUID.randomUUID().getLeastSignificantBits() >>> 1);
-    // The marker is in the name, so that a nested run keeps the outer one.
+    // The marker is part of the variable's name, so that a nested run keeps the outer run's marker.
     command.environment().put("_LEASEHOLD_RUN_" + marker, "1");
     Watchdog watchdog = new Watchdog(marker, timeLeft, warnings);
     // A process that sets its title overwrites its environment, but keeps its resource limits.
     // Linux no longer enforces the limit on file locks, so that one can carry the marker too.
     List<String> marking = Tools.prefix("prlimit", "--locks=" + marker + ":", "--");
     String program = command.command().get(0);
-    // Without a prefix, Java reports why a program cannot start. env would read = as an assignment.
+    // Start the program without the wrapper tools if it is not executable, so that Java reports the
+    // cause, or if env would mistake a name that contains = for an assignment.
     if (Tools.isExecutable(program) && !(marking.isEmpty() && program.contains("="))) {
       command.command(
           Stream.of(prefix, Tools.UNBLOCK_QUIT, marking, command.command())
@@ -119,7 +120,10 @@ final class ProcessTree implements Job, AutoCloseable {
     return known;
   }
 
-  /** Limits are also readable for other users' processes, which could never be stopped. */
+  /**
+   * Returns whether the process carries the job's marker. A marker in the resource limits counts
+   * only if this user may signal the process, because the limits of all users are readable.
+   */
   private boolean isMarked(ProcessHandle process) {
     return ProcFs.read(process, "environ").contains(marker)
         || (ProcFs.read(process, "limits").contains(marker)
@@ -162,7 +166,9 @@ final class ProcessTree implements Job, AutoCloseable {
       if (isTarget) {
         targets.add(process);
       }
-      // Background children ignore SIGINT. The command itself may do so only while it cleans up.
+      // A child that ignores the signal, as background children ignore SIGINT, is not shutting
+      // down. The command itself always counts, because it may be ignoring the signal during its
+      // cleanup.
       if (signal.requestsShutdown()
           && (received || isTarget)
           && (isRoot || !ProcFs.ignores(process, signal))) {

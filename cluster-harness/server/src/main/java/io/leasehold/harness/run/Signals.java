@@ -29,7 +29,7 @@ final class Signals {
   private static final int FIRST_REAL_TIME = 34;
   private static final int LAST_REAL_TIME = 64;
 
-  /** The JDK interrupts blocking I/O with this one. */
+  /** The real-time signal with which the JDK interrupts blocking I/O. */
   private static final int RESERVED_REAL_TIME = 62;
 
   private static final long THREAD_DUMP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -63,7 +63,9 @@ final class Signals {
         Stream.concat(
                 Stream.of(NAMES.split(" ", -1)).flatMap(name -> JdkInternals.signal(name).stream()),
                 realTime)
-            .filter(signal -> linux || !signal.suspends()) // a stopped job is seen through /proc
+            // Catch suspending signals only on Linux, where /proc shows whether the job has
+            // stopped.
+            .filter(signal -> linux || !signal.suspends())
             .filter(signal -> !ProcFs.ignores(ProcessHandle.current(), signal))
             .toList();
     Path dispatcherIo =

@@ -25,9 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class Watchdog implements AutoCloseable {
 
   /**
-   * Status 1 is the end of input, and 124 or 137 the timeout. Any other means that a signal hit the
-   * reader. The start time guards against reused process ids. The second sweep finds a process that
-   * was in the middle of an exec during the first.
+   * The watchdog's script. Its {@code read} exits with 1 at the end of input, and with 124 or 137
+   * on timeout. Any other failure means that a signal hit the reader, and the read is repeated.
+   * Comparing each process' start time guards against reused process ids. The second sweep finds a
+   * process that was in the middle of an exec during the first.
    */
   private static final String SCRIPT =
       """
@@ -102,7 +103,7 @@ final class Watchdog implements AutoCloseable {
     }
   }
 
-  /** Omits the processes, because the shell reads one byte at a time. */
+  /** Sends a later deadline without the process list, which the shell would read byte by byte. */
   private synchronized void extendTo(long extendedNanos) {
     if (!closed && extendedNanos - deadlineNanos >= MIN_EXTENSION_NANOS) {
       deadlineNanos = extendedNanos;
@@ -131,7 +132,7 @@ final class Watchdog implements AutoCloseable {
     }
   }
 
-  /** Returns seconds, but never zero, which would disable the timeout. */
+  /** Returns the seconds until the deadline, but never zero, which would disable the timeout. */
   private String left() {
     double seconds = (deadlineNanos - System.nanoTime()) / 1e9;
     return String.format(Locale.ROOT, "%.3f", Math.max(seconds, 0.001));
@@ -168,7 +169,7 @@ final class Watchdog implements AutoCloseable {
     try {
       send("end");
     } catch (IOException e) {
-      // It has already exited.
+      // The watchdog has already exited.
     }
   }
 }

@@ -4,7 +4,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
 
 /**
- * What this process passes on to the command.
+ * The signals, stdout and file descriptors that this process passes on to the command.
  *
  * @param prefix goes before the command to restore inherited descriptors
  */

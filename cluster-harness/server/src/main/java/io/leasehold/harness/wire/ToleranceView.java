@@ -7,7 +7,7 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the cluster's failure tolerance to the fields of a status. Only for writing.
+ * Adds the cluster's failure tolerance to the fields of a status. Serialized, but never parsed.
  *
  * @param failureTolerance -1 without a quorum; omitted if unknown
  */

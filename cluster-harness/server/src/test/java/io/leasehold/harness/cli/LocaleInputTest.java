@@ -44,7 +44,7 @@ final class LocaleInputTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"--reason=", "--reason "})
-  void garbledReasonChangesNothingElse(String option) {
+  void revokeAcceptsAGarbledReason(String option) {
     try (HttpNodes nodes = new HttpNodes()) {
       String command = "revoke a --http=" + nodes.address("n1") + " " + option;
 

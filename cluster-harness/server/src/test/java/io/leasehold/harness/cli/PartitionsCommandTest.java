@@ -100,7 +100,7 @@ final class PartitionsCommandTest {
   }
 
   @Test
-  void oldestWorkersCountAppliesAndEveryHolderIsListed() {
+  void oldestWorkerDeterminesThePartitionCountAndEveryHolderIsListed() {
     join("mail", "old", 3, 0);
     join("mail", "new", 6);
     hold("mail/partitions/7", "gone", "1 8");

@@ -57,7 +57,8 @@ final class SettingsTableTest {
       }
     }
     if (tls) {
-      // Without the last one, the flags' password fallback would apply.
+      // Without trusted-password-file, flags would fall back to the member's password, unlike the
+      // other sources.
       for (String file : List.of("key", "client-key", "trusted", "trusted-password-file")) {
         settings.putIfAbsent("tls." + file, file);
       }

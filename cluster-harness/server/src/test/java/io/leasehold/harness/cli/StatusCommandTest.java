@@ -43,7 +43,7 @@ final class StatusCommandTest {
   @Test
   void degradedNodePrintsItsWarningsAndExits0() {
     nodes.health.put("n2", NodeHealth.State.DEGRADED);
-    String warning = "the disk is slow: see to it; member n2 is silent: see to it";
+    String warning = "the disk is slow: check its latency; member n2 is unresponsive: restart it";
 
     Run run = Run.of("status", http);
     Run json = Run.of("status", http, "--json");
@@ -65,7 +65,7 @@ final class StatusCommandTest {
 
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.out())
-        .startsWith("n2 is not serving: this node does not serve any more: the disk is full\n")
+        .startsWith("n2 is not serving: this node has stopped serving: the disk is full\n")
         .contains("leader   unknown");
     assertThat(run.err()).isEmpty();
   }

@@ -39,7 +39,7 @@ final class BackupOverHttpTest {
   private HttpAccess access = HttpAccess.of(HttpNodes.ANY_PORT, Optional.empty());
 
   @Test
-  void pausedReaderKeepsOneCopyAndBlocksOthersUntilItLeaves() throws IOException {
+  void pausedDownloadKeepsOneSpoolFileAndBlocksOtherBackupsUntilItDisconnects() throws IOException {
     HostPort at = start(Duration.ofHours(1));
     try (Socket paused = new Socket(at.host(), at.port())) {
       requestAndPause(paused);

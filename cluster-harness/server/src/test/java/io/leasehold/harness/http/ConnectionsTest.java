@@ -45,7 +45,7 @@ final class ConnectionsTest {
   }
 
   @Test
-  void onlyTheFirstHeadersTimeOut() {
+  void connectionTimesOutOnlyBeforeItsFirstRequestHeaders() {
     open(0, 3);
     connections.headersReceived(1);
     connections.closed(2);

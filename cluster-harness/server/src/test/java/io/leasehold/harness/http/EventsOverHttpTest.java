@@ -126,7 +126,8 @@ final class EventsOverHttpTest {
         }
       }
 
-      // The provider may have resent the state for some of them, but no gap goes unreported.
+      // The counts are not exact, because the provider may have replaced some events with the
+      // current state. The gap must still be reported.
       assertThat(granted)
           .isGreaterThanOrEqualTo(EventStream.CHARACTERS_MAX / (name.length() + 300));
       assertThat(missed).isPositive();

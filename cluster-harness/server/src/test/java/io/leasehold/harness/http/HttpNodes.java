@@ -207,14 +207,15 @@ public final class HttpNodes implements AutoCloseable {
         return CompletableFuture.completedFuture(
             new NodeHealth(
                 NodeHealth.State.NOT_SERVING,
-                List.of("this node does not serve any more: " + failure.get()),
+                List.of("this node has stopped serving: " + failure.get()),
                 status()));
       }
       NodeHealth.State state = health.getOrDefault(node, NodeHealth.State.READY);
       List<String> reasons =
           state == NodeHealth.State.READY
               ? List.of()
-              : List.of("the disk is slow: see to it", "member n2 is silent: see to it");
+              : List.of(
+                  "the disk is slow: check its latency", "member n2 is unresponsive: restart it");
       return CompletableFuture.completedFuture(new NodeHealth(state, reasons, status()));
     }
 

@@ -59,7 +59,7 @@ final class NodeOverHttpTest {
         .isEqualTo(
             "200 {\"node\":\"n2\",\"healthy\":true,\"state\":\"DEGRADED\",\"needsRestart\":false,"
                 + "\"leader\":\"n1\","
-                + "\"warning\":\"the disk is slow: see to it; member n2 is silent: see to it\"}");
+                + "\"warning\":\"the disk is slow: check its latency; member n2 is unresponsive: restart it\"}");
   }
 
   @Test
@@ -69,7 +69,7 @@ final class NodeOverHttpTest {
     assertThat(get("n1", "/health"))
         .isEqualTo(
             "503 {\"error\":\"unavailable\","
-                + "\"message\":\"the disk is slow: see to it; member n2 is silent: see to it\","
+                + "\"message\":\"the disk is slow: check its latency; member n2 is unresponsive: restart it\","
                 + "\"node\":\"n1\",\"healthy\":false,\"state\":\"NOT_SERVING\","
                 + "\"needsRestart\":false,\"leader\":\"n1\"}");
   }
@@ -81,7 +81,7 @@ final class NodeOverHttpTest {
     assertThat(get("n1", "/health"))
         .isEqualTo(
             "503 {\"error\":\"unavailable\","
-                + "\"message\":\"this node does not serve any more: the disk is full\","
+                + "\"message\":\"this node has stopped serving: the disk is full\","
                 + "\"node\":\"n1\",\"healthy\":false,\"state\":\"NOT_SERVING\","
                 + "\"needsRestart\":true}");
   }

@@ -40,8 +40,8 @@ public final class OpenApi {
 
   public OpenApi() throws IOException {
     document = new YAMLMapper().readTree(Files.readString(Path.of("../../docs/openapi.yaml")));
-    // The published schemas allow the fields of later versions. This version must describe all of
-    // its own.
+    // The published schemas allow unknown fields, for later versions. Forbid them here, so that an
+    // undocumented field fails validation.
     document
         .at("/components/schemas")
         .forEach(schema -> ((ObjectNode) schema).put("additionalProperties", false));

@@ -44,7 +44,7 @@ final class SupervisorTest {
   }
 
   @Test
-  void lossShortensAStopInProgress() {
+  void leaseLossDuringAShutdownKillsTheJobSooner() {
     job.shuttingDown = true;
     supervisor.poll(true);
     var unused = lease.release();
@@ -68,7 +68,7 @@ final class SupervisorTest {
   }
 
   @Test
-  void jobThatExitsAfterTheLossIsLost() {
+  void leaseLossIsReportedEvenIfTheJobHasSinceExited() {
     var unused = lease.release();
     job.exited = true;
     job.gone = true;
